@@ -1,13 +1,13 @@
 import {
   ConfigMaps,
   controllerOf,
+  ignoreNotFound,
   type KubeObject,
   type ResourceType,
   Secrets,
   Services,
   StatefulSets,
   type Stored,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
@@ -87,9 +87,9 @@ async function carryOut(context: ClassroomContext, classroom: Stored<Classroom>,
   }
   for (const name of plan.remove) {
     for (const type of KINDS) {
-      const object = await client.get(type, name, { namespace }).catch(undefinedIfGone);
+      const object = await client.get(type, name, { namespace }).catch(ignoreNotFound);
       if (!object || !isPartOfCluster(object, classroom)) continue;
-      await client.delete(type, name, { namespace, preconditions: { uid: object.metadata.uid } }).catch(undefinedIfGone);
+      await client.delete(type, name, { namespace, preconditions: { uid: object.metadata.uid } }).catch(ignoreNotFound);
     }
     recorder.event(classroom, "Normal", "Removed", `Removed the cluster ${name}`);
   }
@@ -109,7 +109,7 @@ async function write({ client, namespace }: ClassroomContext, classroom: Stored<
     return { type, object };
   });
   for (const { type, object } of writes) {
-    const existing = await client.get(type, object.metadata.name!, { namespace }).catch(undefinedIfGone);
+    const existing = await client.get(type, object.metadata.name!, { namespace }).catch(ignoreNotFound);
     if (existing && !isPartOfCluster(existing, classroom)) {
       throw new Error(`the ${type.kind} ${object.metadata.name} already exists; rename the classroom or the student`);
     }

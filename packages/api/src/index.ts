@@ -54,7 +54,7 @@ export * from "./quota/index.ts";
 export * from "./resource-type.ts";
 export { isSent } from "./schema/as-sent.ts";
 export { isObject } from "./schema/conform.ts";
-export { sameMeaning } from "./schema/same-meaning.ts";
+export { semanticEqual } from "./schema/semantic-equal.ts";
 export * from "./selectors.ts";
 export * from "./status.ts";
 export { withNulls, withoutUnset } from "./stored-form.ts";

@@ -10,8 +10,8 @@ import { cloneJson, jsonEqual } from "./json-equal.ts";
 import { firstMessages } from "./limits.ts";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER, validateFinalizerDomains, validateMeta, validateMetaUpdate } from "./meta/validate.ts";
 import { emptyStruct } from "./schema/conform.ts";
-import { sameMeaning } from "./schema/same-meaning.ts";
 import { structOf } from "./schema/schema.ts";
+import { semanticEqual } from "./schema/semantic-equal.ts";
 import { type ApiError, apiError, errorWithoutReason } from "./status.ts";
 import { withoutUnset } from "./stored-form.ts";
 import type { Int64, KubeObject, ObjectMeta } from "./types.ts";
@@ -230,7 +230,7 @@ function differs(obj: KubeObject, old: KubeObject): boolean {
 /** Upstream's semantic equality treats empty and nil lists as equal, and compares quantities by value. */
 function differsSemantically(def: ResourceDefinition, obj: KubeObject, old: KubeObject): boolean {
   const specOf = (of: KubeObject) => Object.fromEntries(Object.entries(withoutUnset(def, of)).filter(([key]) => !OUTSIDE_SPEC.has(key)));
-  return !sameMeaning(def.schema, specOf(obj), specOf(old));
+  return !semanticEqual(def.schema, specOf(obj), specOf(old));
 }
 
 /**

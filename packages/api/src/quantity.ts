@@ -1,6 +1,6 @@
 /**
- * Quantities such as "100m", "1Gi" and "1e3" (upstream: apimachinery/pkg/api/resource, Quantity). Values are whole numbers of
- * nano units, so no precision is lost. The canonical text has the largest suffix that leaves a whole number.
+ * Quantities such as "100m", "1Gi" and "1e3" (upstream: apimachinery/pkg/api/resource, Quantity). Values are integers in nano units, so no
+ * precision is lost. The canonical form uses the largest suffix that leaves an integer.
  */
 
 import { setMember } from "./json-equal.ts";
@@ -8,7 +8,7 @@ import { setMember } from "./json-equal.ts";
 export type QuantityFormat = "DecimalSI" | "BinarySI" | "DecimalExponent";
 
 export interface Quantity {
-  /** The value times 10^9. Parsing rounds smaller parts away from zero. */
+  /** The value times 10^9. Parsing rounds finer fractions away from zero. */
   readonly nanos: bigint;
   readonly format: QuantityFormat;
 }
@@ -19,15 +19,15 @@ export const QUANTITY_ERRORS = {
   suffix: "unable to parse quantity's suffix",
 } as const;
 
-/** A text is not a quantity. The message is upstream's. */
+/** A string is not a valid quantity. The message is upstream's. */
 export class QuantityError extends Error {
   override name = "QuantityError";
 }
 
 const NANO = 1_000_000_000n;
-/** Binary quantities such as 9Ei are at most 2^63-1. Bigger ones are reduced to it, as upstream does. */
+/** Binary quantities such as 9Ei are capped at 2^63-1, as in upstream. */
 const LIMIT = (2n ** 63n - 1n) * NANO;
-/** Arithmetic on longer numbers takes more than linear time, so they are refused. The largest real quantities have 19 digits. */
+/** Arithmetic on longer numbers is superlinear, so they are rejected. The largest real quantities have 19 digits. */
 const DIGITS_MAX = 128;
 const SHAPE = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*)([-+]?[0-9]*)$/;
 
@@ -40,8 +40,8 @@ const BINARY_SUFFIXES = ["", ...Object.keys(BINARY)];
 
 export const parseQuantity = (text: string): Quantity => quantityOf(split(text));
 
-function quantityOf({ negative, whole, fraction, scale }: Parts): Quantity {
-  let nanos = scaled(BigInt(whole + fraction), scale, fraction.length);
+function quantityOf({ negative, whole: integer, fraction, scale }: Parts): Quantity {
+  let nanos = scaled(BigInt(integer + fraction), scale, fraction.length);
   if (scale.format === "BinarySI" && nanos > LIMIT) nanos = LIMIT;
   return { nanos: negative ? -nanos : nanos, format: scale.format };
 }
@@ -57,20 +57,20 @@ interface Parts {
 function split(text: string): Parts {
   const match = SHAPE.exec(text);
   if (!match || text === "") throw new QuantityError(QUANTITY_ERRORS.format);
-  const [, sign, whole = "", fraction = "", letters = "", digits = ""] = match;
+  const [, sign, integer = "", fraction = "", letters = "", digits = ""] = match;
   const scale = scaleOf(letters, digits);
-  // Upstream reads "k" and "." as 0. Only for the largest binary suffixes it wants a number.
-  if (whole + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  if (whole.length + fraction.length > DIGITS_MAX || scale.ten > DIGITS_MAX) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  return { negative: sign === "-", whole: whole.replace(/^0+/, ""), fraction, scale };
+  // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
+  if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
+  if (integer.length + fraction.length > DIGITS_MAX || scale.ten > DIGITS_MAX) throw new QuantityError(QUANTITY_ERRORS.numeric);
+  return { negative: sign === "-", whole: integer.replace(/^0+/, ""), fraction, scale };
 }
 
-/** So many digits fit into 64 bits. */
+/** The number of digits that always fit in an int64. */
 const SHORT_DIGITS_MAX = 18;
 
-/** Returns whether upstream keeps the text of a quantity, although there may be a shorter one: 1.234 does not become 1234m. */
-function keepsText({ whole, fraction, scale }: Parts): boolean {
-  const digits = (whole || "0") + fraction;
+/** Returns whether upstream preserves the original string, even if there is a shorter one: 1.234 does not become 1234m. */
+function keepsText({ whole: integer, fraction, scale }: Parts): boolean {
+  const digits = (integer || "0") + fraction;
   if (scale.format === "BinarySI") {
     const short = digits.length + Math.trunc((scale.two * 3) / 10) < 15;
     return short && fraction === "" && Number(digits) % 8 !== 0;
@@ -104,10 +104,10 @@ function scaled(mantissa: bigint, scale: Scale, fractionDigits: number): bigint 
   const base = mantissa << BigInt(scale.two);
   if (ten >= 0) return base * 10n ** BigInt(ten);
   const divisor = 10n ** BigInt(-ten);
-  return (base + divisor - 1n) / divisor; // rounded up, so that nobody gets less than they asked for
+  return (base + divisor - 1n) / divisor; // round up, so that a request is never reduced
 }
 
-/** Returns the canonical text. For example, formatQuantity(parseQuantity("1000m")) is "1". */
+/** Returns the canonical string. For example, formatQuantity(parseQuantity("1000m")) is "1". */
 export function formatQuantity(quantity: Quantity): string {
   const { nanos } = quantity;
   if (nanos === 0n) return "0";
@@ -142,7 +142,7 @@ function decimalText(nanos: bigint, exponential: boolean): string {
   return power === 0 ? number : `${number}e${power}`;
 }
 
-/** Returns the text with which the API answers. It is the canonical one, unless upstream keeps what the client wrote. */
+/** Returns the string that the API serves: the canonical form, unless upstream preserves what the client wrote. */
 export function canonicalQuantity(text: string): string {
   if (/^[1-9][0-9]{0,2}(m|Ki|Mi|Gi|k|M|G)?$/.test(text)) return text;
   const parts = split(text);
@@ -151,9 +151,9 @@ export function canonicalQuantity(text: string): string {
 
 const MILLI = 1_000_000n;
 
-/** Rounds a canonical quantity up to thousandths, as upstream does with the resources of pods, nodes and volumes. */
+/** Rounds a canonical quantity up to milli-units, as upstream does with the resources of pods, nodes and volumes. */
 export function roundedToMilli(text: string): string {
-  // Other quantities have no smaller parts.
+  // Other quantities have no sub-milli fraction.
   if (typeof text !== "string" || !/[un.]|e-/.test(text)) return text;
   const { nanos, format } = parseQuantity(text);
   return nanos % MILLI === 0n ? text : formatQuantity({ nanos: divideUp(nanos, MILLI) * MILLI, format });
@@ -175,12 +175,12 @@ export function subtractQuantity(a: Quantity, b: Quantity): Quantity {
 
 export const ZERO_QUANTITY: Quantity = { nanos: 0n, format: "DecimalSI" };
 
-/** Returns whole units (bytes of memory, numbers of pods), rounded up, so that "100m" is 1. undefined and "" are 0. */
+/** Returns the value as an integer (bytes of memory, number of pods), rounded up, so that "100m" is 1. undefined and "" are 0. */
 export function quantityValue(text: string | undefined): number {
   return text ? Number(divideUp(parseQuantity(text).nanos, NANO)) : 0;
 }
 
-/** Returns thousandths, such as millicores, rounded up. undefined and "" are 0. */
+/** Returns the value in milli-units, such as millicores, rounded up. undefined and "" are 0. */
 export function quantityMilliValue(text: string | undefined): number {
   return text ? Number(divideUp(parseQuantity(text).nanos, 1_000_000n)) : 0;
 }

@@ -9,10 +9,7 @@ export interface ResourceType<T = KubeObject> {
   readonly namespaced: boolean;
   /** Whether an extension server behind the API server serves this kind (see APIService). It is only available over REST. */
   readonly extension?: true;
-  /**
-   * False if nothing is stored under this name: reviews are only answered, metrics are measured, and some versions show the
-   * objects of another one.
-   */
+  /** False if nothing is stored under this name: reviews and metrics are computed per request, and some versions are views of another. */
   readonly stored?: false;
   /** Never set. It only carries the type T. */
   readonly _type?: T;

@@ -71,7 +71,7 @@ test("a selector printed and parsed again matches the same labels", () => {
   );
 });
 
-test("the parser throws only BadRequest, whatever the text", () => {
+test("the parser throws only BadRequest, whatever the input", () => {
   fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(..."ab=!(),<> in") }), (text) => {
       try {

@@ -63,7 +63,7 @@ export function labelSelectorMatcher(selector: LabelSelector | undefined): Label
   for (const [key, value] of Object.entries(selector.matchLabels ?? {})) requirements.push({ key, operator: "=", values: [value] });
   for (const expression of selector.matchExpressions ?? []) {
     const operator = OPERATORS[expression.operator as keyof typeof OPERATORS];
-    if (operator === undefined) return NOTHING; // validation refuses this operator, so it must not match anything by accident
+    if (operator === undefined) return NOTHING; // validation rejects this operator, so it must not match anything by accident
     requirements.push({ key: expression.key, operator, values: expression.values ?? [] });
   }
   requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));

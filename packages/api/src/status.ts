@@ -91,11 +91,11 @@ export function isApiError(error: unknown, ...reasons: StatusReason[]): error is
 }
 
 export const isNotFound = (error: unknown): error is ApiError => isApiError(error, "NotFound");
-/** Turns the error for a missing object into undefined: `client.get(…).catch(undefinedIfGone)`. */
-export function undefinedIfGone(error: unknown): undefined {
+/** Turns a NotFound error into undefined: `client.get(…).catch(ignoreNotFound)`. */
+export function ignoreNotFound(error: unknown): undefined {
   if (!isNotFound(error)) throw error;
 }
 export const isConflict = (error: unknown): error is ApiError => isApiError(error, "Conflict");
 export const isAlreadyExists = (error: unknown): error is ApiError => isApiError(error, "AlreadyExists");
-/** Returns whether a watch or a page is too old, so that the client has to list again. */
+/** Returns whether a watch's resourceVersion or a continue token has expired, so that the client must relist. */
 export const isExpired = (error: unknown): error is ApiError => isApiError(error, "Expired", "Gone");

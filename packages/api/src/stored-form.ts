@@ -1,6 +1,6 @@
 /**
- * Upstream stores objects as protobuf, which can't tell an empty list from none. What it sends to clients has null for some of these
- * lists, and leaves out the others. Objects are stored in this form here, so that most answers are the stored text.
+ * Upstream stores objects as protobuf, which can't distinguish an empty list from a nil one. Its responses have null for some of these
+ * lists and omit the others. We store objects in that form, so that most responses can reuse the stored JSON.
  */
 import type { ResourceDefinition } from "./definition.ts";
 import { cloneJson } from "./json-equal.ts";
@@ -19,7 +19,7 @@ export function withNulls(def: ResourceDefinition, object: KubeObject, wasStored
   return object;
 }
 
-/** Returns a copy of a stored object without its nulls and empty lists. Updates start from it, and nobody owns what is unset. */
+/** Returns a copy of a stored object without its nulls and empty lists. Updates start from it, so unset fields have no owner. */
 export function withoutUnset(def: ResourceDefinition, object: KubeObject): KubeObject {
   const copy = cloneJson(object);
   if (!def.custom) dropUnset(structOf(def.schema), copy as Record<string, unknown>);

@@ -9,7 +9,7 @@ export interface Column {
 
 export type Cell = string | number | bigint | boolean | null;
 
-/** Says in general words what the cells show, so that clients of all kinds understand it. */
+/** A kind-independent summary of a row's status (upstream: metav1.TableRowCondition). */
 export interface RowCondition {
   type: string;
   status: string;

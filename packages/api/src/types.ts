@@ -9,7 +9,10 @@ export type Wire<T> = T extends Date
       ? { [K in keyof T as K extends `_${infer Keyword}` ? Keyword : K]: K extends LongField ? T[K] | Int64 : Wire<T[K]> }
       : T;
 
-/** A whole number of 64 bits. Beyond 2^53 it is a bigint, with which `+` and Math.min throw an error. So calculate with `Number(…)` of it. */
+/**
+ * A 64-bit integer. Beyond 2^53 it is a bigint, on which `+` with a number and Math.min throw, so convert it with `Number(…)` for
+ * arithmetic.
+ */
 export type Int64 = number | bigint;
 
 /** The fields of this type in which users can store any number. */

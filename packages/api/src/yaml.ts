@@ -13,13 +13,16 @@ const octal = {
   },
 };
 
-/** Numbers with a point or an exponent. The parser's own tags would also take "." and "e5" for numbers, which are texts in Kubernetes. */
+/**
+ * Numbers with a decimal point or an exponent. The parser's own tags would also parse "." and "e5" as numbers, which are strings in
+ * Kubernetes.
+ */
 const WITH_POINT = /^[-+]?(?:[0-9][0-9_]*\.[0-9_]*|\.[0-9][0-9_]*)$/;
 const WITH_EXPONENT = /^[-+]?(?:[0-9][0-9_]*(?:\.[0-9_]*)?|\.[0-9][0-9_]*)[eE][-+]?[0-9]+$/;
 
 /**
- * Options of the YAML parser with which it reads a text as Kubernetes does. This is YAML 1.1: `yes` and `y` are booleans, also as keys
- * (which then are "true"), and 010 is 8. But dates and times such as 2025-01-01 and 12:30 are texts.
+ * YAML parser options that match Kubernetes. This is YAML 1.1: `yes` and `y` are booleans, also as keys (which become "true"), and 010 is
+ * 8. But dates and times such as 2025-01-01 and 12:30 are strings.
  */
 export const KUBERNETES_YAML = {
   version: "1.1",
@@ -40,17 +43,17 @@ function withDigits<T extends object>(tag: T): T {
   return isNumber("e5") ? { ...tag, test: WITH_EXPONENT } : tag;
 }
 
-/** Lets the tags of whole numbers keep all digits of 64 bits, as readJson does. */
+/** Makes the integer tags preserve 64-bit precision, as readJson does. */
 function exact<T extends object>(tag: T): T {
   if (!("tag" in tag) || tag.tag !== octal.tag || !("resolve" in tag)) return tag;
   const resolve = tag.resolve as (text: string, error: unknown, options: ParseOptions) => number | bigint;
   return {
     ...tag,
     resolve(text: string, error: unknown, options: ParseOptions) {
-      const near = resolve(text, error, options);
-      if (Number.isSafeInteger(near) || !Number.isFinite(near)) return near; // "0_" is no number, although its tag matches
-      const whole = resolve(text, error, { ...options, intAsBigInt: true }) as bigint;
-      return isInt64(whole) ? wholeNumber(whole) : near;
+      const approximate = resolve(text, error, options);
+      if (Number.isSafeInteger(approximate) || !Number.isFinite(approximate)) return approximate; // "0_" isn't a number, although its tag matches
+      const integer = resolve(text, error, { ...options, intAsBigInt: true }) as bigint;
+      return isInt64(integer) ? wholeNumber(integer) : approximate;
     },
   };
 }

@@ -1,11 +1,11 @@
-/** Kubernetes' CEL library "authz", by which expressions can ask what a user is allowed to do (KEP-3488). */
+/** Kubernetes' "authz" CEL library, with which expressions can run authorization checks (KEP-3488). */
 import { type Library, method, Opaque, opaque } from "@flotilla/cel";
 
 const NAMESPACE = "kubernetes.authorization";
-/** The cost of one check. It is high, because a check looks through roles and bindings (upstream charges the same). */
+/** The cost of one check. It is high because a check scans roles and bindings (upstream charges the same). */
 const CHECK_COST = 350_000;
 
-export interface AccessQuestion {
+export interface AccessAttributes {
   verb: string;
   /** The path of a request that isn't for a resource. */
   path?: string;
@@ -20,14 +20,14 @@ export interface AccessQuestion {
   labelSelector?: string;
 }
 
-/** Answers questions about the rights of one user. */
+/** Authorizes requests for one user. */
 export interface Access {
-  check(question: AccessQuestion): { allowed: boolean; reason: string };
-  /** Returns the same for a service account. */
+  check(attributes: AccessAttributes): { allowed: boolean; reason: string };
+  /** Returns an authorizer for a service account. */
   as(namespace: string, name: string): Access;
 }
 
-/** A value on the way to a decision. Each method call returns the next one, and none of them ever changes. */
+/** An immutable step in building an authorization check. Each method call returns the next one. */
 abstract class Step extends Opaque {
   override equals(other: Opaque): boolean {
     return this === other;
@@ -68,7 +68,7 @@ class GroupCheck extends Step {
   }
 }
 
-type Target = Omit<AccessQuestion, "verb" | "path">;
+type Target = Omit<AccessAttributes, "verb" | "path">;
 
 export class ResourceCheck extends Step {
   override readonly typeName = `${NAMESPACE}.ResourceCheck`;
@@ -107,7 +107,7 @@ const D = `${NAMESPACE}.Decision`;
 export const AUTHORIZER = opaque(A);
 export const RESOURCE_CHECK = opaque(R);
 
-/** Methods that narrow down the question. Each has the name of the property that it sets. */
+/** Methods that narrow the check. Each is named after the attribute that it sets. */
 const NARROWING = ["subresource", "namespace", "name", "fieldSelector", "labelSelector"] as const;
 
 export const AUTHORIZER_LIBRARY: Library = [

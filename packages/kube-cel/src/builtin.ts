@@ -29,16 +29,16 @@ const SCALARS: Partial<Record<Scalar, CelType>> = {
   duration: STRING,
 };
 
-const made = new Map<string, ObjectType>();
+const typeCache = new Map<string, ObjectType>();
 
 /** Returns the type for a schema such as "core/v1.Pod", or undefined if there is no such schema. */
 export function builtinType(schema: string): ObjectType | undefined {
-  const present = made.get(schema);
+  const present = typeCache.get(schema);
   if (present) return present;
   const struct = findStruct(schema);
   if (!struct) return undefined;
   const type: ObjectType = { kind: "object", name: struct.name, field: fieldsOf(struct) };
-  made.set(schema, type);
+  typeCache.set(schema, type);
   return type;
 }
 
@@ -52,7 +52,7 @@ export function withMetadata(type: CelType): CelType {
   return { ...type, field: (name) => (name === "metadata" ? metadata : type.field(name)) };
 }
 
-/** Returns a function that finds a field's type on demand, because types may contain themselves (JSON schemas do). */
+/** Returns a function that resolves a field's type lazily, because types can be recursive (JSON schemas are). */
 function fieldsOf({ fields }: StructType): ObjectType["field"] {
   const known = new Map<string, Field>();
   for (const field of fields.values()) {

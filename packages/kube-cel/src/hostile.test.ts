@@ -1,4 +1,4 @@
-/** Checks that arbitrary schemas and expressions are handled in time, and that every refusal has a message. */
+/** Checks that arbitrary schemas and expressions are handled in bounded time, and that every rejection has a message. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type JsonSchema, structuralOf } from "@flotilla/api";
@@ -56,7 +56,7 @@ test("every schema has a type and a size, and every rule on it has a cost or an 
   );
 });
 
-test("any text in a policy compiles or gets an error message", () => {
+test("any string in a policy compiles or gets an error message", () => {
   const part = fc.constantFrom(
     ..."object oldObject request params variables namespaceObject authorizer . spec metadata replicas name x ( ) [ ] == && ? : 'a' 1 .check( .allowed() .all(c, has( in !".split(
       " ",

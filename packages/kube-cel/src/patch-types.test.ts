@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DYN, toJson } from "@flotilla/cel";
-import { misplaced, type PatchType, PolicyCompiler } from "./index.ts";
+import { type PatchType, PolicyCompiler, typeNameErrors } from "./index.ts";
 
 const object = { metadata: { labels: { app: "web" } }, spec: { replicas: 2 } };
 
@@ -10,7 +10,7 @@ function make(patchType: PatchType, expression: string): unknown {
   const compiled = new PolicyCompiler({ object: DYN, params: undefined }).mutation(patchType, expression);
   if ("error" in compiled) return compiled.error.split("\n")[0];
   const value = compiled.program.evaluate({ object });
-  const wrong = misplaced(value);
+  const wrong = typeNameErrors(value);
   return wrong.length > 0 ? wrong : toJson(value);
 }
 

@@ -23,12 +23,12 @@ export const JSON_PATCH_LIBRARY: Library = [
  * Returns errors for objects whose type doesn't match their position, as in `Object{spec: Object.status{}}`. The outermost object
  * may have any type, because a JSON patch can put it anywhere. Lists and maps don't appear in the names of types.
  */
-export function misplaced(value: Value, path?: string): string[] {
-  if (value instanceof ListValue) return [...value].flatMap((item) => misplaced(item, path));
+export function typeNameErrors(value: Value, path?: string): string[] {
+  if (value instanceof ListValue) return [...value].flatMap((item) => typeNameErrors(item, path));
   if (!(value instanceof MapValue)) return [];
   const isObject = value instanceof MessageValue && value.typeName !== JSON_PATCH.name;
   const expected = path ?? value.typeName;
   const wrong = `unexpected type name "${value.typeName}", expected "${expected}", which matches field name path from root Object type`;
-  const inside = Array.from(value.keys()).flatMap((key) => misplaced(value.get(key)!, isObject ? `${expected}.${String(key)}` : path));
+  const inside = Array.from(value.keys()).flatMap((key) => typeNameErrors(value.get(key)!, isObject ? `${expected}.${String(key)}` : path));
   return isObject && value.typeName !== expected ? [wrong, ...inside] : inside;
 }

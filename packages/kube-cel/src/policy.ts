@@ -118,7 +118,7 @@ export class PolicyCompiler {
     return this.compile(expression, ["bool"]);
   }
 
-  /** A message can't use the authorizer, because everybody may read the message. */
+  /** A messageExpression can't use the authorizer, because any user may see the message. */
   message(expression: string): Compiled {
     const { authorizer: _, "authorizer.requestResource": __, ...names } = this.names;
     return compileTo(expression, this.withVariables(names), this.wanted(["string"]));

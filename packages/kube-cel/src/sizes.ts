@@ -8,12 +8,12 @@ import type { Structural } from "@flotilla/api";
 const REQUEST_BYTES_MAX = 3 * 1024 * 1024;
 /** The length of an empty string, which consists of two quotes. */
 const STRING_BYTES_MIN = 2;
-/** The length of the longest text that fits into a request. */
+/** The length of the longest string that fits in a request. */
 export const TEXT_SIZE_MAX = REQUEST_BYTES_MAX - STRING_BYTES_MIN;
 /** Schemas limit characters, while estimates count bytes. A character takes up to four bytes. */
 const CHARACTER_BYTES_MAX = 4;
 
-/** The shortest and the longest text of formats that limit their length. */
+/** The minimum and maximum length of formats that limit it. */
 const FORMATS: Record<string, { bytes_min: number; bytes_max: number }> = {
   duration: { bytes_min: 3, bytes_max: 32 },
   date: { bytes_min: 12, bytes_max: 12 },

@@ -65,7 +65,7 @@ function baseType(schema: Structural, resource: boolean): CelType | undefined {
   }
 }
 
-/** The type of texts without a limit of their own. */
+/** The type of strings without a limit of their own. */
 const TEXT = atMost(STRING, TEXT_SIZE_MAX);
 const METADATA: CelType = {
   kind: "object",

@@ -1,5 +1,5 @@
 import type { Pod, ResourceType, Stored } from "@flotilla/api";
-import { FieldErrors, isMirrorPod, Pods, undefinedIfGone } from "@flotilla/api";
+import { FieldErrors, ignoreNotFound, isMirrorPod, Pods } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
@@ -265,7 +265,7 @@ export class FaultController {
 
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace };
-    const written = await this.ports.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(undefinedIfGone);
+    const written = await this.ports.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
     if (written) this.ownWrites.wrote(written);
   }
 }

@@ -1,4 +1,4 @@
-import { type Service, Services, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, type Service, Services } from "@flotilla/api";
 import type { HttpTarget, ServicePort } from "../experiment/types.ts";
 import type { Attempt, RequestPorts } from "./attempt.ts";
 import { CheckError } from "./output.ts";
@@ -28,7 +28,7 @@ export async function reachableUrl(text: string, ports: RequestPorts, signal?: A
   const url = new URL(text);
   const [, name, namespace] = SERVICE_NAME.exec(url.hostname) ?? [];
   if (!name || !namespace) return { url };
-  const service = await ports.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(undefinedIfGone);
+  const service = await ports.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(ignoreNotFound);
   return service ? wayTo(service, url, ports) : { url };
 }
 

@@ -1,4 +1,4 @@
-import { Leases, Pods, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, Leases, Pods } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type Leaders, resolveTarget, type Target } from "@flotilla/control";
@@ -34,7 +34,7 @@ export class ClusterView {
   /** Returns the node of each component's leader, or "" if it has none. */
   async leaders(): Promise<Leaders> {
     const holder = async (name: string) => {
-      const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(undefinedIfGone);
+      const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(ignoreNotFound);
       return lease?.spec?.holderIdentity?.split("_")[0] ?? "";
     };
     const self = (await this.hosts.nodes()).find(({ metadata }) => metadata.name === this.hosts.self);

@@ -1,4 +1,4 @@
-import { Pods, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, Pods } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -44,7 +44,7 @@ export async function actOnPod(
   action: ActRequest_Action,
 ): Promise<string> {
   const [, namespace = "", name = ""] = key.split("/");
-  const pod = await api.get(Pods, name, { namespace }).catch(undefinedIfGone);
+  const pod = await api.get(Pods, name, { namespace }).catch(ignoreNotFound);
   const ids = (pod?.status?.containerStatuses ?? []).flatMap(
     ({ state, containerID }) => (state?.running && containerID?.split("://")[1]) || [],
   );

@@ -2,6 +2,7 @@ import {
   ClusterRoleBindings,
   ClusterRoles,
   ConfigMaps,
+  ignoreNotFound,
   isAlreadyExists,
   isConditionTrue,
   type KubeObject,
@@ -9,7 +10,6 @@ import {
   type ResourceType,
   Secrets,
   ServiceAccounts,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import { type ApiClient, objectKey, parseKubeconfig } from "@flotilla/client";
@@ -76,7 +76,7 @@ async function create<T extends KubeObject>(api: ApiClient, type: ResourceType<T
 }
 
 const find = <T extends KubeObject>(api: ApiClient, type: ResourceType<T>, { name, namespace }: KubeObject["metadata"]) =>
-  api.get(type, name!, namespace ? { namespace } : {}).catch(undefinedIfGone);
+  api.get(type, name!, namespace ? { namespace } : {}).catch(ignoreNotFound);
 
 /** @throws UsageError if the object exists and `join` has not created it */
 async function rejectForeign<T extends KubeObject>(api: ApiClient, type: ResourceType<T>, metadata: KubeObject["metadata"]): Promise<void> {
@@ -92,7 +92,7 @@ async function deleteOwned<T extends KubeObject>(api: ApiClient, type: ResourceT
   const existing = await find(api, type, metadata);
   if (!existing || !isOwned(existing)) return;
   const { name, namespace, uid } = existing.metadata;
-  await api.delete(type, name, { ...(namespace ? { namespace } : {}), preconditions: { uid } }).catch(undefinedIfGone);
+  await api.delete(type, name, { ...(namespace ? { namespace } : {}), preconditions: { uid } }).catch(ignoreNotFound);
 }
 
 /** Polls until `check` returns a value. Returns undefined on timeout. */
@@ -108,7 +108,7 @@ async function poll<T>(clock: Clock, check: () => Promise<T | undefined>): Promi
 /** Returns a cluster's externally reachable address. A kubeconfig often has only a loopback address. */
 async function addressOf(member: ApiClient, server: string): Promise<string> {
   if (!/^https?:\/\/(127\.|localhost[:/]|\[::1\])/.test(server)) return server;
-  const info = await member.get(ConfigMaps, "cluster-info", { namespace: "kube-public" }).catch(undefinedIfGone);
+  const info = await member.get(ConfigMaps, "cluster-info", { namespace: "kube-public" }).catch(ignoreNotFound);
   const shared = /server: (\S+)/.exec(info?.data?.["kubeconfig"] ?? "")?.[1];
   if (!shared)
     throw new UsageError(
@@ -118,7 +118,7 @@ async function addressOf(member: ApiClient, server: string): Promise<string> {
 }
 
 async function checkFederation(federation: ApiClient): Promise<Cluster[]> {
-  const clusters = await federation.list(Clusters).catch(undefinedIfGone);
+  const clusters = await federation.list(Clusters).catch(ignoreNotFound);
   if (clusters) return clusters.items;
   throw new UsageError("this cluster is not a federation; create one with: flotilla up --name fleet --federation");
 }
@@ -135,7 +135,7 @@ export async function join(
   { name, ...location }: JoinOptions,
 ): Promise<string | undefined> {
   const known = await checkFederation(federation);
-  if (await member.api.list(Clusters).catch(undefinedIfGone)) throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
+  if (await member.api.list(Clusters).catch(ignoreNotFound)) throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
   const id = (await member.api.get(Namespaces, "kube-system")).metadata.uid;
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
@@ -146,7 +146,7 @@ export async function join(
   await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
   const access = await poll(clock, async () => {
-    const secret = await member.api.get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE }).catch(undefinedIfGone);
+    const secret = await member.api.get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE }).catch(ignoreNotFound);
     return secret?.data?.["token"] ? secret.data : undefined;
   });
   if (!access)
@@ -176,7 +176,7 @@ export async function unjoin(clock: Clock, federation: ApiClient, name: string):
     throw new UsageError(`no cluster "${name}" has joined; there are: ${names}`);
   }
   await federation.delete(Clusters, name);
-  const isRemoved = await poll(clock, async () => ((await federation.get(Clusters, name).catch(undefinedIfGone)) ? undefined : true));
+  const isRemoved = await poll(clock, async () => ((await federation.get(Clusters, name).catch(ignoreNotFound)) ? undefined : true));
   if (isRemoved) await deleteOwned(federation, Secrets, { name, namespace: CREDENTIALS_NAMESPACE });
   return isRemoved === true;
 }

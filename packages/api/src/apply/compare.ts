@@ -1,6 +1,6 @@
 /** Finds the fields in which two objects differ. */
 import { jsonEqual } from "../json-equal.ts";
-import { hasSentOff, hasUnstoredInList, sentNullBytes, sentOff } from "../schema/as-sent.ts";
+import { hasSentDisabledFields, hasUnstoredInList, sentDisabledFields, sentNullBytes } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
 import { type FieldSet, memberWith } from "./field-set.ts";
@@ -43,13 +43,13 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   // Empty lists and objects have no children to compare. But an added or removed object still has the fields that Go serializes as null,
   // and one sent by a client may have fields behind a disabled feature gate.
   const isAddedOrRemoved = (before === undefined || after === undefined) && isObject(before ?? after);
-  const hasChildren = (isAddedOrRemoved && unsetNulls(shape).length > 0) || (isObject(after) && sentOff(after) !== undefined);
+  const hasChildren = (isAddedOrRemoved && unsetNulls(shape).length > 0) || (isObject(after) && sentDisabledFields(after) !== undefined);
   if (atomic || (isEmpty(before) && isEmpty(after) && !hasChildren)) {
     if (before === undefined) return { added: {} };
     if (after === undefined) return { removed: {} };
     // Upstream compares lists by their in-memory Go representation, where an empty list differs from the stored nil, and an unset quantity
     // from the stored "0". Fields behind a disabled feature gate aren't stored either. So sending any of these is always a change.
-    const hasUnstored = () => atomic && (hasUnstoredInList(after) || hasSentOff(after));
+    const hasUnstored = () => atomic && (hasUnstoredInList(after) || hasSentDisabledFields(after));
     return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
   const lists = Array.isArray(before) || Array.isArray(after);
@@ -92,7 +92,7 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
   };
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
   for (const name of sentNullBytes(after) ?? []) if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
-  const unused = isObject(after) ? sentOff(after) : undefined;
+  const unused = isObject(after) ? sentDisabledFields(after) : undefined;
   const isSent = (name: string) => isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
   if (isObject(before)) for (const name of Object.keys(before)) if (!isSent(name)) visit(name);
   if (unused) {

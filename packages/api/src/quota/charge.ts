@@ -8,7 +8,7 @@ import { inQuotaScopes } from "./scopes.ts";
 import { type QuotaTarget, resourcesUsage, usesQuotaResource } from "./usage.ts";
 
 /** If a quota counts one of these resources, every container must have a request or limit for it. */
-const MUST_NAME = new Set(["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"]);
+const REQUIRED_PER_CONTAINER = new Set(["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"]);
 
 /** Returns the names of the quota's resources that this object uses, or undefined if the quota doesn't apply to the object. */
 export function quotaResources(quota: ResourceQuota, target: QuotaTarget, object: KubeObject): string[] | undefined {
@@ -19,9 +19,9 @@ export function quotaResources(quota: ResourceQuota, target: QuotaTarget, object
 /** Returns the message "must specify limits.cpu for: a,b; …", or undefined if no container lacks a request or limit. */
 export function missingRequirements(names: readonly string[], target: QuotaTarget, object: KubeObject): string | undefined {
   if (target.group !== "" || target.resource !== "pods") return undefined;
-  const required = names.filter((name) => MUST_NAME.has(name));
+  const required = names.filter((name) => REQUIRED_PER_CONTAINER.has(name));
   const { spec } = object as Pod;
-  // If the pod has requests or limits as a whole, its containers need none.
+  // With pod-level resources, the containers need no requests or limits.
   if (required.length === 0 || !spec || hasPodLevelResources(spec)) return undefined;
   const missing = required
     .map((name) => ({ name, containers: containersWithout(name, [...spec.containers, ...(spec.initContainers ?? [])]) }))
@@ -47,7 +47,7 @@ export function usageDelta(usage: ResourceList, before: ResourceList): ResourceL
   return delta;
 }
 
-/** Returns the names of resources with a negative amount. Such amounts are refused, because they would make room in the quota. */
+/** Returns the names of resources with negative usage, which is rejected because it would free up quota. */
 export const negativeNames = (usage: ResourceList): string[] =>
   Object.entries(usage)
     .filter(([, amount]) => parseQuantity(amount).nanos < 0n)
@@ -79,7 +79,7 @@ export function overdrawQuota(used: ResourceList, delta: ResourceList): Resource
   return after;
 }
 
-/** Takes back the charge for a write that failed. */
+/** Reverts the charge for a failed write. */
 export function refundQuota(used: ResourceList, delta: ResourceList): ResourceList {
   const after = { ...used };
   for (const [resource, amount] of Object.entries(delta)) {

@@ -9,7 +9,7 @@ export const DEVICE_CLASS_PREFIX = "deviceclass.resource.kubernetes.io/";
 export const EXTENDED_RESOURCE_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 
 const CLASS_SUFFIX = ".deviceclass.resource.k8s.io/devices";
-/** The most devices that a claim can have. A request for all devices counts as this many, since nobody knows yet how many there are. */
+/** The maximum number of devices per claim. A request for all devices counts as this many, since the actual number isn't known yet. */
 const DEVICES_MAX = 32;
 
 export const isDeviceQuota = (name: string): boolean => name.endsWith(CLASS_SUFFIX);
@@ -35,8 +35,8 @@ export interface DeviceObjects {
 }
 
 /**
- * Returns a claim's devices under the names by which pods can ask for devices of the same classes, such as "requests.example.com/gpu". So
- * one quota limits both ways to get them.
+ * Returns a claim's devices under the extended resource names of their classes, such as "requests.example.com/gpu", so that one quota
+ * limits both ways of requesting them.
  */
 export function extendedUsage(claim: ResourceClaim, objects: DeviceObjects): ResourceList {
   const each = Object.entries(deviceUsage(claim)).flatMap(([name, count]) => {

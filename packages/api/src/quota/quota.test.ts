@@ -97,7 +97,7 @@ inScope(true, byClass("In", "high", "low"), { priorityClassName: "low" });
 inScope(false, byClass("NotIn", "low"), { priorityClassName: "low" });
 inScope(false, byClass("Exists"), {});
 
-test("a claim is in the scope of the classes that it asks for and has", () => {
+test("a claim is in the scope of its requested and current classes", () => {
   const claims = { group: "", resource: "persistentvolumeclaims" };
   const claim = { metadata: {}, spec: { volumeAttributesClassName: "gold" }, status: { currentVolumeAttributesClassName: "silver" } };
   const holds = (operator: string, values: string[], object: object = claim) => {
@@ -121,7 +121,7 @@ test("every container needs a request or limit for each resource that a quota co
   assert.equal(missingRequirements(names, PODS, whole as never), undefined);
 });
 
-test("a refusal names only the resources that exceed the quota", () => {
+test("a quota error names only the resources that exceed the quota", () => {
   assert.deepEqual(chargeQuota("q", { pods: "2", secrets: "9" }, { pods: "2", secrets: "1" }, { pods: "1", secrets: "1" }), {
     ok: false,
     message: "exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2",
@@ -155,7 +155,7 @@ test("usage never exceeds the hard limit, and a refund restores the old usage", 
   );
 });
 
-test("devices that a pod asks for as an extended resource are counted once, and a forged second claim is counted in full", () => {
+test("devices requested as an extended resource are counted once, and a forged second claim is counted in full", () => {
   const GPU = "example.com/gpu";
   const pod = { metadata: { name: "p", uid: "1" }, spec: containers([{ [GPU]: "2" }]) } as Pod;
   const claimOf = (name: string) => ({
@@ -174,7 +174,7 @@ test("devices that a pod asks for as an extended resource are counted once, and 
   assert.deepEqual([quotaUsage(PODS, pod, 0, devices)[`requests.${GPU}`], ...used], ["2", undefined, "2"]);
 });
 
-test("a pod that is being resized uses the most of what it wants, was given and still has", () => {
+test("a pod that is being resized uses the maximum of its desired, allocated and actual resources", () => {
   const cpu = (request: string, limit: string) => ({ requests: { cpu: request }, limits: { cpu: limit } });
   const told = [{ name: "c", allocatedResources: { cpu: "3" }, resources: cpu("2", "4") }];
   const main = (resources: object) => ({ containers: [{ name: "c", resources }] });

@@ -27,7 +27,7 @@ export function inQuotaScopes(quota: ResourceQuota, target: QuotaTarget, object:
   return target.resource === "pods" && requirements.every((one) => podInScope(one, object as Pod));
 }
 
-/** Whether a pod ends after some time, so that it is in the scope "Terminating". */
+/** Whether a pod has an active deadline, which puts it in the scope "Terminating". */
 export const isTerminating = ({ spec }: Pod): boolean => (spec?.activeDeadlineSeconds ?? -1) >= 0;
 
 function podInScope({ scopeName, operator, values = [] }: ScopeRequirement, pod: Pod): boolean {
@@ -58,7 +58,7 @@ function claimInScope({ scopeName, operator, values = [] }: ScopeRequirement, cl
   return (names.length > 0 ? names : [""]).some((name) => classMatches(operator, values, name));
 }
 
-/** Returns the VolumeAttributesClasses that a claim asks for, that it has, and that its volume is moving to. */
+/** Returns a claim's requested, current and target VolumeAttributesClasses. */
 export function attributesClassesOf({ spec, status }: PersistentVolumeClaim): string[] {
   const target = status?.modifyVolumeStatus?.targetVolumeAttributesClassName;
   const named = [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, target];

@@ -1,6 +1,6 @@
 /**
- * Computes how much one object uses of a ResourceQuota (upstream: pkg/quota/v1/evaluator/core). Admission charges the quota
- * by it, and the controller counts all objects again by it.
+ * Computes an object's ResourceQuota usage (upstream: pkg/quota/v1/evaluator/core). Admission uses it to charge the quota, and the
+ * controller to recalculate the total.
  */
 import { withHeldContainerResources } from "../kinds/core/pod/held-requests.ts";
 import { isPodTerminal } from "../kinds/core/pod/state.ts";
@@ -31,7 +31,7 @@ export const countName = ({ group, resource }: QuotaTarget): string => `count/${
 
 const isDeviceClaim = ({ group, resource }: QuotaTarget): boolean => group === "resource.k8s.io" && resource === "resourceclaims";
 
-/** Whether pods ask for a number of devices by this resource. */
+/** Whether pods request a number of devices through this resource. */
 const isDeviceResource = (name: string): boolean => isExtendedResourceName(name) || name.startsWith(DEVICE_CLASS_PREFIX);
 
 /** Returns how much the object uses of each resource in a quota. */
@@ -77,7 +77,7 @@ function isPodResource(name: string): boolean {
   return which === "requests" && (PLAIN_REQUESTS.has(rest) || rest.startsWith("hugepages-") || isDeviceResource(rest));
 }
 
-/** Returns a pod's usage. A pod that has ended, or whose grace period is over, counts as an object but uses nothing else. */
+/** Returns a pod's usage. A terminal pod, or one whose grace period has expired, counts as an object but uses nothing else. */
 function podUsage(pod: Pod, now_ms: number): ResourceList {
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
   const overdue =
@@ -85,7 +85,7 @@ function podUsage(pod: Pod, now_ms: number): ResourceList {
     deletionGracePeriodSeconds !== undefined &&
     now_ms > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
   if (isPodTerminal(pod) || overdue || !pod.spec) return {};
-  // A pod that is to shrink is charged for its former size until its containers have really shrunk.
+  // A pod that is being resized down is charged for its old size until the resize is actuated.
   return { pods: "1", ...computeUsage(withHeldContainerResources(pod)) };
 }
 
@@ -102,7 +102,7 @@ export function resourcesUsage(requests: ResourceList, limits: ResourceList): Re
   return usage;
 }
 
-/** Devices that a pod has asked for as extended resources are counted for the pod already, so its claim only adds what it has beyond them. */
+/** Devices requested as extended resources are already charged to the pod, so its claim only adds the excess. */
 function deviceClaimUsage(claim: ResourceClaim, now_ms: number, devices: DeviceObjects): ResourceList {
   const pod = podOfExtendedClaim(claim, devices);
   const counted = pod ? podUsage(pod, now_ms) : {};
@@ -130,16 +130,16 @@ function claimUsage(claim: PersistentVolumeClaim): ResourceList {
   const storageClass = claim.metadata.annotations?.[CLASS_ANNOTATION] ?? claim.spec?.storageClassName ?? "";
   const usage: ResourceList = { persistentvolumeclaims: "1" };
   if (storageClass !== "") usage[`${storageClass}${CLASS_SUFFIX}persistentvolumeclaims`] = "1";
-  // If an expansion was taken back, the volume may be larger than the claim asks for.
+  // If an expansion was reverted, the volume may be larger than the claim's request.
   const { storage } = maxResourceLists(claim.spec?.resources?.requests ?? {}, claim.status?.allocatedResources ?? {});
   if (storage === undefined) return usage;
-  const bytes = wholeBytes(storage);
+  const bytes = roundUpToBytes(storage);
   usage["requests.storage"] = bytes;
   if (storageClass !== "") usage[`${storageClass}${CLASS_SUFFIX}requests.storage`] = bytes;
   return usage;
 }
 
-function wholeBytes(text: string): string {
+function roundUpToBytes(text: string): string {
   const { nanos, format } = parseQuantity(text);
   const unit = 1_000_000_000n;
   return formatQuantity({ nanos: ((nanos + unit - 1n) / unit) * unit, format });

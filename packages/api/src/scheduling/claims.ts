@@ -21,11 +21,11 @@ export interface PodClaims {
 }
 
 /** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
-export function claimsOf(pod: Pod, book: VolumeCatalog): PodClaims | string {
+export function claimsOf(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;
   for (const { name, ephemeral } of claimNamesOf(pod)) {
-    const claim = book.claim(pod.metadata.namespace!, name);
+    const claim = catalog.claim(pod.metadata.namespace!, name);
     if (!claim) {
       return ephemeral
         ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
@@ -40,13 +40,13 @@ export function claimsOf(pod: Pod, book: VolumeCatalog): PodClaims | string {
       return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
     }
     if (isBound(claim)) claims.bound.push(claim);
-    else if (!claim.spec?.volumeName && waitsForPod(claim, book)) claims.waiting.push(claim);
+    else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog)) claims.waiting.push(claim);
     else immediate = true;
   }
   return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;
 }
 
-function waitsForPod(claim: PersistentVolumeClaim, book: VolumeCatalog): boolean {
+function waitsForFirstConsumer(claim: PersistentVolumeClaim, catalog: VolumeCatalog): boolean {
   const name = storageClassOf(claim);
-  return name !== undefined && book.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
+  return name !== undefined && catalog.storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
 }

@@ -2,7 +2,7 @@ import type { Pod } from "../index.ts";
 
 /** A disk that a pod names in its own spec, without a claim. */
 export interface InlineDisk {
-  /** Is the same for all volumes that mean this disk. */
+  /** Equal for all volumes that refer to this disk. */
   id: string;
   /** Whether the pod can use the disk together with other pods of its node, if these can, too. */
   shareable: boolean;
@@ -17,7 +17,7 @@ const disk = (shareable: boolean | undefined, ...names: unknown[]): InlineDisk =
 export function inlineDisksOf(pod: Pod): InlineDisk[] {
   return (pod.spec.volumes ?? []).flatMap(({ gcePersistentDisk: gce, awsElasticBlockStore: ebs, iscsi, rbd }) => {
     if (gce) return disk(gce.readOnly, "gce", gce.pdName);
-    // Not even readers can share a volume of EBS.
+    // EBS volumes can't be shared, even read-only.
     if (ebs) return disk(false, "ebs", ebs.volumeID);
     if (iscsi) return disk(iscsi.readOnly, "iscsi", iscsi.iqn);
     // One common monitor shows that two volumes are in the same Ceph cluster, so the image is listed once for each.

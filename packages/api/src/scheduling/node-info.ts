@@ -1,7 +1,7 @@
 import type { Node, Pod } from "../index.ts";
 import { type Amounts, addInto, allocatableOf, type PodAmounts, podAmounts } from "./resources.ts";
 
-/** A pod on a node, with its resource amounts, so that they are computed only once. */
+/** A pod on a node, with its precomputed resource amounts. */
 export interface PlacedPod {
   pod: Pod;
   amounts: PodAmounts;
@@ -62,9 +62,9 @@ export class NodeInfo {
   /** Returns a copy without some pods. Preemption uses it to find out what their removal would change. */
   without(keys: Iterable<string>): NodeInfo {
     const copy = new NodeInfo(this.node);
-    const gone = new Set(keys);
+    const removed = new Set(keys);
     for (const [key, placed] of this.pods) {
-      if (gone.has(key)) continue;
+      if (removed.has(key)) continue;
       copy.pods.set(key, placed);
       copy.count(placed, 1);
       if (this.nominated.has(key)) copy.nominated.add(key);

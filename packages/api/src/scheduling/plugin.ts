@@ -18,7 +18,7 @@ export type ClusterEvent =
   | "claims-changed"
   | "device-classes-changed";
 
-/** Gives plug-ins access to other objects than nodes and pods. */
+/** Gives plugins access to objects other than nodes and pods. */
 export interface Listers {
   services(namespace: string): Service[];
   replicaSet(namespace: string, name: string): ReplicaSet | undefined;
@@ -28,7 +28,7 @@ export interface Listers {
   volumes: VolumeCatalog;
 }
 
-/** The input for one scheduling decision. It doesn't change while the plug-ins run. */
+/** The input of one scheduling cycle. It doesn't change while the plugins run. */
 export interface Cycle<L extends Listers = Listers> {
   pod: Pod;
   amounts: PodAmounts;
@@ -44,12 +44,12 @@ export interface Rejection {
 }
 
 /**
- * What a filter throws if something is wrong with the pod's request itself, such as a broken expression. The pod then gets no node, not
- * even one that would accept it, because that would hide the mistake. It is tried again later.
+ * Thrown by a filter if the pod's request itself is invalid, such as a broken expression. The pod then isn't scheduled on any node, even a
+ * feasible one, because that would hide the error. It is retried later.
  */
 export class FilterError extends Error {}
 
-/** The part of a plug-in that examines one pod. All fields are optional. */
+/** A plugin's extension points for one pod's scheduling cycle. All are optional. */
 export interface Instance {
   /** Set if the pod cannot run on any node, with the reason. */
   refusal?: string;
@@ -58,8 +58,8 @@ export interface Instance {
   /** @throws FilterError */
   filter?(node: NodeInfo): Rejection | undefined;
   /**
-   * Called when no node fits, before preemption. It may give up something that keeps the pod from nodes, and then resolves to the text
-   * that tells users so. It returns undefined if there is nothing to do.
+   * Called when no node is feasible, before preemption. It may release something that blocks the pod, and then resolves to a message for
+   * users. Returns undefined if there is nothing to do.
    */
   postFilter?(): Promise<string> | undefined;
   /** Called once before `score` with all nodes that will be scored. It isn't called if at most one node fits. */
@@ -73,10 +73,10 @@ export interface Instance {
 
 type Begin<L extends Listers> = (cycle: Cycle<L>) => Instance;
 
-/** The interface of all plug-ins. Their order and weights are in the scheduler's plugins/index.ts. */
+/** The interface of all plugins. Their order and weights are in the scheduler's plugins/index.ts. */
 export interface Plugin<L extends Listers = Listers> {
   name: string;
-  /** Events after which a pod that this plug-in has rejected is tried again. */
+  /** Events that requeue a pod rejected by this plugin. */
   retryOn: readonly ClusterEvent[];
   begin: Begin<L>;
   /** Arguments that `pluginConfig` can set. They are validated against the schema and then passed to `apply`. */

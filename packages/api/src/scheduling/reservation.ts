@@ -1,11 +1,11 @@
-/** Something that a decision has reserved besides the node, such as volumes. */
+/** What a scheduling cycle has reserved besides the node, such as volumes. */
 export interface Reservation {
   /**
    * Completes the reservation before the pod is bound. If that is impossible, it releases the reservation and rejects.
    * @param signal aborts if the pod is preempted. A commit that waits for something should then fail with the signal's reason.
    */
   commit(signal: AbortSignal): Promise<void>;
-  /** Gives it up without a commit, because another reservation of the same decision has failed. */
+  /** Releases the reservation without committing, because another one in the same cycle failed. */
   release(): void;
 }
 

@@ -2,7 +2,7 @@ import type { NodeInfo } from "./node-info.ts";
 import type { Rejection } from "./plugin.ts";
 
 /**
- * Rejects a node without room for these requests or for another pod.
+ * Rejects a node with insufficient resources for these requests, or too many pods.
  * @param isDevice whether a DeviceClass offers the resource. If the node itself has none of it, DynamicResources decides instead
  */
 export function filterResources(

@@ -59,12 +59,12 @@ export class VolumeCatalog {
   attachments = (): VolumeAttachment[] => this.listers.attachments.list();
 
   /**
-   * Whether the driver can create a volume of this size for the node. Most drivers don't report their capacity, in which case the
-   * answer is true.
+   * Whether the driver has the capacity to provision a volume of this size for the node. True for drivers that don't report their capacity,
+   * which is most of them.
    */
   hasRoom(storageClass: StorageClass, size: string, node: Node): boolean {
     if (!this.listers.csiDrivers.get(storageClass.provisioner)?.spec?.storageCapacity) return true;
-    const fits = (most: string | undefined) => most !== undefined && compareQuantity(parseQuantity(most), parseQuantity(size)) >= 0;
+    const fits = (max: string | undefined) => max !== undefined && compareQuantity(parseQuantity(max), parseQuantity(size)) >= 0;
     return this.listers.capacities
       .list()
       .some(

@@ -1,10 +1,10 @@
 /**
- * Remembers the empty lists, maps and bytes of clients. Go's encoder leaves them out, so stored objects don't have them. But upstream's
- * messages show what the client sent: `{}` for an empty map, and `null` for none.
+ * Records the empty lists, maps and byte strings that clients send. Go's encoder omits them, so stored objects don't have them. But
+ * upstream's errors show what the client sent: `{}` for an empty map, and `null` for nil.
  */
 const empty = new WeakMap<object, Record<string, unknown>>();
 
-export function rememberEmpty(owner: object, name: string, value: unknown): void {
+export function recordEmpty(owner: object, name: string, value: unknown): void {
   const known = empty.get(owner);
   if (known) known[name] = value;
   else empty.set(owner, { [name]: value });
@@ -37,7 +37,7 @@ const hasOwnSentEmpties = (owner: object): boolean => Object.keys(empty.get(owne
 /** Remembers the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
 const nullBytes = new WeakMap<object, Set<string>>();
 
-export function rememberNullBytes(map: object, key: string): void {
+export function recordNullBytes(map: object, key: string): void {
   nullBytes.set(map, (nullBytes.get(map) ?? new Set<string>()).add(key));
 }
 
@@ -46,7 +46,7 @@ export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined => 
 /** Remembers the objects and maps in which a quantity was null or missing. It is stored as "0", which for upstream is another value. */
 const unsetQuantities = new WeakSet<object>();
 
-export function rememberUnsetQuantity(owner: object): void {
+export function recordUnsetQuantity(owner: object): void {
   unsetQuantities.add(owner);
 }
 
@@ -58,20 +58,21 @@ export function hasUnstoredInList(value: unknown, inList = false): boolean {
 }
 
 /**
- * Remembers fields whose feature is off. They are removed from the object at once, but as in upstream, who sent them owns them.
+ * Records fields behind a disabled feature gate. They are dropped from the object immediately but, as in upstream, their sender still owns
+ * them.
  */
 const off = new WeakMap<object, Record<string, unknown>>();
 
-export function rememberOff(owner: object, name: string, value: unknown): void {
+export function recordDisabledField(owner: object, name: string, value: unknown): void {
   off.set(owner, { ...off.get(owner), [name]: value });
 }
 
-export const sentOff = (owner: object): Record<string, unknown> | undefined => off.get(owner);
+export const sentDisabledFields = (owner: object): Record<string, unknown> | undefined => off.get(owner);
 
-/** Returns whether the client sent a field anywhere in the value whose feature is off. */
-export function hasSentOff(value: unknown): boolean {
+/** Returns whether the client sent a field behind a disabled feature gate anywhere in the value. */
+export function hasSentDisabledFields(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  return off.has(value) || Object.values(value).some(hasSentOff);
+  return off.has(value) || Object.values(value).some(hasSentDisabledFields);
 }
 
 /** Returns a list or a map of the object for a message. The members of maps are in the order of their names, as Go prints them. */

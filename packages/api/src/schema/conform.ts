@@ -10,7 +10,7 @@
 import { toBase64 } from "@flotilla/base";
 import { DEPTH_MAX, LIST_ITEMS_MAX, PROBLEMS_MAX, tooLarge } from "../limits.ts";
 import { roundedToMilli } from "../quantity.ts";
-import { rememberEmpty, rememberNullBytes, rememberOff, rememberUnsetQuantity } from "./as-sent.ts";
+import { recordDisabledField, recordEmpty, recordNullBytes, recordUnsetQuantity } from "./as-sent.ts";
 import { checkScalar, MISMATCH, ScalarError } from "./scalars.ts";
 import { type Field, goTypeName, isSchemaUnion, JSON_SCHEMA, type StructType, structOf, zeroOf } from "./schema.ts";
 
@@ -20,20 +20,20 @@ export class DecodeError extends Error {
 }
 
 export interface ConformResult {
-  /** Paths of unknown fields such as `spec.containers[0].foo`, in the order of the text. */
+  /** Paths of unknown fields such as `spec.containers[0].foo`, in document order. */
   unknown: string[];
-  /** The number of members in all objects. If the text has more, it has duplicates. */
+  /** The number of keys in all objects. If the source has more, it has duplicates. */
   keys: number;
 }
 
-/** Longer paths are cut in messages. */
+/** Longer paths are truncated in messages. */
 const PATH_CHARS_MAX = 2_048;
 
 type Tree = Record<string, unknown>;
 
 /**
- * @param converted whether the tree is the result of a strategic merge or an apply. Upstream converts such a tree instead of
- * decoding it, and then whole numbers that are too large for 32 bits lose their upper bits.
+ * @param converted whether the tree is the result of a strategic merge or an apply. Upstream converts such a tree instead of decoding it,
+ *   which truncates integers that overflow 32 bits.
  */
 export function conform(type: StructType, value: unknown, converted = false): ConformResult {
   const walk = new Walk(converted);
@@ -76,8 +76,8 @@ class Walk implements ConformResult {
         const value = this.value(type, field, tree[key]);
         this.fields.length = depth;
         if (value === undefined || field.off) {
-          if (value !== undefined) rememberOff(tree, key, value);
-          else if (isSentEmpty(field, tree[key])) rememberEmpty(tree, key, tree[key]);
+          if (value !== undefined) recordDisabledField(tree, key, value);
+          else if (isSentEmpty(field, tree[key])) recordEmpty(tree, key, tree[key]);
           delete tree[key];
         } else tree[key] = value;
       }
@@ -131,8 +131,8 @@ class Walk implements ConformResult {
     for (const key of keys) {
       this.path.push(key);
       const entry = value[key];
-      if (entry === null && field.scalar === "bytes") rememberNullBytes(value, key);
-      if (entry === null && field.scalar === "quantity") rememberUnsetQuantity(value);
+      if (entry === null && field.scalar === "bytes") recordNullBytes(value, key);
+      if (entry === null && field.scalar === "quantity") recordUnsetQuantity(value);
       if (field.container === "map-of-lists")
         value[key] = entry === null ? [] : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
       else value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);
@@ -148,7 +148,7 @@ class Walk implements ConformResult {
       this.struct(structOf(field.ref), value);
       return value;
     }
-    // Errors in bytes don't replace an earlier one, so they needn't be looked for.
+    // An error in a bytes field doesn't replace an earlier one, so skip the check.
     if (field.scalar === "bytes" && this.mismatched) return undefined;
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
     if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields") this.countKeys(value);
@@ -157,17 +157,17 @@ class Walk implements ConformResult {
       const checked = checkScalar(field.scalar!, cut ? Number(BigInt.asIntN(32, BigInt(value as number))) : value);
       if (checked === MISMATCH) {
         if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
-        const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && readsItself(field));
-        if (readsItself(field)) throw error();
+        const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && hasCustomUnmarshaler(field));
+        if (hasCustomUnmarshaler(field)) throw error();
         return this.refuse(error);
       }
       if (isSchemaUnion(field.scalar)) this.union(type, field, checked);
       return checked;
     } catch (error) {
       if (!(error instanceof ScalarError)) throw error;
-      const refused = () => new DecodeError(error.message);
-      if (field.scalar === "bytes") return this.refuse(refused);
-      throw refused();
+      const decodeError = () => new DecodeError(error.message);
+      if (field.scalar === "bytes") return this.refuse(decodeError);
+      throw decodeError();
     }
   }
 
@@ -180,8 +180,8 @@ class Walk implements ConformResult {
   }
 
   /**
-   * Remembers the error about a value of a wrong type. Go's decoder goes on after it, and an error of a type that reads itself, such as
-   * a quantity, counts more. Its converter stops at once.
+   * Records a type error. Go's decoder continues after one, and an error from a custom unmarshaler, such as Quantity's, takes precedence.
+   * Its converter stops immediately.
    * @param error is only called for the first one, because capturing a stack trace for each of 250,000 values takes seconds
    */
   private refuse(error: () => DecodeError): undefined {
@@ -203,7 +203,7 @@ class Walk implements ConformResult {
       else if (isObject(item)) this.struct(schema, item);
       (value as unknown[])[index] = item;
     }
-    // A union has a decoder of its own, so a wrong type in it ends the decoding at once.
+    // A union has a custom unmarshaler, so a type error in it aborts decoding immediately.
     if (this.mismatched) throw this.mismatched;
     this.mismatched = earlier;
     this.unknown.length = reported;
@@ -222,15 +222,15 @@ class Walk implements ConformResult {
     }
   }
 
-  private mismatch(type: StructType, value: unknown, wanted: string, alone = false): DecodeError {
-    const place = alone ? "value" : `struct field ${type.bare}.${this.fields.join(".")}`;
-    return new DecodeError(`json: cannot unmarshal ${jsonType(value, wanted)} into Go ${place} of type ${wanted}`);
+  private mismatch(type: StructType, value: unknown, wanted: string, withoutField = false): DecodeError {
+    const target = withoutField ? "value" : `struct field ${type.bare}.${this.fields.join(".")}`;
+    return new DecodeError(`json: cannot unmarshal ${jsonType(value, wanted)} into Go ${target} of type ${wanted}`);
   }
 }
 
-/** Types with a decoder of their own. Quantities and JSON schemas have one, too. */
-const READ_THEMSELVES: readonly unknown[] = ["intstr", "time", "microtime", "duration"];
-const readsItself = ({ scalar }: Field): boolean => READ_THEMSELVES.includes(scalar);
+/** Types with a custom unmarshaler. Quantities and JSON schemas have one too. */
+const CUSTOM_UNMARSHALERS: readonly unknown[] = ["intstr", "time", "microtime", "duration"];
+const hasCustomUnmarshaler = ({ scalar }: Field): boolean => CUSTOM_UNMARSHALERS.includes(scalar);
 
 /** Returns the value that Go decodes a null item to. */
 function emptyElement(field: Field): unknown {
@@ -244,7 +244,7 @@ function fillAlways(type: StructType, tree: Tree): void {
   for (const field of type.always) {
     if (tree[field.json] !== undefined) continue;
     tree[field.json] = field.ref === undefined ? zeroOf(field) : emptyStruct(structOf(field.ref));
-    if (field.scalar === "quantity") rememberUnsetQuantity(tree);
+    if (field.scalar === "quantity") recordUnsetQuantity(tree);
   }
 }
 

@@ -40,7 +40,7 @@ export function checkScalar(scalar: Scalar, value: unknown): unknown {
   return CHECKS[scalar](value);
 }
 
-/** Checks whole numbers beyond 2^53. One that was written as 1e18 becomes a bigint, too. */
+/** Checks integers beyond 2^53. One written as 1e18 becomes a bigint too. */
 function checkLong(value: unknown): unknown {
   if (typeof value === "bigint") return value;
   return Number.isInteger(value) && isInt64(BigInt(value as number)) ? wholeNumber(BigInt(value as number)) : MISMATCH;

@@ -53,7 +53,7 @@ export interface Field {
   readonly optional: boolean;
   /** Whether the field has Go's omitempty: zero values are not written, except for pointers. Some optional fields lack it. */
   readonly omitEmpty: boolean;
-  /** Whether the feature of this field is off by default in this version of Kubernetes. What clients send is removed silently. */
+  /** Whether the field's feature gate is disabled by default in this version of Kubernetes. If so, the field is dropped silently. */
   readonly off: boolean;
   readonly pointer: boolean;
   /** The type's own name, such as "core/v1.Protocol". Messages show it, and OpenAPI lists its enum values. */
@@ -103,7 +103,7 @@ type Raw = [json: string, type: string, proto: number, extra?: Extra];
 interface Package {
   types: Record<string, Raw[]>;
   enums: Record<string, string[]>;
-  /** Structs that have a single owner as a whole, such as references and selectors, whose parts mean nothing alone. */
+  /** Atomic structs, such as references and selectors, whose fields have no meaning on their own. */
   atomic: string[];
 }
 
@@ -127,8 +127,8 @@ function split(full: string): { home: string; bare: string } {
 export function findStruct(full: string): StructType | undefined {
   const present = compiled.get(full);
   if (present) return present;
-  const { home, bare } = split(full);
-  const found = loadPackage(home);
+  const { home: packageName, bare } = split(full);
+  const found = loadPackage(packageName);
   // Names come from clients, so a name such as "constructor" must not find a member that every JavaScript object has.
   if (!found || !Object.hasOwn(found.types, bare)) return undefined;
   const type = build(full, bare, found.types[bare]!.map(toField), found.atomic.includes(bare));
@@ -145,8 +145,8 @@ export function structOf(full: string): StructType {
 
 /** Returns the known values of a named string type. The list is empty if any value is allowed. */
 export function enumValues(alias: string): readonly string[] {
-  const { home, bare } = split(alias);
-  return loadPackage(home)?.enums[bare] ?? [];
+  const { home: packageName, bare } = split(alias);
+  return loadPackage(packageName)?.enums[bare] ?? [];
 }
 
 function toField([json, type, proto, extra = {}]: Raw): Field {
@@ -208,7 +208,7 @@ const ZEROS: Partial<Record<Scalar, string | number | boolean>> = {
   intstr: 0,
 };
 
-/** Returns what Go writes for a single value that nobody has set, or undefined if it writes null or nothing. */
+/** Returns the zero value that Go serializes for an unset scalar, or undefined if it writes null or omits it. */
 export const zeroOf = (field: Field): string | number | boolean | undefined => field.scalar && ZEROS[field.scalar];
 
 /** Returns the Go type for upstream's messages: "v1.PodSpec", "[]v1.Container", "map[string]string" or "int32". */
@@ -224,7 +224,7 @@ export function goTypeName(field: Field, inner = false): string {
 /** What upstream keeps in maps whose keys have a type of their own. */
 const QUALIFIED_KEYS = new Set<string | undefined>(["resource/v1.DeviceAttribute", "resource/v1.DeviceCapacity"]);
 
-/** Values that upstream reads with a decoder of their own have the name of what that decoder expects. */
+/** Types with a custom unmarshaler are named by the Go type that it expects. */
 const GO_NAMES: Partial<Record<Scalar, string>> = {
   bytes: "[]uint8",
   intstr: "int32",

@@ -3,10 +3,7 @@ import type { StructType } from "./schema.ts";
 /** What server-side apply accepts as a single value. "untyped" takes every scalar, as in quantities, times and port names. */
 export type ScalarShape = "string" | "numeric" | "boolean" | "untyped";
 
-/**
- * Says how server-side apply divides a field into parts that can belong to different managers. A value whose shape is `atomic`
- * has its own schema, but only one manager owns it as a whole.
- */
+/** Describes how server-side apply divides a field among managers. An `atomic` value has its own schema, but is owned as a unit. */
 export type Shape =
   | { kind: "scalar"; type: ScalarShape }
   | { kind: "struct"; type: StructType; atomic: boolean }

@@ -31,7 +31,7 @@ for (const [text, plain, micro] of TIMES) {
   });
 }
 
-test("errors show a text's bytes outside of ASCII as Go does", () => {
+test("errors escape non-ASCII bytes as Go does", () => {
   assert.throws(() => canonicalTime('é"', false), {
     message: /^parsing time "\\xc3\\xa9\\"" as .*: cannot parse "\\xc3\\xa9\\"" as "2006"$/,
   });

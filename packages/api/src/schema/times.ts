@@ -1,4 +1,4 @@
-/** Reads times of the API as Go's time.Parse does, with its messages. */
+/** Parses API timestamps like Go's time.Parse, with its error messages. */
 import { rfc3339, type Tuple } from "@flotilla/base";
 
 /** A part of a layout: its text in Go, the characters in front of it, and what it matches. */

@@ -25,7 +25,7 @@ function nullableOf(type: StructType): Nullable {
   if (!known) {
     const fields = [...type.fields.values()];
     const names = fields.filter((field) => unsetValue(field) === null).map(({ json }) => json);
-    // While a type that contains itself is examined, it counts as one that has such members.
+    // While a recursive type is being examined, assume that it has such fields.
     nullables.set(type, { names, inner: fields });
     const hasNulls = (field: Field): boolean => {
       if (field.ref === undefined) return false;

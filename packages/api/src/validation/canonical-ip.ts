@@ -1,7 +1,4 @@
-/**
- * Checks that addresses are in their canonical form, which fields newer than Kubernetes 1.31 require. Each address can be
- * written in only one way then, so programs can compare addresses as texts.
- */
+/** Checks that IPs are in canonical form, which fields newer than Kubernetes 1.31 require, so that they can be compared as strings. */
 import { formatIp, parseIp } from "@flotilla/base";
 import { cidrErrors, ipErrors } from "./ip.ts";
 

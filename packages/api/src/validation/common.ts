@@ -5,8 +5,8 @@ import { internalForm } from "../internal/form.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
 import { validateLabels } from "../meta/validate.ts";
 import { dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../names.ts";
-import { sameMeaning } from "../schema/same-meaning.ts";
 import { structOf } from "../schema/schema.ts";
+import { semanticEqual } from "../schema/semantic-equal.ts";
 import { dropUnset } from "../schema/unset.ts";
 import type { Int64, LabelSelector } from "../types.ts";
 
@@ -23,7 +23,10 @@ export function oneOf(field: string, value: string | undefined, supported: reado
   else if (!supported.includes(value)) errors.notSupported(field, value, supported);
 }
 
-/** Checks a field that may be absent, but not empty. Fields in which upstream can't tell the two apart have lost their empty text before. */
+/**
+ * Validates a field that may be absent, but not empty. Where upstream can't distinguish the two, the empty string was dropped during
+ * decoding.
+ */
 export function optionalOneOf(field: string, value: string | undefined, supported: readonly string[], errors: FieldErrors): void {
   if (value !== undefined && !supported.includes(value)) errors.notSupported(field, value, supported);
 }
@@ -35,10 +38,10 @@ export function immutable(field: string, value: unknown, old: unknown, errors: F
 /** The same for a value whose type is in version v1 called `type`. The message shows it in its internal form. */
 export function immutableStruct(type: string, field: string, value: object | undefined, old: unknown, errors: FieldErrors): void {
   if (jsonEqual(value, old)) return;
-  // Upstream's comparison doesn't tell an empty list from none. An update gets the old value without empty lists already.
+  // Upstream treats empty and nil lists as equal. On update, the old value already has no empty lists.
   const copy = cloneJson(value);
   if (copy) dropUnset(structOf(type), copy as Record<string, unknown>);
-  if (!sameMeaning(type, copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
+  if (!semanticEqual(type, copy, old)) errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
 }
 
 const OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"];

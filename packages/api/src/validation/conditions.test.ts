@@ -5,7 +5,7 @@ import { validateConditions } from "./conditions.ts";
 
 const GOOD = { type: "Ready", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z", reason: "AllWell", message: "" };
 
-test("a condition says since when it holds and why, and no type occurs twice", () => {
+test("a condition needs a transition time and a reason, and types are unique", () => {
   const problems = (...conditions: object[]) => {
     const errors = new FieldErrors();
     validateConditions(conditions, "c", errors);

@@ -7,8 +7,8 @@ export function atMostHundredPercent(field: string, value: IntOrString, amount: 
 }
 
 /**
- * Checks a value that is a number or a percentage such as "25%". Returns the number, or that percentage of 100. Other texts
- * are reported, and count as the number in them or as 0.
+ * Validates a number or a percentage such as "25%". Returns the number, or that percentage of 100. Other strings are reported, and count as
+ * the integer they hold or as 0.
  */
 export function countOrPercent(field: string, value: IntOrString | undefined, errors: FieldErrors): number {
   if (typeof value === "number") {

@@ -14,7 +14,7 @@ for (const [inner, outer, expected] of SUBSETS) {
   test(`${inner} within ${outer}: ${expected}`, () => assert.equal(isStrictSubset(parseCidr(inner)!, parseCidr(outer)!), expected));
 }
 
-const REFUSED: [check: (text: string) => string[], text: string, ...problems: string[]][] = [
+const REJECTED: [check: (text: string) => string[], text: string, ...problems: string[]][] = [
   [ipErrors, "10.0.0.1"],
   [ipErrors, "2001:0db8::0001"],
   [ipErrors, "010.0.0.1", "must not have leading 0s"],
@@ -28,4 +28,4 @@ const REFUSED: [check: (text: string) => string[], text: string, ...problems: st
   [cidrErrors, "::ffff:10.0.0.0/104", "must not have an IPv4-mapped IPv6 address"],
   [cidrErrors, "10.0.0.0/33", "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"],
 ];
-for (const [check, text, ...problems] of REFUSED) test(`${check.name} ${text}`, () => assert.deepEqual(check(text), problems));
+for (const [check, text, ...problems] of REJECTED) test(`${check.name} ${text}`, () => assert.deepEqual(check(text), problems));

@@ -1,4 +1,4 @@
-/** Warnings about selectors that name labels which nodes don't have any more. */
+/** Warnings for selectors that use deprecated node labels. */
 
 /** Labels that nodes had before Kubernetes 1.17. */
 const NODE_LABELS = new Map([

@@ -1,4 +1,4 @@
-/** Returns the indexes of the values that an earlier index has, too. Calling `indexOf` for each value would take quadratic time. */
+/** Returns the indexes of values that already occurred earlier. Calling `indexOf` for each value would be quadratic. */
 export function repeatedIndexes(values: readonly unknown[]): Set<number> {
   const seen = new Set<unknown>();
   const repeated = new Set<number>();

@@ -1,15 +1,15 @@
-/** Says that the binding of a claim is complete. */
+/** Marks a claim's binding as complete. */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-/** Says that the controller chose the volume, and not a person. Such a binding may be taken back. */
+/** Marks a binding as made by the controller, not by a user. Such a binding may be undone. */
 export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
-/** The scheduler writes the node here for which a volume has to be provisioned. */
+/** Set by the scheduler to the node for which the volume must be provisioned. */
 export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
-/** Names the provisioner that made a volume and has to remove it. */
+/** The provisioner that created a volume and must delete it. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
-/** Name the provisioner that has to make a claim's volume. Provisioners from before 1.23 read the second one. */
+/** The provisioner that must create a claim's volume. Provisioners from before 1.23 read the second annotation. */
 export const STORAGE_PROVISIONER = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"] as const;
 export const BETA_STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
-/** The provisioner of classes whose volumes are made by hand. */
+/** The provisioner of classes whose volumes are statically provisioned. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 /** The finalizer that keeps a deleted claim as long as pods use it. */
 export const CLAIM_FINALIZER = "kubernetes.io/pvc-protection";

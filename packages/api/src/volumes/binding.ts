@@ -19,7 +19,7 @@ export const storageCapacity = (volume: PersistentVolume): string => volume.spec
 export const defaultStorageClassOf = (classes: readonly StorageClass[]): StorageClass | undefined =>
   newestDefault(classes, DEFAULT_STORAGE_CLASS);
 
-/** Returns whether the volume's claimRef names the claim. If a person wrote it without a uid, only the name has to match. */
+/** Returns whether the volume's claimRef refers to the claim. If a user pre-bound it without a UID, only the name has to match. */
 export function isReservedFor(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const ref = volume.spec?.claimRef;
   if (!ref || ref.name !== claim.metadata.name || ref.namespace !== claim.metadata.namespace) return false;
@@ -54,7 +54,7 @@ const isLargeEnough = (volume: PersistentVolume, claim: PersistentVolumeClaim): 
 
 const attributesClassOf = ({ spec }: PersistentVolume | PersistentVolumeClaim): string => spec?.volumeAttributesClassName ?? "";
 
-/** Returns upstream's message why a claim can't have the volume that it asks for by name, or undefined if it can. */
+/** Returns upstream's message for why a claim can't bind to the volume that it names, or undefined if it can. */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (!isLargeEnough(volume, claim)) return "requested PV is too small";
@@ -65,9 +65,9 @@ export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolume
 }
 
 export interface MatchOptions {
-  /** The node of the pod. The scheduler asks for a certain node, and the binder for none. */
+  /** The pod's node. The scheduler passes one; the binder doesn't. */
   node?: Node;
-  /** Names of volumes that are promised to other claims. */
+  /** Names of volumes already chosen for other claims. */
   taken?: ReadonlySet<string>;
   /** Whether the class waits for the first consumer. Without a node, only a volume that is reserved for the claim fits then. */
   waits?: boolean;
@@ -97,18 +97,18 @@ export function findVolumeFor<V extends PersistentVolume>(
   const free = usable.filter(
     (volume) =>
       !volume.spec?.claimRef &&
-      isFresh(volume.status?.phase) &&
+      isAvailablePhase(volume.status?.phase) &&
       (storageClassOf(volume) ?? "") === (storageClassOf(claim) ?? "") &&
       (!claim.spec?.selector || matchesLabelSelector(claim.spec.selector, volume.metadata.labels)) &&
       (!node || isReachableFrom(volume, node)),
   );
-  return free.reduce<V | undefined>((best, volume) => (best && !isTighter(volume, best) ? best : volume), undefined);
+  return free.reduce<V | undefined>((best, volume) => (best && !isBetterFit(volume, best) ? best : volume), undefined);
 }
 
-/** Returns whether a volume is free by its phase. "Pending" means that the binder has not looked at it yet. */
-const isFresh = (phase = "Pending"): boolean => phase === "Available" || phase === "Pending";
+/** Returns whether a volume in this phase is available. "Pending" means that the binder hasn't synced it yet. */
+const isAvailablePhase = (phase = "Pending"): boolean => phase === "Available" || phase === "Pending";
 
-function isTighter(a: PersistentVolume, b: PersistentVolume): boolean {
+function isBetterFit(a: PersistentVolume, b: PersistentVolume): boolean {
   const [modesOfA, modesOfB] = [a, b].map(({ spec }) => spec?.accessModes?.length ?? 0) as [number, number];
   if (modesOfA !== modesOfB) return modesOfA < modesOfB;
   const order = compareQuantity(parseQuantity(storageCapacity(a)), parseQuantity(storageCapacity(b)));

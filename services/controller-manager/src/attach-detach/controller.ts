@@ -1,4 +1,4 @@
-import { isAlreadyExists, Nodes, undefinedIfGone, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import { ignoreNotFound, isAlreadyExists, Nodes, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
@@ -72,7 +72,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
 /** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
 async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: VolumeAttachment): Promise<void> {
   const name = attachment.metadata.name!;
-  const node = await client.get(Nodes, attachment.spec.nodeName).catch(undefinedIfGone);
+  const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
   if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
   await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }

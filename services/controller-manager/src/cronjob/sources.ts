@@ -1,4 +1,4 @@
-import { type CronJob, CronJobs, type Job, Jobs, type Stored, undefinedIfGone } from "@flotilla/api";
+import { type CronJob, CronJobs, ignoreNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
@@ -39,7 +39,7 @@ export class CronJobSources {
     const missing = new Set<string>();
     for (const { name, uid } of status?.active ?? []) {
       if (children.some((job) => job.metadata.uid === uid)) continue;
-      const found = await this.client.get(Jobs, name!, { namespace }).catch(undefinedIfGone);
+      const found = await this.client.get(Jobs, name!, { namespace }).catch(ignoreNotFound);
       if (found?.metadata.uid !== uid) missing.add(uid!);
     }
     return missing;

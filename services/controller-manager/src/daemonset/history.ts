@@ -1,4 +1,4 @@
-import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, type Stored, sameMeaning } from "@flotilla/api";
+import { type ControllerRevision, type DaemonSet, DaemonSets, type Pod, type Stored, semanticEqual } from "@flotilla/api";
 import { byRevision, holdsTemplate, newRevision, nextRevision, revisionData, templateOf } from "../shared/revisions.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
@@ -42,6 +42,6 @@ export function planHistory(set: DaemonSet, revisions: Stored<ControllerRevision
  */
 export function alikeHashes(set: DaemonSet, revisions: ControllerRevision[], pods: Pod[]): Set<string> {
   const running = new Set(pods.map(hashLabelOf));
-  const isAlike = (revision: ControllerRevision) => sameMeaning("core/v1.PodTemplateSpec", templateOf(revision), set.spec.template);
+  const isAlike = (revision: ControllerRevision) => semanticEqual("core/v1.PodTemplateSpec", templateOf(revision), set.spec.template);
   return new Set(revisions.filter((r) => running.has(hashLabelOf(r)) && isAlike(r)).flatMap((r) => hashLabelOf(r) ?? []));
 }

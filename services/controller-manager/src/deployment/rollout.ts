@@ -1,4 +1,4 @@
-import { type Deployment, type ReplicaSet, resolveFenceposts, type Stored, sameMeaning } from "@flotilla/api";
+import { type Deployment, type ReplicaSet, resolveFenceposts, type Stored, semanticEqual } from "@flotilla/api";
 import { sameTemplate } from "@flotilla/controller";
 import { DESIRED_REPLICAS, MAX_REPLICAS, numberAnnotation } from "./annotations.ts";
 
@@ -118,7 +118,7 @@ export class Rollout {
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
   const [has, wanted] = [withoutHash(set), withoutHash(deployment)];
   // A quantity that is only written in another way starts no rollout, just as it makes no new generation.
-  return sameTemplate(has, wanted) || sameMeaning("core/v1.PodTemplateSpec", has, wanted);
+  return sameTemplate(has, wanted) || semanticEqual("core/v1.PodTemplateSpec", has, wanted);
 }
 
 /** A Deployment's template has the label, too, if somebody has copied it from a pod or a ReplicaSet. */

@@ -1,4 +1,4 @@
-import { type KubeObject, type OwnerReference, type Stored, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, type KubeObject, type OwnerReference, type Stored } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { releasePatch, semanticEqual } from "@flotilla/controller";
@@ -56,7 +56,7 @@ async function remove({ client, log }: Ports, item: Item, propagationPolicy: "Fo
 
 /** Returns the object's current state from the server, or undefined if it is gone or another object has its name. */
 async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): Promise<Stored | undefined> {
-  const live = await client.get(type, name, { namespace }).catch(undefinedIfGone);
+  const live = await client.get(type, name, { namespace }).catch(ignoreNotFound);
   return live?.metadata.uid === uid ? live : undefined;
 }
 

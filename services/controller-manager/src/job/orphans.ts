@@ -1,4 +1,4 @@
-import { controllerOf, isOfType, type Job, Jobs, type Pod, type Stored, undefinedIfGone } from "@flotilla/api";
+import { controllerOf, ignoreNotFound, isOfType, type Job, Jobs, type Pod, type Stored } from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
@@ -35,7 +35,7 @@ export function startOrphanRelease(
     const { namespace } = pod.metadata;
     // If the Job is not in the cache, the server is asked, since the cache may be behind. A pod released too early would never be
     // counted.
-    const job = jobs.lister.get(owner.name, namespace) ?? (await client.get(Jobs, owner.name, { namespace }).catch(undefinedIfGone));
+    const job = jobs.lister.get(owner.name, namespace) ?? (await client.get(Jobs, owner.name, { namespace }).catch(ignoreNotFound));
     return job !== undefined && job.metadata.uid === owner.uid && (isManagedElsewhere(job) || !isFinished(job));
   }
 

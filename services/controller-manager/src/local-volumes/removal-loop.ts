@@ -1,4 +1,5 @@
 import {
+  ignoreNotFound,
   isAlreadyExists,
   type Node,
   Nodes,
@@ -7,7 +8,6 @@ import {
   type Pod,
   Pods,
   type Stored,
-  undefinedIfGone,
 } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
@@ -40,7 +40,7 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
       const { kind } = planRemoval(volume, helper, nodes.lister.list());
       if (kind === "none" || kind === "wait") return;
       // This deletes data for good. Our cache may be behind: somebody may want to keep the volume now, or its node may be new.
-      const live = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
+      const live = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       if (live?.metadata.uid !== volume.metadata.uid) return;
       await carryOut({ client, recorder }, live, helper, planRemoval(live, helper, (await client.list(Nodes)).items));
     },

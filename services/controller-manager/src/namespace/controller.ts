@@ -1,4 +1,4 @@
-import { APIServices, isConflict, isNotFound, type Namespace, Namespaces, Pods, type Stored, undefinedIfGone } from "@flotilla/api";
+import { APIServices, ignoreNotFound, isConflict, isNotFound, type Namespace, Namespaces, Pods, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -33,7 +33,7 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
       // While an extension server doesn't answer, its objects in this namespace are unknown, so the namespace must stay.
       const { types, stale } = await discoverExtensionTypes(readPath, apiServices.lister.list(), ["delete", "list"]);
       // Our cache may be behind. If a new namespace with the same name exists, its content must not be deleted.
-      const namespace = await client.get(Namespaces, name).catch(undefinedIfGone);
+      const namespace = await client.get(Namespaces, name).catch(ignoreNotFound);
       if (!namespace?.metadata.deletionTimestamp) return;
       if ((namespace.spec?.finalizers ?? []).length === 0) return;
       const { remaining, failures } = await empty(client, name, [...custom.all(), ...types]);
@@ -69,7 +69,7 @@ async function report(client: ApiClient, namespace: Stored<Namespace>, condition
   } catch (error) {
     if (isNotFound(error)) return undefined;
     if (isConflict(error)) {
-      const live = await client.get(Namespaces, namespace.metadata.name).catch(undefinedIfGone);
+      const live = await client.get(Namespaces, namespace.metadata.name).catch(ignoreNotFound);
       return live?.metadata.uid === namespace.metadata.uid ? live : undefined;
     }
     throw error;

@@ -1,5 +1,6 @@
 import {
   findVolumeFor,
+  ignoreNotFound,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
@@ -8,7 +9,6 @@ import {
   type StorageClass,
   StorageClasses,
   storageClassOf,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { OwnWrites } from "@flotilla/controller";
@@ -78,7 +78,7 @@ export class BindingSources {
     const phase = volume.status?.phase;
     let claim = this.claim(claimRefKey(volume));
     if (claim?.metadata.uid !== uid && phase !== "Released" && phase !== "Failed") {
-      claim = await this.client.get(PersistentVolumeClaims, name, { namespace }).catch(undefinedIfGone);
+      claim = await this.client.get(PersistentVolumeClaims, name, { namespace }).catch(ignoreNotFound);
     }
     return claim?.metadata.uid === uid ? claim : undefined;
   }

@@ -1,4 +1,4 @@
-import { type Pod, Pods, type ResourceClaim, ResourceClaims, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, type Pod, Pods, type ResourceClaim, ResourceClaims } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -49,7 +49,7 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
     const users = new Map<string, Pod>();
     for (const { apiGroup, resource, name, uid } of status?.reservedFor ?? []) {
       if (apiGroup || resource !== "pods" || pods.lister.get(name, namespace)?.metadata.uid === uid) continue;
-      const live = await client.get(Pods, name, { namespace }).catch(undefinedIfGone);
+      const live = await client.get(Pods, name, { namespace }).catch(ignoreNotFound);
       if (live) users.set(name, live);
     }
     return users;

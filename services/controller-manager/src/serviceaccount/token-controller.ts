@@ -1,4 +1,4 @@
-import { type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysAround, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -48,7 +48,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     const known = accounts.lister.get(name, namespace);
     const uid = secret.metadata.annotations?.[UID];
     if (name === "" || (known && (!uid || uid === known.metadata.uid))) return known;
-    return client.get(ServiceAccounts, name, { namespace }).catch(undefinedIfGone);
+    return client.get(ServiceAccounts, name, { namespace }).catch(ignoreNotFound);
   }
 
   async function unlist({ metadata: { name, namespace, annotations = {} } }: Secret): Promise<void> {

@@ -1,4 +1,5 @@
 import {
+  ignoreNotFound,
   isAlreadyExists,
   Nodes,
   type PersistentVolume,
@@ -7,7 +8,6 @@ import {
   SELECTED_NODE,
   StorageClasses,
   storageClassOf,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -77,7 +77,7 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       const cached = volumes.lister.get(name);
       if (!cached || planRemoval(cached) === "none") return;
       // This deletes data for good, and the cache may not show yet that somebody wants to keep the volume.
-      const volume = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
+      const volume = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       const removal = volume ? planRemoval(volume) : "none";
       if (removal === "none") return;
       if (removal === "let-go") return letGo(volume!);

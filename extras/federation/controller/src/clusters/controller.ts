@@ -1,5 +1,6 @@
 import {
   findCondition,
+  ignoreNotFound,
   isAlreadyExists,
   isApiError,
   jsonEqual,
@@ -8,7 +9,6 @@ import {
   Pods,
   replaceCondition,
   type Stored,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { type Cluster, type ClusterStatus, Clusters, ClusterTaintPolicies, Works } from "@flotilla/federation-api";
@@ -74,7 +74,7 @@ export function startClusterController(context: FederationContext): Reconciler {
       const member = members.get(name);
       // If the cluster can't be reached, it keeps what it has.
       if (member) await removeImports(member).catch(tolerateOutage);
-      await client.delete(Namespaces, worksNamespace(name)).catch(undefinedIfGone);
+      await client.delete(Namespaces, worksNamespace(name)).catch(ignoreNotFound);
       const left = finalizers.filter((one) => one !== CLUSTER_FINALIZER);
       if (left.length < finalizers.length)
         await client.update(Clusters, { ...cluster, metadata: { ...cluster.metadata, finalizers: left } });

@@ -1,4 +1,4 @@
-import { type KubeObject, Namespaces, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, type KubeObject, Namespaces } from "@flotilla/api";
 import { Reconciler } from "@flotilla/controller";
 import { Clusters, type Work, Works } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
@@ -31,7 +31,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
             spec: { workload: { manifests: [manifest] } },
           } as Work);
         } else if (!isWanted && present && !present.metadata.deletionTimestamp) {
-          await client.delete(Works, at.name, { namespace: at.namespace }).catch(undefinedIfGone);
+          await client.delete(Works, at.name, { namespace: at.namespace }).catch(ignoreNotFound);
         }
       }
     },

@@ -1,4 +1,4 @@
-import { findCondition, jsonEqual, undefinedIfGone } from "@flotilla/api";
+import { findCondition, ignoreNotFound, jsonEqual } from "@flotilla/api";
 import type { EventHandler, Informer } from "@flotilla/client";
 import { Reconciler, type Result } from "@flotilla/controller";
 import {
@@ -37,7 +37,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
       if (!object || object.metadata.deletionTimestamp) {
-        if (binding) await client.delete(bindingType(meta.namespace), binding.metadata.name, meta).catch(undefinedIfGone);
+        if (binding) await client.delete(bindingType(meta.namespace), binding.metadata.name, meta).catch(ignoreNotFound);
         return undefined;
       }
       const policy = choosePolicy(

@@ -2,6 +2,7 @@ import {
   CustomResourceDefinitions,
   type EndpointSlice,
   EndpointSlices,
+  ignoreNotFound,
   isAlreadyExists,
   isApiError,
   isConditionTrue,
@@ -10,7 +11,6 @@ import {
   type ResourceType,
   Services,
   type Stored,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
@@ -140,7 +140,7 @@ export async function removeImports({ access }: Member): Promise<void> {
 async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: Stored | undefined): Promise<void> {
   if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
   const { name, namespace, uid } = object.metadata;
-  await client.delete(type, name, { namespace: namespace!, preconditions: { uid } }).catch(undefinedIfGone);
+  await client.delete(type, name, { namespace: namespace!, preconditions: { uid } }).catch(ignoreNotFound);
 }
 
 function sourcesOf(members: readonly Member[], name: string, namespace: string, isReady: (cluster: string) => boolean): ServiceSource[] {

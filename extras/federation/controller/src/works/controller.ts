@@ -1,4 +1,4 @@
-import { JsonPatchError, jsonEqual, type KubeObject, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, JsonPatchError, jsonEqual, type KubeObject } from "@flotilla/api";
 import { objectKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import { ClusterOverridePolicies, Clusters, OverridePolicies, type Work, Works } from "@flotilla/federation-api";
@@ -29,7 +29,7 @@ export function startWorkController(context: FederationContext): Reconciler {
   const act = async ({ kind, work }: WorkAction): Promise<void> => {
     if (kind === "create") await client.create(Works, work);
     else if (kind === "update") await client.update(Works, work);
-    else await client.delete(Works, work.metadata.name!, { namespace: work.metadata.namespace! }).catch(undefinedIfGone);
+    else await client.delete(Works, work.metadata.name!, { namespace: work.metadata.namespace! }).catch(ignoreNotFound);
   };
   const controller = new Reconciler(context, {
     name: "work-controller",

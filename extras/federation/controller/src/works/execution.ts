@@ -1,12 +1,12 @@
 import {
   apiVersionOf,
+  ignoreNotFound,
   isApiError,
   isConditionTrue,
   jsonEqual,
   type KubeObject,
   type ResourceType,
   replaceCondition,
-  undefinedIfGone,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
@@ -126,7 +126,7 @@ class Executor {
     const at = namespace ? { namespace } : {};
     const { client } = member.access;
     // The cache may be stale, and the cluster may have replaced the object with one of its own.
-    const existing = await client.get(type, name, at).catch(undefinedIfGone);
+    const existing = await client.get(type, name, at).catch(ignoreNotFound);
     const isForeign = existing && !belongsTo(existing, key);
     // A namespace that the cluster has already is used as it is, and never adopted.
     if (isForeign && isNamespace(manifest)) return { live: existing };
@@ -193,13 +193,13 @@ async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work:
   if (!type) return;
   const { name = "", namespace } = manifest.metadata;
   const at = namespace ? { namespace } : {};
-  const live = await access.client.get(type, name, at).catch(undefinedIfGone);
+  const live = await access.client.get(type, name, at).catch(ignoreNotFound);
   if (!live || !belongsTo(live, work)) return;
   if (isDeletedWithWork(manifest, live, isLeaving)) {
     const preconditions = { uid: live.metadata.uid };
-    await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(undefinedIfGone);
+    await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(ignoreNotFound);
   } else {
-    await access.client.patch(type, name, { type: "merge", body: releasePatch(live) }, at).catch(undefinedIfGone);
+    await access.client.patch(type, name, { type: "merge", body: releasePatch(live) }, at).catch(ignoreNotFound);
   }
 }
 

@@ -1,4 +1,4 @@
-import { jsonEqual, type KubeObject, replaceCondition, undefinedIfGone } from "@flotilla/api";
+import { ignoreNotFound, jsonEqual, type KubeObject, replaceCondition } from "@flotilla/api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import { type AggregatedStatusItem, type ResourceBinding, type Work, Works } from "@flotilla/federation-api";
 import { bindingCaches, bindingType } from "../bindings.ts";
@@ -78,7 +78,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       const wanted = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !wanted || jsonEqual(object["status"] ?? {}, wanted)) return;
       const type = await templates.typeOf(binding.spec.resource);
-      await client.updateStatus(type!, { ...object, status: wanted }).catch(undefinedIfGone);
+      await client.updateStatus(type!, { ...object, status: wanted }).catch(ignoreNotFound);
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, ownKey);

@@ -4,7 +4,7 @@ import { ageColumn, column, defineResource, nameColumn } from "../../define.ts";
 import type { FieldErrors } from "../../field-error.ts";
 import { setMember } from "../../json-equal.ts";
 import { configKeyErrors } from "../../names.ts";
-import { rememberNullBytes, sentNullBytes } from "../../schema/as-sent.ts";
+import { recordNullBytes, sentNullBytes } from "../../schema/as-sent.ts";
 import { DecodeError, isObject } from "../../schema/conform.ts";
 import { immutable } from "../../validation/common.ts";
 import { decodedLength, validateImmutable } from "./config-map.ts";
@@ -86,7 +86,7 @@ function mergeStringData(secret: Secret): void {
   if (stringData === undefined) return;
   const nulls = [...(sentNullBytes(secret.data) ?? [])].filter((key) => !Object.hasOwn(stringData, key));
   secret.data = { ...secret.data };
-  for (const key of nulls) rememberNullBytes(secret.data, key);
+  for (const key of nulls) recordNullBytes(secret.data, key);
   for (const [key, text] of Object.entries(stringData)) {
     setMember(secret.data, key, toBase64(new TextEncoder().encode(text)));
   }

@@ -3,7 +3,7 @@ import { FieldErrors } from "../../field-error.ts";
 import { internalForm } from "../../internal/form.ts";
 import { jsonEqual } from "../../json-equal.ts";
 import { dns1123SubdomainErrors } from "../../names.ts";
-import { asSent, hasSentOff, isSent } from "../../schema/as-sent.ts";
+import { asSent, hasSentDisabledFields, isSent } from "../../schema/as-sent.ts";
 import { immutable } from "../../validation/common.ts";
 import { validateNodeSelector } from "../core/pod-spec/validation/affinity.ts";
 import { csiDriverName as driverName } from "../core/pod-spec/validation/volume-sources.ts";
@@ -29,7 +29,7 @@ export const resourceSlices = defineResource(ResourceSlices, {
   strategy: {
     tracksGeneration: true,
     // Upstream compares the slices before it drops fields behind disabled feature gates.
-    specChanged: ({ spec }, old) => !jsonEqual(spec, old.spec) || hasSentOff(spec),
+    specChanged: ({ spec }, old) => !jsonEqual(spec, old.spec) || hasSentDisabledFields(spec),
     prepareForCreate: (slice, { now_ms }) => stampTaints(slice, now_ms),
     prepareForUpdate: (slice, _old, { now_ms }) => stampTaints(slice, now_ms),
     validate,

@@ -41,24 +41,24 @@ function affinity(args: Args): Plugin["begin"] {
   return (cycle) => {
     const { pod, nodes, listers } = cycle;
     const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-    const near = terms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
-    const far = terms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
-    const refused = refusedDomains(cycle);
+    const affinityTerms = terms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
+    const antiAffinityTerms = terms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
+    const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
-    if (near.length + far.length + refused.size > 0) {
-      // A pod that is only nominated may never arrive, so it can keep others away, but nobody can rely on it.
-      const isPartner = (other: Pod) => Boolean(other.spec.nodeName) && near.every((t) => t.matches(other));
-      const nearDomains = near.map((term) => domainsWith(nodes, term.key, isPartner));
-      const farDomains = far.map((term) => domainsWith(nodes, term.key, (other) => term.matches(other)));
+    if (affinityTerms.length + antiAffinityTerms.length + excluded.size > 0) {
+      // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy affinity.
+      const satisfiesAffinity = (other: Pod) => Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other));
+      const affinityDomains = affinityTerms.map((term) => domainsWith(nodes, term.key, satisfiesAffinity));
+      const antiAffinityDomains = antiAffinityTerms.map((term) => domainsWith(nodes, term.key, (other) => term.matches(other)));
       // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
-      const first = nearDomains.every((d) => d.size === 0) && near.every((t) => t.matches(pod));
+      const first = affinityDomains.every((d) => d.size === 0) && affinityTerms.every((t) => t.matches(pod));
       instance.filter = (node) => {
-        const missing = near.some((t) => !(t.key in node.labels));
-        const alone = near.some((t, i) => !nearDomains[i]?.has(domainOf(node, t.key) ?? ""));
-        if (missing || (alone && !first)) return reject("node(s) didn't match pod affinity rules", true);
-        if (far.some((t, i) => farDomains[i]?.has(domainOf(node, t.key) ?? "")))
+        const missing = affinityTerms.some((t) => !(t.key in node.labels));
+        const unmatched = affinityTerms.some((t, i) => !affinityDomains[i]?.has(domainOf(node, t.key) ?? ""));
+        if (missing || (unmatched && !first)) return reject("node(s) didn't match pod affinity rules", true);
+        if (antiAffinityTerms.some((t, i) => antiAffinityDomains[i]?.has(domainOf(node, t.key) ?? "")))
           return reject("node(s) didn't match pod anti-affinity rules");
-        for (const domain of refused) {
+        for (const domain of excluded) {
           if (domainOf(node, domain.slice(0, domain.indexOf("="))) === domain) {
             return reject("node(s) didn't satisfy existing pods anti-affinity rules");
           }
@@ -104,7 +104,7 @@ function domainsWith(nodes: readonly NodeInfo[], key: string, matches: (pod: Pod
 }
 
 /** Returns the domains with pods whose required anti-affinity excludes this pod. */
-function refusedDomains({ pod, nodes, listers }: Cycle): Set<string> {
+function existingAntiAffinityDomains({ pod, nodes, listers }: Cycle): Set<string> {
   const domains = new Set<string>();
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
@@ -129,14 +129,14 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
     const domain = domainOf(node, key);
     if (domain !== undefined) domains.set(domain, (domains.get(domain) ?? 0) + weight);
   };
-  const own = wishes(pod, listers);
-  // The setting only spares the work for pods without preferences of their own.
+  const own = preferredTerms(pod, listers);
+  // The setting only skips the work for pods without preferred terms of their own.
   if (args.ignorePreferredTermsOfExistingPods && own.length === 0) return domains;
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
       for (const { term, weight } of own) if (term.matches(other)) add(node, term.key, weight);
       if (!other.spec.affinity) continue;
-      for (const { term, weight } of wishes(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
+      for (const { term, weight } of preferredTerms(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
       const hard = terms(other.spec.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
       for (const term of hard) if (term.matches(pod)) add(node, term.key, args.hardPodAffinityWeight);
     }
@@ -144,13 +144,13 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
   return domains;
 }
 
-function wishes(pod: Pod, listers: Listers): { term: Term; weight: number }[] {
+function preferredTerms(pod: Pod, listers: Listers): { term: Term; weight: number }[] {
   const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-  const near = podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  const far = podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  const affinityTerms = podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  const antiAffinityTerms = podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   return [
-    ...near.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: w.weight })),
-    ...far.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: -w.weight })),
+    ...affinityTerms.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: w.weight })),
+    ...antiAffinityTerms.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: -w.weight })),
   ];
 }
 

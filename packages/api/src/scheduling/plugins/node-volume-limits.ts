@@ -9,17 +9,17 @@ import type { VolumeCatalog } from "../volume-catalog.ts";
 export const nodeVolumeLimits: Plugin = {
   name: "NodeVolumeLimits",
   retryOn: ["node-added", "node-changed", "pod-removed", "volumes-changed"],
-  begin({ pod, listers: { volumes: book } }) {
-    const wanted = volumesByDriver([pod], book);
+  begin({ pod, listers: { volumes: catalog } }) {
+    const wanted = volumesByDriver([pod], catalog);
     if (wanted.size === 0) return {};
-    const attached = attachedByNode(book);
+    const attached = attachedByNode(catalog);
     return {
       filter(node) {
-        const limits = (book.csiNode(node.name)?.spec?.drivers ?? []).filter(
+        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).filter(
           ({ name, allocatable }) => wanted.has(name) && allocatable?.count !== undefined,
         );
         if (limits.length === 0) return undefined;
-        const present = volumesByDriver(podsOn(node), book);
+        const present = volumesByDriver(podsOn(node), catalog);
         const over = limits.some(({ name, allocatable }) => {
           const held = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
           const before = new Set([...(present.get(name) ?? []), ...held]);
@@ -32,11 +32,13 @@ export const nodeVolumeLimits: Plugin = {
   },
 };
 
-/** Returns the attached volumes of each node. A volume keeps its place after its pod has gone, until the driver has detached it. */
-function attachedByNode(book: VolumeCatalog): Map<string, { driver: string; handle: string }[]> {
+/**
+ * Returns the attached volumes of each node. A volume counts toward the limit after its pod is deleted, until the driver has detached it.
+ */
+function attachedByNode(catalog: VolumeCatalog): Map<string, { driver: string; handle: string }[]> {
   const found = new Map<string, { driver: string; handle: string }[]>();
-  for (const { spec } of book.attachments()) {
-    const handle = book.volume(spec.source.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
+  for (const { spec } of catalog.attachments()) {
+    const handle = catalog.volume(spec.source.persistentVolumeName ?? "")?.spec?.csi?.volumeHandle;
     if (handle === undefined) continue;
     getOrInsert(found, spec.nodeName, () => []).push({ driver: spec.attacher, handle });
   }
@@ -49,17 +51,17 @@ const podsOn = (node: NodeInfo): Pod[] => [...node.pods.values()].map(({ pod }) 
  * Returns the volumes of the pods by driver. A volume that several pods share is counted once, and one that doesn't exist yet is
  * identified by its claim.
  */
-function volumesByDriver(pods: readonly Pod[], book: VolumeCatalog): Map<string, Set<string>> {
+function volumesByDriver(pods: readonly Pod[], catalog: VolumeCatalog): Map<string, Set<string>> {
   const found = new Map<string, Set<string>>();
   const add = (driver: string, volume: string) => found.set(driver, (found.get(driver) ?? new Set()).add(volume));
   for (const pod of pods) {
     const namespace = pod.metadata.namespace!;
     for (const { name } of claimNamesOf(pod)) {
-      const claim = book.claim(namespace, name);
-      const volume = book.volume(claim?.spec?.volumeName ?? "");
+      const claim = catalog.claim(namespace, name);
+      const volume = catalog.volume(claim?.spec?.volumeName ?? "");
       if (volume?.spec?.csi) add(volume.spec.csi.driver, volume.spec.csi.volumeHandle);
       else if (claim && !volume) {
-        const provisioner = book.storageClass(storageClassOf(claim) ?? "")?.provisioner;
+        const provisioner = catalog.storageClass(storageClassOf(claim) ?? "")?.provisioner;
         if (provisioner) add(provisioner, `${namespace}/${name}`);
       }
     }

@@ -149,7 +149,7 @@ function countOn(node: NodeInfo, pod: Pod, matcher: LabelMatcher): number {
   return count;
 }
 
-function takesPart(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
+function matchesInclusionPolicies(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
   if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec, node.node)) return false;
   return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
 }
@@ -159,19 +159,19 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
   const states = constraints.map((constraint) => {
     const domains = new Map<string, number>();
     for (const node of counted) {
-      if (!takesPart(node, constraint, pod)) continue;
+      if (!matchesInclusionPolicies(node, constraint, pod)) continue;
       const domain = node.labels[constraint.key]!;
       domains.set(domain, (domains.get(domain) ?? 0) + countOn(node, pod, constraint.matcher));
     }
-    const least = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
+    const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const self = constraint.matcher.matches(pod.metadata.labels) ? 1 : 0;
-    return { constraint, domains, least, self };
+    return { constraint, domains, least: minCount, self };
   });
   return (node) => {
-    for (const { constraint, domains, least, self } of states) {
+    for (const { constraint, domains, least: minCount, self } of states) {
       const domain = node.labels[constraint.key];
       if (domain === undefined) return reject("node(s) didn't match pod topology spread constraints (missing required label)", true);
-      const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(least) ? least : 0);
+      const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(minCount) ? minCount : 0);
       if (skew > constraint.maxSkew) return reject("node(s) didn't match pod topology spread constraints");
     }
     return undefined;
@@ -200,7 +200,7 @@ function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "bef
   };
 }
 
-/** Tells how crowded a node's domain is by one constraint. */
+/** Scores how crowded a node's domain is under one constraint. */
 type Crowding = (node: NodeInfo) => number;
 
 /**
@@ -216,7 +216,7 @@ function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo
   const counts = new Map<string | undefined, number>(scored.map(({ labels }) => [labels[key], 0]));
   for (const node of counted) {
     const domain = node.labels[key];
-    if (domain === undefined || !counts.has(domain) || !takesPart(node, constraint, pod)) continue;
+    if (domain === undefined || !counts.has(domain) || !matchesInclusionPolicies(node, constraint, pod)) continue;
     counts.set(domain, (counts.get(domain) ?? 0) + countOn(node, pod, matcher));
   }
   return ({ labels }) => (key in labels ? crowding(counts.get(labels[key]) ?? 0, counts.size) : 0);

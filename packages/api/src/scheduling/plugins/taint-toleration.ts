@@ -10,7 +10,7 @@ export const taintToleration: Plugin = {
     return {
       filter({ node }) {
         const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
-        // Upstream doesn't name the taints any more, because whoever sees the pod may not be allowed to see nodes.
+        // Upstream no longer names the taints, because a user who can read the pod may not be allowed to read nodes.
         return taint && reject("node(s) had untolerated taint(s)", true);
       },
       score: ({ node }) =>

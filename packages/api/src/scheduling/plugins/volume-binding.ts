@@ -16,72 +16,68 @@ import { type Plugin, type Rejection, reject } from "../plugin.ts";
 import type { VolumeCatalog, VolumeChoice } from "../volume-catalog.ts";
 
 const NO_VOLUME = "node(s) didn't find available persistent volumes to bind";
-const OUT_OF_REACH = "node(s) didn't match PersistentVolume's node affinity";
+const NODE_AFFINITY_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 
 /**
- * Allows nodes on which the pod's volumes are available or can be created. Claims that wait for their first pod are bound for the
- * chosen node.
+ * Allows nodes on which the pod's volumes are available or can be provisioned. WaitForFirstConsumer claims are bound for the chosen node.
  */
 export const volumeBinding: Plugin = {
   name: "VolumeBinding",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
-  begin({ pod, listers: { volumes: book } }) {
-    const claims = claimsOf(pod, book);
+  begin({ pod, listers: { volumes: catalog } }) {
+    const claims = claimsOf(pod, catalog);
     if (typeof claims === "string") return { refusal: claims };
     const { bound, waiting } = claims;
     if (bound.length + waiting.length === 0) return {};
     return {
       filter(node) {
-        const choice = choose(waiting, node, book);
-        const reasons = [...boundReasons(bound, node, book), ...("reasons" in choice ? choice.reasons : [])];
+        const choice = choose(waiting, node, catalog);
+        const reasons = [...boundReasons(bound, node, catalog), ...("reasons" in choice ? choice.reasons : [])];
         return reasons.length > 0 ? { reasons, unresolvable: true } : undefined;
       },
       reserve(node) {
-        const choice = choose(waiting, node, book);
-        return "reasons" in choice || waiting.length === 0 ? undefined : book.reserve?.(choice, pod, node);
+        const choice = choose(waiting, node, catalog);
+        return "reasons" in choice || waiting.length === 0 ? undefined : catalog.reserve?.(choice, pod, node);
       },
     };
   },
 };
 
-/** Tells why the node cannot use the volumes of bound claims. As upstream, only the first such claim gives a reason. */
-function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeCatalog): string[] {
+/** Returns why the node cannot use the volumes of bound claims. As in upstream, only the first such claim gives a reason. */
+function boundReasons(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalog: VolumeCatalog): string[] {
   for (const claim of claims) {
-    const volume = book.volume(claim.spec.volumeName!);
+    const volume = catalog.volume(claim.spec.volumeName!);
     if (!volume) return [MISSING];
-    if (!isReachableFrom(volume, node.node)) return [OUT_OF_REACH];
+    if (!isReachableFrom(volume, node.node)) return [NODE_AFFINITY_CONFLICT];
   }
   return [];
 }
 
-/**
- * Chooses existing volumes for the claims on this node, smallest claim first. For the remaining claims, new volumes must be
- * created.
- */
-function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, book: VolumeCatalog): VolumeChoice | Rejection {
+/** Matches existing volumes to the claims on this node, smallest claim first. The remaining claims need dynamic provisioning. */
+function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalog: VolumeCatalog): VolumeChoice | Rejection {
   const taken = new Set<string>();
   const choice = { bindings: [] as VolumeChoice["bindings"][number][], provisions: [] as PersistentVolumeClaim[] };
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>
     compareQuantity(parseQuantity(storageRequest(a)), parseQuantity(storageRequest(b)));
   for (const claim of claims.toSorted(bySize)) {
-    const promised = book.nodeOf(claim);
-    if (promised !== undefined && promised !== node.name) return reject(NO_VOLUME, true);
-    const volume = promised === undefined ? findVolumeFor(claim, book.volumesFor(claim), { node: node.node, taken }) : undefined;
+    const selectedNode = catalog.nodeOf(claim);
+    if (selectedNode !== undefined && selectedNode !== node.name) return reject(NO_VOLUME, true);
+    const volume = selectedNode === undefined ? findVolumeFor(claim, catalog.volumesFor(claim), { node: node.node, taken }) : undefined;
     if (volume) {
       taken.add(volume.metadata.name!);
       choice.bindings.push({ claim, volume });
       continue;
     }
-    const storageClass = book.storageClass(storageClassOf(claim) ?? "");
-    if (!storageClass || !canBeMade(storageClass, node)) return reject(NO_VOLUME, true);
-    if (!book.hasRoom(storageClass, storageRequest(claim), node.node)) return reject("node(s) did not have enough free storage", true);
+    const storageClass = catalog.storageClass(storageClassOf(claim) ?? "");
+    if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
+    if (!catalog.hasRoom(storageClass, storageRequest(claim), node.node)) return reject("node(s) did not have enough free storage", true);
     choice.provisions.push(claim);
   }
   return choice;
 }
 
-function canBeMade(storageClass: StorageClass, node: NodeInfo): boolean {
+function canProvision(storageClass: StorageClass, node: NodeInfo): boolean {
   if (storageClass.provisioner === NO_PROVISIONER) return false;
   const terms = storageClass.allowedTopologies ?? [];
   const allows = ({ matchLabelExpressions = [] }: (typeof terms)[number]) =>

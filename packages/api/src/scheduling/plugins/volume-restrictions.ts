@@ -6,8 +6,8 @@ const NO_DISK = "node(s) had no available disk";
 const IN_USE = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
 
 /**
- * Ensures that the pods of a node don't get in each other's way on a disk that they name directly, and that a claim with the access
- * mode ReadWriteOncePod is used by only one pod in the whole cluster.
+ * Rejects nodes where the pod would conflict with another pod on an inline disk, and ensures that a ReadWriteOncePod claim is used by only
+ * one pod in the cluster.
  */
 export const volumeRestrictions: Plugin = {
   name: "VolumeRestrictions",
@@ -25,11 +25,11 @@ export const volumeRestrictions: Plugin = {
   },
 };
 
-function isExclusiveClaimInUse({ pod, nodes, listers: { volumes: book } }: Cycle): boolean {
+function isExclusiveClaimInUse({ pod, nodes, listers: { volumes: catalog } }: Cycle): boolean {
   const { namespace } = pod.metadata;
   const exclusive = claimNamesOf(pod)
     .map(({ name }) => name)
-    .filter((name) => book.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
+    .filter((name) => catalog.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   if (exclusive.length === 0) return false;
   return nodes.some((node) =>
     [...node.pods.values()].some(

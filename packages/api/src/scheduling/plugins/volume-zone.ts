@@ -15,12 +15,12 @@ const successorOf = (label: string) => label.replace("failure-domain.beta.", "to
 export const volumeZone: Plugin = {
   name: "VolumeZone",
   retryOn: ["node-added", "node-changed", "volumes-changed"],
-  begin({ pod, listers: { volumes: book } }) {
+  begin({ pod, listers: { volumes: catalog } }) {
     const volumes = claimNamesOf(pod).flatMap(({ name, ephemeral }) => {
-      const volumeName = book.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
-      return volumeName ? [{ volumeName, ephemeral, volume: book.volume(volumeName) }] : [];
+      const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
+      return volumeName ? [{ volumeName, ephemeral, volume: catalog.volume(volumeName) }] : [];
     });
-    // As upstream, the missing volume of an ephemeral claim is reported by the plug-in VolumeBinding instead.
+    // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
     if (missing) return { refusal: `persistentvolume "${missing.volumeName}" not found` };
     const wanted = volumes.flatMap(({ volume }) => {
@@ -32,8 +32,8 @@ export const volumeZone: Plugin = {
       filter(node) {
         // Nodes without these labels belong to a cluster with a single zone.
         if (!LABELS.some((label) => label in node.labels)) return undefined;
-        const away = wanted.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
-        return away ? reject("node(s) had no available volume zone", true) : undefined;
+        const zoneConflict = wanted.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
+        return zoneConflict ? reject("node(s) had no available volume zone", true) : undefined;
       },
     };
   },

@@ -1,6 +1,6 @@
 import { applyOperations, cloneJson, JsonPatchError, type KubeObject, mergeConfiguration, type ResourceDefinition } from "@flotilla/api";
 import { toJson, type Value } from "@flotilla/cel";
-import { misplaced, type PatchType } from "@flotilla/kube-cel";
+import { type PatchType, typeNameErrors } from "@flotilla/kube-cel";
 
 /**
  * Applies the result of a mutation's expression to an object, and returns the changed object.
@@ -9,7 +9,7 @@ import { misplaced, type PatchType } from "@flotilla/kube-cel";
 export function patched(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
   // This comes first, because it refuses values that are too large to visit.
   const json = toJson(value);
-  const wrong = misplaced(value);
+  const wrong = typeNameErrors(value);
   if (wrong.length > 0) throw new Error(`type mismatch: ${wrong.join("\n")}`);
   // The patch may contain parts of the request's own object. They are copied, so that they don't change together with the object.
   const patch = cloneJson(json) as object;

@@ -1,6 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, statusSubresource } from "../../../define.ts";
 import { annotatedNumber } from "../../../meta/annotations.ts";
-import { sameMeaning } from "../../../schema/same-meaning.ts";
+import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { immutable } from "../../../validation/common.ts";
 import { formatLabels } from "../../cells.ts";
 import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
@@ -64,7 +64,7 @@ export const daemonSets = defineResource(DaemonSets, {
       setTemplateGeneration(set, Number.isSafeInteger(given) && given > 1 ? given : 1);
     },
     prepareForUpdate(set, old) {
-      const isSame = sameMeaning("core/v1.PodTemplateSpec", set.spec?.template, old.spec?.template);
+      const isSame = semanticEqual("core/v1.PodTemplateSpec", set.spec?.template, old.spec?.template);
       setTemplateGeneration(set, templateGeneration(old) + (isSame ? 0 : 1));
     },
     validate: validateDaemonSet,

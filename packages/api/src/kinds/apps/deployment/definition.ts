@@ -1,6 +1,6 @@
 import { ageColumn, column, defineResource, nameColumn, scaleSubresource, statusSubresource } from "../../../define.ts";
 import { jsonEqual } from "../../../json-equal.ts";
-import { sameMeaning } from "../../../schema/same-meaning.ts";
+import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { immutable } from "../../../validation/common.ts";
 import { defaultPodTemplate } from "../../core/pod-spec/defaults.ts";
 import { workloadWarnings } from "../../core/pod-spec/warnings/index.ts";
@@ -46,7 +46,7 @@ export const deployments = defineResource(Deployments, {
   strategy: {
     tracksGeneration: true,
     specChanged: (deployment, old) =>
-      !sameMeaning("apps/v1.DeploymentSpec", deployment.spec, old.spec) ||
+      !semanticEqual("apps/v1.DeploymentSpec", deployment.spec, old.spec) ||
       !jsonEqual(deployment.metadata.annotations, old.metadata.annotations),
     validate: validateDeployment,
     validateUpdate: (deployment, old, errors) => immutable("spec.selector", deployment.spec?.selector, old.spec?.selector, errors),

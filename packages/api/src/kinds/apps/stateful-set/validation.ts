@@ -3,7 +3,7 @@
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
 import { dns1123LabelErrors } from "../../../names.ts";
-import { sameMeaning } from "../../../schema/same-meaning.ts";
+import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { nonNegative, optionalOneOf } from "../../../validation/common.ts";
 import { validateClaimSpec } from "../../core/persistent-volume-claim/validation.ts";
 import { notDecremented, validateSelectorAndTemplate } from "../../core/workload/validation.ts";
@@ -82,7 +82,7 @@ export function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, er
   const restored = { ...set.spec };
   const all = [...MUTABLE, ...MUTABLE_LAST];
   for (const field of all) Object.assign(restored, { [field]: old.spec?.[field] });
-  if (sameMeaning("apps/v1.StatefulSetSpec", restored, old.spec)) return;
+  if (semanticEqual("apps/v1.StatefulSetSpec", restored, old.spec)) return;
   const names = `${all
     .slice(0, -1)
     .map((name) => `'${name}'`)

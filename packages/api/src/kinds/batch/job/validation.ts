@@ -6,7 +6,7 @@ import { jsonEqual } from "../../../json-equal.ts";
 import { isConditionTrue } from "../../../meta/conditions.ts";
 import { byteLength, dns1123LabelErrors } from "../../../names.ts";
 import { asSent } from "../../../schema/as-sent.ts";
-import { sameMeaning } from "../../../schema/same-meaning.ts";
+import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { matchesLabelSelector } from "../../../selectors.ts";
 import type { KubeObject } from "../../../types.ts";
 import {
@@ -159,7 +159,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
   if (!isSuspendedWithoutPods(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);
-  else if (!sameMeaning("core/v1.PodSpec", maskMutableFields(spec.template.spec!, before.template.spec!), before.template.spec)) {
+  else if (!semanticEqual("core/v1.PodSpec", maskMutableFields(spec.template.spec!, before.template.spec!), before.template.spec)) {
     errors.invalid("spec.template.spec", internalForm("core/v1.PodSpec", spec.template.spec), "field is immutable");
   }
   for (const name of Object.keys(IMMUTABLE) as (keyof typeof IMMUTABLE)[]) {

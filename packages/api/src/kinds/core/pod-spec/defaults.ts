@@ -1,6 +1,6 @@
 /** Defaults of pods and pod templates (upstream: pkg/apis/core/v1/defaults.go). */
 import { dropAnnotations } from "../../../meta/annotations.ts";
-import { rememberOff, sentOff } from "../../../schema/as-sent.ts";
+import { recordDisabledField, sentDisabledFields } from "../../../schema/as-sent.ts";
 import type { Container, PodSpec, PodTemplateSpec, Probe, Volume } from "../types.ts";
 import { containerResources, isPodLevelResource } from "./resources.ts";
 import { defaultVolumeSources } from "./volume-source-defaults.ts";
@@ -45,10 +45,10 @@ function defaultContainer(container: Container): void {
     if (valueFrom?.fileKeyRef) valueFrom.fileKeyRef.optional ??= false;
   }
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) if (probe) defaultProbe(probe);
-  const unused = container.lifecycle && sentOff(container.lifecycle);
+  const unused = container.lifecycle && sentDisabledFields(container.lifecycle);
   if (container.lifecycle && unused && Object.keys(container.lifecycle).length === 0) {
     // Drop a lifecycle whose only field is behind a disabled feature gate.
-    rememberOff(container, "lifecycle", unused);
+    recordDisabledField(container, "lifecycle", unused);
     delete container.lifecycle;
   }
   for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop])

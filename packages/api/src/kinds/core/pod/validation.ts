@@ -4,8 +4,8 @@ import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference } from "../../../internal/form.ts";
 import { cloneJson, jsonEqual } from "../../../json-equal.ts";
 import { copyAsSent } from "../../../schema/as-sent.ts";
-import { sameMeaning } from "../../../schema/same-meaning.ts";
 import { structOf } from "../../../schema/schema.ts";
+import { semanticEqual } from "../../../schema/semantic-equal.ts";
 import { dropUnset } from "../../../schema/unset.ts";
 import type { Int64 } from "../../../types.ts";
 import { firstByName } from "../../../validation/repeats.ts";
@@ -67,7 +67,7 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
   const masked = maskMutable(spec, before);
   validateGatesUpdate(spec, before, errors);
   if ((before.schedulingGates ?? []).length > 0) maskGated(masked, spec, before, errors);
-  if (!jsonEqual(masked, before) && !sameMeaning("core/v1.PodSpec", withoutEmpties(masked), before))
+  if (!jsonEqual(masked, before) && !semanticEqual("core/v1.PodSpec", withoutEmpties(masked), before))
     errors.forbidden("spec", `${MUTABLE_TEXT}\n${internalDifference("core/v1.PodSpec", before, masked)}`);
 }
 

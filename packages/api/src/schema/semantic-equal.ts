@@ -1,4 +1,4 @@
-/** Compares values of built-in types as upstream does, for which the quantities "1Ki" and "1024" are the same. */
+/** Semantic equality for built-in types (upstream: equality.Semantic), in which the quantities "1Ki" and "1024" are equal. */
 import { jsonEqual } from "../json-equal.ts";
 import { compareQuantity, parseQuantity } from "../quantity.ts";
 import { isObject } from "./conform.ts";
@@ -8,7 +8,7 @@ import { type Field, structOf } from "./schema.ts";
  * Returns whether two values are equal except for how their quantities are written.
  * @param type their type in the schema, such as core/v1.PodSpec
  */
-export function sameMeaning(type: string, a: unknown, b: unknown): boolean {
+export function semanticEqual(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   const { fields } = structOf(type);
   return sameMembers(a, b, (one, other, name) => sameField(fields.get(name), one, other));
@@ -31,6 +31,6 @@ function sameField(field: Field | undefined, a: unknown, b: unknown): boolean {
 }
 
 function sameElement({ ref }: Field, a: unknown, b: unknown): boolean {
-  if (ref !== undefined) return sameMeaning(ref, a, b);
+  if (ref !== undefined) return semanticEqual(ref, a, b);
   return a === b || (typeof a === "string" && typeof b === "string" && compareQuantity(parseQuantity(a), parseQuantity(b)) === 0);
 }
