@@ -55,7 +55,7 @@ export interface TreeSource {
   problems?: readonly string[];
   /** Whether upstream converts this tree instead of decoding it (see `conform`). */
   converted?: boolean;
-  refuse?(problem: string): ApiError;
+  reject?(problem: string): ApiError;
 }
 
 /** Turns a parsed tree, such as the result of a patch, into an object of this kind. Changes the tree in place. */
@@ -98,7 +98,7 @@ function fromTree(
     problems: known = [],
     sorted = false,
     converted = false,
-    refuse: reject = (problem) => cannotHandle(expected, problem),
+    reject: reject = (problem) => cannotHandle(expected, problem),
   }: TreeSource = {},
 ): Decoded {
   if (!isObject(tree)) {
@@ -110,7 +110,7 @@ function fromTree(
     );
   }
   checkKind(expected, tree);
-  const found = conformTo(expected, tree, { text, converted, refuse: reject }, mode);
+  const found = conformTo(expected, tree, { text, converted, reject }, mode);
   const problems = [...known, ...(sorted ? found.sort() : found)];
   const warnings = mode === "Warn" ? problems : [];
   if (mode === "Strict" && problems.length > 0) throw reject(`strict decoding error: ${problems.join(", ")}`);
@@ -121,7 +121,7 @@ function fromTree(
 function conformTo(
   expected: ExpectedKind,
   tree: Record<string, unknown>,
-  { text, converted, refuse: reject }: { text: string | undefined; converted: boolean; refuse(problem: string): ApiError },
+  { text, converted, reject }: { text: string | undefined; converted: boolean; reject(problem: string): ApiError },
   mode: FieldValidation,
 ): string[] {
   try {

@@ -40,11 +40,11 @@ const ORDERED_MAX = 200;
 export class FieldErrors {
   readonly list: FieldError[] = [];
   private chars = 0;
-  private readonly giveUp: (() => Error) | undefined;
+  private readonly abortError: (() => Error) | undefined;
 
   /** @param abortError returns the error that aborts validation once it has found far more errors than a response can hold */
   constructor(abortError?: () => Error) {
-    this.giveUp = abortError;
+    this.abortError = abortError;
   }
 
   /** Whether further errors are only counted, so that their messages needn't be prepared. */
@@ -69,7 +69,7 @@ export class FieldErrors {
   }
 
   /** Adds a Duplicate error without the value, for fields whose value would be too long for a message. */
-  duplicateWhole(field: string): void {
+  duplicateOmitValue(field: string): void {
     this.add("FieldValueDuplicate", field, () => "");
   }
 
@@ -78,7 +78,7 @@ export class FieldErrors {
   }
 
   /** Adds an Invalid error without the value, for fields whose value would be too long for a message. */
-  invalidWhole(field: string, detail: string): void {
+  invalidOmitValue(field: string, detail: string): void {
     this.add("FieldValueInvalid", field, () => tail(detail));
   }
 
@@ -175,7 +175,7 @@ export class FieldErrors {
     // Ratcheting removes errors again.
     if (this.empty) this.chars = 0;
     if (this.isFull) {
-      if (this.giveUp && this.list.length >= FOUND_MAX) throw this.giveUp();
+      if (this.abortError && this.list.length >= FOUND_MAX) throw this.abortError();
       this.list.push(OMITTED);
       return;
     }

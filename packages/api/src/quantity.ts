@@ -40,7 +40,7 @@ const BINARY_SUFFIXES = ["", ...Object.keys(BINARY)];
 
 export const parseQuantity = (text: string): Quantity => quantityOf(split(text));
 
-function quantityOf({ negative, whole: integer, fraction, scale }: Parts): Quantity {
+function quantityOf({ negative, integer, fraction, scale }: Parts): Quantity {
   let nanos = scaled(BigInt(integer + fraction), scale, fraction.length);
   if (scale.format === "BinarySI" && nanos > LIMIT) nanos = LIMIT;
   return { nanos: negative ? -nanos : nanos, format: scale.format };
@@ -49,7 +49,7 @@ function quantityOf({ negative, whole: integer, fraction, scale }: Parts): Quant
 interface Parts {
   negative: boolean;
   /** The digits before the point, without leading zeros. */
-  whole: string;
+  integer: string;
   fraction: string;
   scale: Scale;
 }
@@ -62,14 +62,14 @@ function split(text: string): Parts {
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
   if (integer.length + fraction.length > DIGITS_MAX || scale.ten > DIGITS_MAX) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  return { negative: sign === "-", whole: integer.replace(/^0+/, ""), fraction, scale };
+  return { negative: sign === "-", integer: integer.replace(/^0+/, ""), fraction, scale };
 }
 
 /** The number of digits that always fit in an int64. */
 const SHORT_DIGITS_MAX = 18;
 
 /** Returns whether upstream preserves the original string, even if there is a shorter one: 1.234 does not become 1234m. */
-function keepsText({ whole: integer, fraction, scale }: Parts): boolean {
+function keepsText({ integer, fraction, scale }: Parts): boolean {
   const digits = (integer || "0") + fraction;
   if (scale.format === "BinarySI") {
     const short = digits.length + Math.trunc((scale.two * 3) / 10) < 15;

@@ -61,7 +61,7 @@ export const ERRORS = {
   noInflightDowngrade: [Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"],
   memberReplaced: [
     Code.FAILED_PRECONDITION,
-    "the member's data directory is not the one it joined with; remove it from the cluster and add it again",
+    "the member has another data directory than the one it took part with; remove it from the cluster and add it again",
   ],
   clusterIdMismatch: [Code.FAILED_PRECONDITION, "etcdserver: request cluster ID mismatch"],
 } as const satisfies Record<string, readonly [Code, string]>;

@@ -95,8 +95,8 @@ function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[
 
 /** Returns a decision without a node if a plug-in refuses the pod as such, which then holds for every node. */
 function refusalOf(running: Running[], { nodes }: Cycle): Decision | undefined {
-  const found = running.find(({ instance }) => instance.refusal !== undefined);
-  const refusal = found?.instance.refusal;
+  const found = running.find(({ instance }) => instance.preFilterRejection !== undefined);
+  const refusal = found?.instance.preFilterRejection;
   if (!found || refusal === undefined) return undefined;
   const rejections = new Map(nodes.map(({ name }) => [name, { reasons: [refusal], unresolvable: true }]));
   return { kind: "none", rejections, plugins: new Set([found.plugin.name]), refusal };

@@ -7,7 +7,7 @@ import { BenchApiServer } from "./api-server.ts";
 const running = (): string[] =>
   childrenOf(process.pid)
     .map((pid) => commandLine(pid))
-    .filter((line) => /apiserver|store-source-/.test(line));
+    .filter((line) => /apiserver|etcd-source-/.test(line));
 
 test("an API server that isn't ready in time leaves no process behind", async () => {
   await assert.rejects(BenchApiServer.start({ store: "source", limit_ms: 1 }), (error: Error) => {

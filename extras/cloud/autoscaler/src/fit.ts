@@ -84,7 +84,10 @@ export class Simulation {
     if (withRoom.length === 0) return false;
     const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, nodes: this.nodes, listers: this.listers }));
     const found = withRoom.find((node) =>
-      instances.every(({ refusal, nodeNames, filter }) => refusal === undefined && nodeNames?.has(node.name) !== false && !filter?.(node)),
+      instances.every(
+        ({ preFilterRejection: refusal, nodeNames, filter }) =>
+          refusal === undefined && nodeNames?.has(node.name) !== false && !filter?.(node),
+      ),
     );
     found?.add({ ...pod, spec: { ...pod.spec, nodeName: found.name } });
     return found !== undefined;

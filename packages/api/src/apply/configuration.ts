@@ -23,7 +23,7 @@ export function mergeConfiguration(def: ResourceDefinition, live: KubeObject, co
   if (problems.length > 0) throw reject(problemText(problems));
   const atomic = atomicPaths(shape, given, "");
   if (atomic.length > 0) throw new Error(`invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(", ")}`);
-  return decodeTree(def, cloneJson(mergeApplied(shape, live, given)), undefined, { refuse: reject }).object;
+  return decodeTree(def, cloneJson(mergeApplied(shape, live, given)), undefined, { reject }).object;
 }
 
 /** Returns the paths of all atomic lists and objects, such as ".spec.initContainers[0].args". */

@@ -136,7 +136,7 @@ export function finishApply(draft: Draft, merged: unknown, otherVersions?: Chang
   const reject = (problem: string) => notConvertible(def, configuration, problem);
   const result = cloneJson(merged);
   orderRaw(def, result, deeplySorted);
-  const { object } = decodeTree(def, result, undefined, { converted: true, refuse: reject });
+  const { object } = decodeTree(def, result, undefined, { converted: true, reject });
   object.metadata ??= {};
   const entries = withManager(inEachVersion(def, disown, others, changes, otherVersions), id, fields, request.now_ms);
   // The time is that of the last change. An apply that never changed anything has none.

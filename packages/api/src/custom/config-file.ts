@@ -40,9 +40,9 @@ function parseObject(text: string, errors: FieldErrors): Record<string, unknown>
   try {
     const document: unknown = parse(text, KUBERNETES_YAML);
     if (typeof document === "object" && document !== null && !Array.isArray(document)) return document as Record<string, unknown>;
-    errors.invalidWhole("(the whole file)", "it holds no object");
+    errors.invalidOmitValue("(the whole file)", "it holds no object");
   } catch (error) {
-    errors.invalidWhole("(the whole file)", `it is not YAML: ${(error as Error).message}`);
+    errors.invalidOmitValue("(the whole file)", `it is not YAML: ${(error as Error).message}`);
   }
   return undefined;
 }

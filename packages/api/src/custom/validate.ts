@@ -21,15 +21,15 @@ class ValidationResult {
   readonly errors = new FieldErrors();
   readonly isDefault: boolean;
   /** Incremented by each check. If all alternatives fail, upstream reports the one with the highest score. */
-  points = 0;
+  score = 0;
 
   constructor(isDefault: boolean) {
     this.isDefault = isDefault;
   }
 
-  take({ errors, points }: ValidationResult): void {
+  take({ errors, score }: ValidationResult): void {
     for (const error of errors.list) this.errors.list.push(error);
-    this.points += points;
+    this.score += score;
   }
 }
 
@@ -67,9 +67,9 @@ function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: st
   const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
   const format = schema["format"] && (run.isDefault || isKnownFormat(type, schema["format"])) ? schema["format"] : "";
   if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) validateType(schema, format, value, path, errors);
-  run.points += SCORES[typeOf(value)]!;
-  if (type || format) run.points += errors.list.length === known ? 2 : 1;
-  if (format && typeof value === "string") run.points++;
+  run.score += SCORES[typeOf(value)]!;
+  if (type || format) run.score += errors.list.length === known ? 2 : 1;
+  if (format && typeof value === "string") run.score++;
   if (value !== null) validateLogic(schema, value, path, run);
   if (typeof value === "string") validateString(schema, format, value, path, errors);
   else if (typeof value === "number" || typeof value === "bigint") validateNumber(schema, value, path, errors);
@@ -232,4 +232,4 @@ function validateLogic(schema: JsonSchema, value: unknown, path: string, run: Va
 const isValid = ({ errors }: ValidationResult): boolean => errors.empty;
 
 const closest = (attempts: ValidationResult[]): ValidationResult =>
-  attempts.reduce((best, next) => (next.points > best.points ? next : best));
+  attempts.reduce((best, next) => (next.score > best.score ? next : best));

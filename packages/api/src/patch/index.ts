@@ -31,7 +31,7 @@ export function applyOperations(
 ): KubeObject {
   const result = applyJsonPatch(cloneJson(live), operations);
   const reject = (problem: string) => apiError("InternalError", `Internal error occurred: ${problem}`);
-  return decodeTree(def, result, fieldValidation, { refuse: reject }).object;
+  return decodeTree(def, result, fieldValidation, { reject }).object;
 }
 
 export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: PatchRequest): Decoded {
@@ -50,7 +50,7 @@ export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: Pat
     sorted: patch.type === "merge",
     problems: (patch.fieldValidation ?? "Ignore") === "Ignore" ? [] : problemsOf(text, patch.type, parsed),
     converted: patch.type === "strategic",
-    refuse: (problem) => invalidPatch(shownInError(def, live, patch.type, text), formatProblem(patch.type, problem)),
+    reject: (problem) => invalidPatch(shownInError(def, live, patch.type, text), formatProblem(patch.type, problem)),
   });
 }
 

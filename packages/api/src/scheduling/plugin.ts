@@ -52,7 +52,7 @@ export class FilterError extends Error {}
 /** A plugin's extension points for one pod's scheduling cycle. All are optional. */
 export interface Instance {
   /** Set if the pod cannot run on any node, with the reason. */
-  refusal?: string;
+  preFilterRejection?: string;
   /** Set if the pod can only run on nodes with these names. The others are rejected before any filter sees them. */
   nodeNames?: ReadonlySet<string> | undefined;
   /** @throws FilterError */

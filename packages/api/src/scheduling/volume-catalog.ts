@@ -62,7 +62,7 @@ export class VolumeCatalog {
    * Whether the driver has the capacity to provision a volume of this size for the node. True for drivers that don't report their capacity,
    * which is most of them.
    */
-  hasRoom(storageClass: StorageClass, size: string, node: Node): boolean {
+  hasCapacity(storageClass: StorageClass, size: string, node: Node): boolean {
     if (!this.listers.csiDrivers.get(storageClass.provisioner)?.spec?.storageCapacity) return true;
     const fits = (max: string | undefined) => max !== undefined && compareQuantity(parseQuantity(max), parseQuantity(size)) >= 0;
     return this.listers.capacities

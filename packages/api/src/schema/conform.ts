@@ -75,7 +75,7 @@ class Walk implements ConformResult {
         this.fields.push(key);
         const value = this.value(type, field, tree[key]);
         this.fields.length = depth;
-        if (value === undefined || field.off) {
+        if (value === undefined || field.featureDisabled) {
           if (value !== undefined) recordDisabledField(tree, key, value);
           else if (isSentEmpty(field, tree[key])) recordEmpty(tree, key, tree[key]);
           delete tree[key];
@@ -107,7 +107,7 @@ class Walk implements ConformResult {
   }
 
   private list(type: StructType, field: Field, value: unknown): unknown {
-    if (!Array.isArray(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field)));
+    if (!Array.isArray(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
     // An empty metadata.managedFields of the object itself stays, because clients reset the managers with it (apply/index.ts).
     // Its path is longer in templates, and shorter in custom resources, for which upstream drops the empty list, too.
     const resets = field.json === "managedFields" && this.path.length === 2;
@@ -123,7 +123,7 @@ class Walk implements ConformResult {
   }
 
   private map(type: StructType, field: Field, value: unknown): unknown {
-    if (!isObject(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field)));
+    if (!isObject(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
     const rounds = field.scalar === "quantity" && type.name.startsWith("core/v1.");
     const keys = Object.keys(value);
     if (keys.length === 0 && field.omitEmpty && !field.pointer) return undefined;
@@ -144,7 +144,7 @@ class Walk implements ConformResult {
 
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
-      if (!isObject(value)) return this.refuse(() => this.mismatch(type, value, goTypeName(field, true)));
+      if (!isObject(value)) return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
       this.struct(structOf(field.ref), value);
       return value;
     }
@@ -159,14 +159,14 @@ class Walk implements ConformResult {
         if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
         const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && hasCustomUnmarshaler(field));
         if (hasCustomUnmarshaler(field)) throw error();
-        return this.refuse(error);
+        return this.recordError(error);
       }
       if (isSchemaUnion(field.scalar)) this.union(type, field, checked);
       return checked;
     } catch (error) {
       if (!(error instanceof ScalarError)) throw error;
       const decodeError = () => new DecodeError(error.message);
-      if (field.scalar === "bytes") return this.refuse(decodeError);
+      if (field.scalar === "bytes") return this.recordError(decodeError);
       throw decodeError();
     }
   }
@@ -175,7 +175,7 @@ class Walk implements ConformResult {
   private bytes(type: StructType, values: readonly unknown[]): unknown {
     const bytes = values.map((value) => value ?? 0);
     const wrong = bytes.find((value) => !Number.isInteger(value) || (value as number) < 0 || (value as number) > 255);
-    if (wrong !== undefined) return this.refuse(() => this.mismatch(type, wrong, "uint8"));
+    if (wrong !== undefined) return this.recordError(() => this.mismatch(type, wrong, "uint8"));
     return toBase64(Uint8Array.from(bytes as number[]));
   }
 
@@ -184,7 +184,7 @@ class Walk implements ConformResult {
    * Its converter stops immediately.
    * @param error is only called for the first one, because capturing a stack trace for each of 250,000 values takes seconds
    */
-  private refuse(error: () => DecodeError): undefined {
+  private recordError(error: () => DecodeError): undefined {
     if (this.converted) throw error();
     this.mismatched ??= error();
   }
@@ -199,7 +199,7 @@ class Walk implements ConformResult {
     for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
       const item = sent ?? (holdsNames ? "" : {});
       const fits = holdsNames ? typeof item === "string" : isObject(item);
-      if (!fits) this.refuse(() => this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
+      if (!fits) this.recordError(() => this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"));
       else if (isObject(item)) this.struct(schema, item);
       (value as unknown[])[index] = item;
     }

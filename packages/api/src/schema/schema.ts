@@ -54,7 +54,7 @@ export interface Field {
   /** Whether the field has Go's omitempty: zero values are not written, except for pointers. Some optional fields lack it. */
   readonly omitEmpty: boolean;
   /** Whether the field's feature gate is disabled by default in this version of Kubernetes. If so, the field is dropped silently. */
-  readonly off: boolean;
+  readonly featureDisabled: boolean;
   readonly pointer: boolean;
   /** The type's own name, such as "core/v1.Protocol". Messages show it, and OpenAPI lists its enum values. */
   readonly alias: string | undefined;
@@ -119,15 +119,15 @@ function loadPackage(name: string): Package | undefined {
   return found;
 }
 
-function split(full: string): { home: string; bare: string } {
+function split(full: string): { packageName: string; bare: string } {
   const dot = full.lastIndexOf(".");
-  return { home: full.slice(0, dot), bare: full.slice(dot + 1) };
+  return { packageName: full.slice(0, dot), bare: full.slice(dot + 1) };
 }
 
 export function findStruct(full: string): StructType | undefined {
   const present = compiled.get(full);
   if (present) return present;
-  const { home: packageName, bare } = split(full);
+  const { packageName, bare } = split(full);
   const found = loadPackage(packageName);
   // Names come from clients, so a name such as "constructor" must not find a member that every JavaScript object has.
   if (!found || !Object.hasOwn(found.types, bare)) return undefined;
@@ -145,7 +145,7 @@ export function structOf(full: string): StructType {
 
 /** Returns the known values of a named string type. The list is empty if any value is allowed. */
 export function enumValues(alias: string): readonly string[] {
-  const { home: packageName, bare } = split(alias);
+  const { packageName, bare } = split(alias);
   return loadPackage(packageName)?.enums[bare] ?? [];
 }
 
@@ -165,7 +165,7 @@ function toField([json, type, proto, extra = {}]: Raw): Field {
     within: [],
     optional: extra.o === 1,
     omitEmpty: extra.o === 1 && extra.w !== 1,
-    off: extra.x === 1,
+    featureDisabled: extra.x === 1,
     pointer: extra.p === 1,
     alias: extra.a,
     listMessage: extra.m === 1,

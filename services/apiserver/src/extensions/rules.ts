@@ -260,9 +260,9 @@ function refuse({ reason }: Rule, value: unknown, field: string, detail: string,
     case "FieldValueRequired":
       return errors.required(field, detail);
     case "FieldValueDuplicate":
-      return isLong ? errors.duplicateWhole(field) : errors.duplicate(field, value);
+      return isLong ? errors.duplicateOmitValue(field) : errors.duplicate(field, value);
     default:
-      return isLong ? errors.invalidWhole(field, detail) : errors.invalid(field, value, detail);
+      return isLong ? errors.invalidOmitValue(field, detail) : errors.invalid(field, value, detail);
   }
 }
 

@@ -32,7 +32,7 @@ export function readConfiguration(text: string, plugins: WeighedPlugins): Config
     names.add(schedulerName);
   }
   if ((document.extenders ?? []).filter(({ bindVerb }) => bindVerb).length > 1) {
-    errors.invalidWhole("extenders", "found multiple extenders implementing bind");
+    errors.invalidOmitValue("extenders", "found multiple extenders implementing bind");
   }
   if (!errors.empty) throw new ConfigFileError("the scheduler's configuration", errors);
   const ignored = (document.extenders ?? []).flatMap(({ managedResources = [] }) => managedResources.filter((r) => r.ignoredByScheduler));

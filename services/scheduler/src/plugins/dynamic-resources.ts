@@ -93,7 +93,7 @@ export const dynamicResources: Plugin = {
   retryOn: ["node-added", "node-changed", "claims-changed"],
   begin({ pod, amounts, listers: { devices: book } }) {
     const claims = claimsOf(pod, book);
-    if (typeof claims === "string") return { refusal: claims };
+    if (typeof claims === "string") return { preFilterRejection: claims };
     const offered = book.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
     /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */

@@ -29,7 +29,7 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     const own = spec.affinity?.nodeAffinity;
     const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
     const nodeNames = namedNodes(own);
-    if (nodeNames?.size === 0) return { refusal: "pod affinity terms conflict" };
+    if (nodeNames?.size === 0) return { preFilterRejection: "pod affinity terms conflict" };
     const instance: Instance = { nodeNames };
     if (added || spec.nodeSelector || own?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {

@@ -27,7 +27,7 @@ export const volumeBinding: Plugin = {
   retryOn: ["node-added", "node-changed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
     const claims = claimsOf(pod, catalog);
-    if (typeof claims === "string") return { refusal: claims };
+    if (typeof claims === "string") return { preFilterRejection: claims };
     const { bound, waiting } = claims;
     if (bound.length + waiting.length === 0) return {};
     return {
@@ -71,7 +71,8 @@ function choose(claims: readonly PersistentVolumeClaim[], node: NodeInfo, catalo
     }
     const storageClass = catalog.storageClass(storageClassOf(claim) ?? "");
     if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
-    if (!catalog.hasRoom(storageClass, storageRequest(claim), node.node)) return reject("node(s) did not have enough free storage", true);
+    if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node))
+      return reject("node(s) did not have enough free storage", true);
     choice.provisions.push(claim);
   }
   return choice;

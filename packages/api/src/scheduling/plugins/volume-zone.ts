@@ -22,7 +22,7 @@ export const volumeZone: Plugin = {
     });
     // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
-    if (missing) return { refusal: `persistentvolume "${missing.volumeName}" not found` };
+    if (missing) return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
     const wanted = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
       return LABELS.flatMap((label) => (labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : []));

@@ -49,7 +49,7 @@ function* sitesOf(def: ResourceDefinition, type: StructType, seen: Set<StructTyp
   if (seen.has(type)) return;
   seen.add(type);
   for (const field of type.fields.values()) {
-    if (field.off) continue;
+    if (field.featureDisabled) continue;
     yield { def, path: [...path, field.json], field };
     const step: Path = { one: [], list: [0], map: ["k"], "map-of-lists": ["k", 0] }[field.container];
     if (field.ref !== undefined) yield* sitesOf(def, structOf(field.ref), seen, [...path, field.json, ...step]);

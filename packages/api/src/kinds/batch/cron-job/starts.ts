@@ -46,20 +46,20 @@ export class Schedule {
 
   /** Returns the latest start after `after_ms` and not after `now_ms`. `tooMany` is true if there were more than MISSED_MAX. */
   latest(after_ms: number, now_ms: number): { due_ms?: number; tooMany: boolean } {
-    const { last, count } = this.follow(after_ms, now_ms, MISSED_MAX + 1);
+    const { last, count } = this.scan(after_ms, now_ms, MISSED_MAX + 1);
     const tooMany = count > MISSED_MAX;
     if (!tooMany || last === undefined) return { ...(last === undefined ? {} : { due_ms: last }), tooMany };
     const rule = this.rule;
     if ("every_ms" in rule) return { due_ms: last + Math.floor((now_ms - last) / rule.every_ms) * rule.every_ms, tooMany };
     // Only the last start counts, so search backwards from now with a window that doubles each time.
     for (let back_ms = MINUTE_MS; now_ms - back_ms > last; back_ms *= 2) {
-      const near = this.follow(now_ms - back_ms, now_ms, Number.POSITIVE_INFINITY);
+      const near = this.scan(now_ms - back_ms, now_ms, Number.POSITIVE_INFINITY);
       if (near.count > 0 && near.last !== undefined) return { due_ms: near.last, tooMany };
     }
-    return { due_ms: this.follow(last, now_ms, Number.POSITIVE_INFINITY).last ?? last, tooMany };
+    return { due_ms: this.scan(last, now_ms, Number.POSITIVE_INFINITY).last ?? last, tooMany };
   }
 
-  private follow(after_ms: number, until_ms: number, countMax: number): { last: number | undefined; count: number } {
+  private scan(after_ms: number, until_ms: number, countMax: number): { last: number | undefined; count: number } {
     let last: number | undefined;
     let count = 0;
     for (let at_ms = this.next_ms(after_ms); at_ms !== undefined && at_ms <= until_ms && count < countMax; at_ms = this.next_ms(at_ms)) {

@@ -52,10 +52,10 @@ function validateRule(rule: FailureRule, spec: JobSpec, names: ReadonlySet<strin
     requiredOneOf(`${at}.status`, status, STATUSES, errors);
   });
   if (rule.onExitCodes && patterns.length > 0) {
-    errors.invalidWhole(field, "specifying both OnExitCodes and OnPodConditions is not supported");
+    errors.invalidOmitValue(field, "specifying both OnExitCodes and OnPodConditions is not supported");
   }
   if (!rule.onExitCodes && patterns.length === 0) {
-    errors.invalidWhole(field, "specifying one of OnExitCodes and OnPodConditions is required");
+    errors.invalidOmitValue(field, "specifying one of OnExitCodes and OnPodConditions is required");
   }
 }
 

@@ -43,12 +43,12 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   validateCounts(transition, errors);
   validateSuccess(transition, errors);
   for (const type of TERMINAL)
-    if (before[type] && !now[type]) errors.invalidWhole("status.conditions", `cannot disable the terminal ${type}=True condition`);
+    if (before[type] && !now[type]) errors.invalidOmitValue("status.conditions", `cannot disable the terminal ${type}=True condition`);
   validateProgress(transition, old.status ?? {}, errors);
   if (before.SuccessCriteriaMet && !now.SuccessCriteriaMet)
-    errors.invalidWhole("status.conditions", "cannot disable the SuccessCriteriaMet=True condition");
+    errors.invalidOmitValue("status.conditions", "cannot disable the SuccessCriteriaMet=True condition");
   if (before.Complete && !before.SuccessCriteriaMet && now.SuccessCriteriaMet)
-    errors.invalidWhole("status.conditions", "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");
+    errors.invalidOmitValue("status.conditions", "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");
 }
 
 function conditionsOf({ status }: Job): Conditions {
@@ -78,7 +78,7 @@ function validateUncounted({ uncountedTerminatedPods: pods }: Status, errors: Fi
 
 function validateCompletion({ status, now, changed }: Transition, errors: FieldErrors): void {
   const { startTime, completionTime } = status;
-  const reject = (problem: string) => errors.invalidWhole("status.conditions", problem);
+  const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
   if (now.Complete && now.Failed && changed("Complete", "Failed")) reject("cannot set Complete=True and Failed=true conditions");
   if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget"))
     reject("cannot set Complete=True and FailureTarget=true conditions");
@@ -137,7 +137,7 @@ function validateCounts({ status, now, changed }: Transition, errors: FieldError
 }
 
 function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
-  const reject = (problem: string) => errors.invalidWhole("status.conditions", problem);
+  const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
   if (now.SuccessCriteriaMet && now.Failed) reject("cannot set SuccessCriteriaMet=True and Failed=true conditions");
   if (now.SuccessCriteriaMet && now.FailureTarget) reject("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
   if (spec.successPolicy && now.Complete && !now.SuccessCriteriaMet)

@@ -19,8 +19,10 @@ const [things] = customDefinitions(crd, deps);
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const thing = (spec: unknown): KubeObject => ({ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" }, spec });
 
-const MOST = 2n ** 63n - 1n;
-const int64 = fc.oneof(fc.bigInt({ min: -MOST - 1n, max: MOST }), fc.constantFrom(MOST, -MOST - 1n, 2n ** 53n + 1n)).map(wholeNumber);
+const INT64_MAX = 2n ** 63n - 1n;
+const int64 = fc
+  .oneof(fc.bigInt({ min: -INT64_MAX - 1n, max: INT64_MAX }), fc.constantFrom(INT64_MAX, -INT64_MAX - 1n, 2n ** 53n + 1n))
+  .map(wholeNumber);
 const { value: anything } = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -72,7 +74,10 @@ test("a built-in kind's field rejects values beyond 64 bits, and 1e18 becomes an
       "activeDeadlineSeconds"
     ];
   assert.equal(deadline("1e18"), 10n ** 18n);
-  assert.equal(deadline(String(MOST)), MOST);
-  assert.throws(() => deadline(String(MOST + 1n)), /cannot unmarshal number 9223372036854776000 into Go struct field .* of type int64/);
+  assert.equal(deadline(String(INT64_MAX)), INT64_MAX);
+  assert.throws(
+    () => deadline(String(INT64_MAX + 1n)),
+    /cannot unmarshal number 9223372036854776000 into Go struct field .* of type int64/,
+  );
   assert.throws(() => deadline("1.5"), /of type int64/);
 });
