@@ -33,9 +33,9 @@ function mix(seed: number, v: Version): number {
   return text(`\0${v.mod}.${v.sub}.${v.create}.${v.version}.${v.lease}`, hash);
 }
 
-function text(part: string, seed: number): number {
+function text(value: string, seed: number): number {
   let hash = seed;
-  for (let i = 0; i < part.length; i++) hash = Math.imul(hash ^ part.charCodeAt(i), PRIME);
+  for (let i = 0; i < value.length; i++) hash = Math.imul(hash ^ value.charCodeAt(i), PRIME);
   return hash;
 }
 

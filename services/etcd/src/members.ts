@@ -34,11 +34,11 @@ function id52(text: string): number {
  */
 export function parseInitialCluster(text: string): Map<string, string[]> {
   const out = new Map<string, string[]>();
-  for (const part of text.split(",").filter(Boolean)) {
-    const at = part.indexOf("=");
-    if (at < 1) throw new Error(`--initial-cluster: "${part}" is not name=peerURL`);
-    const name = part.slice(0, at);
-    out.set(name, [...(out.get(name) ?? []), part.slice(at + 1)]);
+  for (const entry of text.split(",").filter(Boolean)) {
+    const at = entry.indexOf("=");
+    if (at < 1) throw new Error(`--initial-cluster: "${entry}" is not name=peerURL`);
+    const name = entry.slice(0, at);
+    out.set(name, [...(out.get(name) ?? []), entry.slice(at + 1)]);
   }
   return out;
 }

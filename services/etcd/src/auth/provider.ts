@@ -14,16 +14,16 @@ const JWT_OPTIONS = ["sign-method", "pub-key", "priv-key", "ttl"];
  * @throws FlagError
  */
 export function parseTokenSpec(text: string): TokenSpec {
-  const [kind, ...parts] = text.split(",");
+  const [kind, ...pairs] = text.split(",");
   if (kind === "" || kind === "simple") return { kind: "simple" };
   if (kind !== "jwt") throw new FlagError(`--auth-token must be "simple" or begin with "jwt", not "${kind}"`);
   const options = new Map<string, string>();
-  for (const part of parts) {
-    const at = part.indexOf("=");
-    const name = part.slice(0, at);
-    if (at < 1 || !JWT_OPTIONS.includes(name)) throw new FlagError(`--auth-token: "${part}" is not one of ${JWT_OPTIONS.join(", ")}`);
+  for (const pair of pairs) {
+    const at = pair.indexOf("=");
+    const name = pair.slice(0, at);
+    if (at < 1 || !JWT_OPTIONS.includes(name)) throw new FlagError(`--auth-token: "${pair}" is not one of ${JWT_OPTIONS.join(", ")}`);
     if (options.has(name)) throw new FlagError(`--auth-token: ${name} is given twice`);
-    options.set(name, part.slice(at + 1));
+    options.set(name, pair.slice(at + 1));
   }
   const method = options.get("sign-method");
   if (!method) throw new FlagError("--auth-token: jwt needs sign-method");

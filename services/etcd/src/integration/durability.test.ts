@@ -32,7 +32,7 @@ after(async () => {
   await cluster.destroy();
 });
 
-const DAMAGE = 1;
+const EXIT_FAILURE = 1;
 
 test("after a failed fsync the member exits without acknowledging the write, and can restart", async () => {
   const leader = await waitForLeader(clients);
@@ -41,23 +41,23 @@ test("after a failed fsync the member exits without acknowledging the write, and
     () => "acknowledged",
     () => "refused",
   );
-  assert.equal(await exitOf(leader), DAMAGE);
+  assert.equal(await exitOf(leader), EXIT_FAILURE);
   assert.equal(await own, "refused");
   assert.match(lastError(leader), /failed to save Raft hard state and entries.*does not work.*EIO/);
   await write(20, others(leader));
   cluster.run(cluster.members[leader]!);
-  await allThere();
+  await waitForAllWrites();
 });
 
 test("on a full disk the member exits with a clear message, and with free space it restarts without data loss", async () => {
   const leader = await waitForLeader(clients);
   await faults(leader, { full: true, fullAfter_bytes: 700 });
   const writes = write(20, others(leader));
-  assert.equal(await exitOf(leader), DAMAGE);
+  assert.equal(await exitOf(leader), EXIT_FAILURE);
   await writes;
   assert.match(lastError(leader), /no space left on the disk of .*m\d.*free some space.*ENOSPC/);
   cluster.run(cluster.members[leader]!);
-  await allThere();
+  await waitForAllWrites();
 });
 
 test("a leader whose fsyncs take seconds delays only its own clients, transfers leadership, and loses nothing", async (t) => {
@@ -78,7 +78,7 @@ test("a leader whose fsyncs take seconds delays only its own clients, transfers 
     await waitForLeader(others(leader), 500);
   });
   await slow.clear();
-  await allThere();
+  await waitForAllWrites();
 });
 
 test("a torn write is truncated", async () => {
@@ -91,7 +91,7 @@ test("a torn write is truncated", async () => {
     appendFileSync(file, rest);
     await write(3, others(i));
     cluster.run(cluster.members[i]!);
-    await allThere();
+    await waitForAllWrites();
   }
 });
 
@@ -102,7 +102,7 @@ test("a WAL that has lost acknowledged entries is rejected", async () => {
   const file = lastSegment(i);
   truncateSync(file, readFileSync(file).length - 2000);
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), DAMAGE);
+  assert.equal(await exitOf(i), EXIT_FAILURE);
   assert.match(lastError(i), /the member's log does not agree with its cluster/);
   await rejoin(i);
 });
@@ -114,7 +114,7 @@ test("a bit flip in the WAL is reported with file and offset, and the member rec
   const file = lastSegment(i);
   flipBit(file);
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), DAMAGE);
+  assert.equal(await exitOf(i), EXIT_FAILURE);
   assert.match(lastError(i), new RegExp(`${file}: a record whose checksum does not match at offset \\d+`));
   await rejoin(i);
 });
@@ -128,13 +128,13 @@ test("the member falls back to an older snapshot if one is corrupt, and fails to
   assert.equal(names.length, 2);
   flipBit(join(dir, names[1]!));
   cluster.run(cluster.members[i]!);
-  await allThere();
+  await waitForAllWrites();
   assert.match(lastError(i), /snapshot is unreadable, trying the one before.*snapshot is corrupt at offset \d+/);
   await cluster.kill(cluster.members[i]!);
   // names[1] is already corrupt, and a second flip would repair it.
   for (const name of readdirSync(dir)) if (name !== names[1]) flipBit(join(dir, name));
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), DAMAGE);
+  assert.equal(await exitOf(i), EXIT_FAILURE);
   assert.match(lastError(i), /\.snap: snapshot is corrupt at offset \d+.*remove the member/);
   await rejoin(i);
 });
@@ -145,7 +145,7 @@ test("a member that lost its disk is rejected under its old id, regardless of --
   for (const state of ["new", "existing"]) {
     rmSync(dataDir(i), { recursive: true });
     cluster.run(cluster.members[i]!, ["--initial-cluster-state", state]);
-    assert.equal(await exitOf(i), DAMAGE, state);
+    assert.equal(await exitOf(i), EXIT_FAILURE, state);
     assert.match(lastError(i), /member [0-9a-f]+ has already been bootstrapped.*etcdctl member remove/);
   }
   await rejoin(i);
@@ -156,7 +156,7 @@ test("a member that has snapshots but no WAL fails to start", async () => {
   await cluster.kill(cluster.members[i]!);
   rmSync(join(dataDir(i), "member/wal"), { recursive: true });
   cluster.run(cluster.members[i]!);
-  assert.equal(await exitOf(i), DAMAGE);
+  assert.equal(await exitOf(i), EXIT_FAILURE);
   assert.match(lastError(i), /holds no log, but there is a snapshot of entry \d+/);
   await rejoin(i);
 });
@@ -186,7 +186,7 @@ test("no acknowledged write is lost when a real file system fills up", { skip: !
         () => {},
       );
     }
-    assert.equal(await ended, DAMAGE);
+    assert.equal(await ended, EXIT_FAILURE);
     assert.ok(acknowledged.length > 50, `${acknowledged.length} writes`);
     const log = readFileSync(join(single.dir, `${m!.name}.log`), "utf8");
     assert.match(log, /no space left on the disk of .*free some space/);
@@ -284,11 +284,11 @@ async function rejoin(i: number): Promise<void> {
   const added = await until(() => call("MemberAdd", rpc.MemberAddRequest.encode({ peerURLs: [m.peerUrl], isLearner: false }).finish()));
   assert.notEqual(rpc.MemberAddResponse.decode(added).member!.ID, ID);
   cluster.run(m, ["--initial-cluster-state", "existing"]);
-  await allThere();
+  await waitForAllWrites();
 }
 
 /** Waits until every member has every acknowledged write. */
-async function allThere(): Promise<void> {
+async function waitForAllWrites(): Promise<void> {
   await until(async () => {
     for (const c of clients) {
       for (const [key, value] of written) {

@@ -118,11 +118,11 @@ test("the gRPC health service reports that the server is serving", async () => {
 });
 
 test("without a leader, clients that require one fail immediately, and their streams are closed", async () => {
-  const alone = await EtcdCluster.start("source", 3);
+  const isolated = await EtcdCluster.start("source", 3);
   try {
-    const stores = alone.members.map((m) => new EtcdClient(m.clientUrl));
+    const stores = isolated.members.map((m) => new EtcdClient(m.clientUrl));
     const leader = await waitForLeader(stores);
-    const kept = alone.members[(leader + 1) % 3]!;
+    const kept = isolated.members[(leader + 1) % 3]!;
     const metadata = new Metadata();
     metadata.set("hasleader", "true");
     const watches = grpcJsClient(rpc.WatchService, new URL(kept.clientUrl).host);
@@ -140,7 +140,7 @@ test("without a leader, clients that require one fail immediately, and their str
       stream.on("data", () => {});
       stream.write({ requestUnion: { $case: "createRequest", value: rpc.WatchCreateRequest.create({ key: b("k") }) } });
     });
-    for (const m of alone.members) if (m !== kept) await alone.kill(m);
+    for (const m of isolated.members) if (m !== kept) await isolated.kill(m);
     assert.equal((await ended).details, ERRORS.noLeader[1]);
     await assertRejected(
       new Promise((resolve, reject) =>
@@ -151,6 +151,6 @@ test("without a leader, clients that require one fail immediately, and their str
     assert.equal((await range(kv, { key: b("k"), serializable: true })).count, 1, "a client that doesn't require a leader is served");
     for (const c of [...stores, watches, kv]) c.close();
   } finally {
-    await alone.destroy();
+    await isolated.destroy();
   }
 });

@@ -6,13 +6,13 @@ import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster, hasRealEtcd, type Kind } from "../testing/processes.ts";
 
 /** Flotilla's etcd and, if it is installed, upstream etcd. Both must give the same responses. */
-const stores = new Map<Kind, { cluster: EtcdCluster; url: string }>();
+const clusters = new Map<Kind, { cluster: EtcdCluster; url: string }>();
 
 before(async () => {
   for (const kind of ["source", ...(hasRealEtcd() ? ["etcd" as const] : [])] as const) {
     const cluster = await EtcdCluster.start(kind, 1);
     const url = cluster.members[0]!.clientUrl;
-    stores.set(kind, { cluster, url });
+    clusters.set(kind, { cluster, url });
     const client = new EtcdClient(url);
     await waitForLeader([client]);
     client.close();
@@ -20,7 +20,7 @@ before(async () => {
 });
 
 after(async () => {
-  for (const { cluster } of stores.values()) await cluster.destroy();
+  for (const { cluster } of clusters.values()) await cluster.destroy();
 });
 
 const post = (url: string, path: string, body: string, headers = {}) => fetch(url + path, { method: "POST", body, headers });
@@ -79,17 +79,17 @@ const CALLS: [string, string, number][] = [
 test("every JSON call has the same response as from etcd's gateway", async () => {
   for (const [path, body, code] of CALLS) {
     const responses: string[] = [];
-    for (const { url } of stores.values()) {
+    for (const { url } of clusters.values()) {
       const response = await post(url, path, body);
       assert.equal(response.status, code, `${path} ${body}`);
       responses.push(`${response.headers.get("content-type")} ${neutral(await response.text())}`);
     }
-    for (const answer of responses) assert.equal(answer, responses[0], `${path} ${body}`);
+    for (const reply of responses) assert.equal(reply, responses[0], `${path} ${body}`);
   }
 });
 
 test("an invalid request is rejected with a code and a reason, and the member keeps running", async () => {
-  const { url } = stores.get("source")!;
+  const { url } = clusters.get("source")!;
   for (const body of [
     "{",
     "[]",
@@ -103,9 +103,9 @@ test("an invalid request is rejected with a code and a reason, and the member ke
     for (const path of ["/v3/kv/range", "/v3/watch"]) {
       const request = path === "/v3/watch" && body.startsWith('{"') ? `{"create_request":{"key":7}}` : body;
       const response = await post(url, path, request);
-      const answer = (await response.json()) as { error: string; message: string; code: number };
-      assert.deepEqual([response.status, answer.code, answer.error], [400, 3, answer.message], `${path} ${request}`);
-      assert.notEqual(answer.message, "");
+      const reply = (await response.json()) as { error: string; message: string; code: number };
+      assert.deepEqual([response.status, reply.code, reply.error], [400, 3, reply.message], `${path} ${request}`);
+      assert.notEqual(reply.message, "");
     }
   }
   assert.equal((await fetch(`${url}/v3/kv/range`)).status, 405);
@@ -115,7 +115,7 @@ test("an invalid request is rejected with a code and a reason, and the member ke
 });
 
 test("a watch stays open after its request, and sends one line for each message", async () => {
-  for (const { url } of stores.values()) {
+  for (const { url } of clusters.values()) {
     const stop = new AbortController();
     const body = `{"create_request":{"key":"${b("w")}"}}`;
     const response = await fetch(`${url}/v3/watch`, { method: "POST", body, signal: stop.signal });
@@ -138,7 +138,7 @@ test("a watch stays open after its request, and sends one line for each message"
 });
 
 test("a browser can watch over a WebSocket, and add further watches", async () => {
-  for (const { url } of stores.values()) {
+  for (const { url } of clusters.values()) {
     const socket = new WebSocket(`${url.replace("http", "ws")}/v3/watch`);
     const got: { created?: boolean; watch_id?: string; events?: { kv: { key: string } }[] }[] = [];
     socket.on("message", (data) => got.push(JSON.parse(String(data)).result));
@@ -159,7 +159,7 @@ test("a browser can watch over a WebSocket, and add further watches", async () =
 });
 
 test("with authentication, calls need a token", async () => {
-  for (const { url } of stores.values()) {
+  for (const { url } of clusters.values()) {
     const ok = async (path: string, body: object, headers = {}) => {
       const response = await post(url, `/v3/auth/${path}`, JSON.stringify(body), headers);
       assert.equal(response.status, 200, path);

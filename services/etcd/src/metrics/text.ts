@@ -14,10 +14,10 @@ function metric(type: string, name: string, help: string, value: number | readon
 }
 
 function labelText(labels: Labels): string {
-  const parts = Object.entries(labels).map(
+  const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${value.replace(/[\\"\n]/g, (c) => (c === "\n" ? "\\n" : `\\${c}`))}"`,
   );
-  return parts.length === 0 ? "" : `{${parts.join(",")}}`;
+  return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
 /** Returns `count` bounds, each `factor` times the previous one. */

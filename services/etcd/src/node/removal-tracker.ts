@@ -22,11 +22,11 @@ export class RemovalTracker {
   private state: "member" | "removed" | "left" = "member";
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, self: NodeId, node: Pick<RawNode, "leader" | "conf">, leave: () => void) {
+  constructor(clock: Clock, self: NodeId, node: Pick<RawNode, "leader" | "conf">, onExit: () => void) {
     this.clock = clock;
     this.self = self;
     this.node = node;
-    this.onExit = leave;
+    this.onExit = onExit;
   }
 
   /** Called when this member has applied its own removal. */

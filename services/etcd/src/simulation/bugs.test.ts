@@ -9,11 +9,11 @@ const SEEDS_MAX = 200;
 for (const [plant, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
   test(`the checkers find an injected bug: ${plant}`, async () => {
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {
-      const wrong = await simulateEtcd({ seed, plant }).then(
+      const violation = await simulateEtcd({ seed, plant }).then(
         () => undefined,
         (error: Error) => error.message.split("\n")[0]!,
       );
-      if (wrong) return assert.match(wrong, found);
+      if (violation) return assert.match(violation, found);
     }
     assert.fail(`${SEEDS_MAX} seeds found nothing`);
   });

@@ -211,7 +211,7 @@ class EtcdSimulation {
     if (verdict.verdict === "violation") throw new ViolationError(`not linearizable: ${verdict.message}`);
   }
 
-  private must(wrong: string | undefined): void {
-    if (wrong) throw new ViolationError(wrong);
+  private must(violation: string | undefined): void {
+    if (violation) throw new ViolationError(violation);
   }
 }

@@ -73,10 +73,10 @@ export class Session {
     const { watch } = this.c.replica.machine;
     return new Promise((resolve, reject) => {
       if (this.closed) return reject(new CanceledError());
-      const done = (respond: Version | "compacted" | undefined) => {
+      const done = (event: Version | "compacted" | undefined) => {
         watch.cancel(watcher);
         this.watching.delete(cancel);
-        if (respond) resolve(respond);
+        if (event) resolve(event);
         else reject(new CanceledError());
       };
       const cancel = () => done(undefined);
