@@ -19,12 +19,12 @@ export const QUERY_PARAMETERS: Readonly<Record<string, Parameter>> = {
   labelSelector: { type: "string", description: "Keep only objects whose labels match." },
   limit: { type: "integer", description: "At most so many objects in one page; the rest by its continue token." },
   orphanDependents: { type: "boolean", description: "Deprecated: use propagationPolicy." },
-  pretty: { type: "string", description: "Indent the answer for people." },
+  pretty: { type: "string", description: "Pretty-print the response." },
   propagationPolicy: { type: "string", description: "What happens to dependents: Orphan, Background or Foreground." },
-  resourceVersion: { type: "string", description: "How fresh the answer must be, or where a watch starts." },
+  resourceVersion: { type: "string", description: "How fresh the response must be, or where a watch starts." },
   resourceVersionMatch: { type: "string", description: "How resourceVersion is meant: NotOlderThan or Exact." },
   sendInitialEvents: { type: "boolean", description: "Begin a watch with everything there is, marked by a bookmark at its end." },
-  timeoutSeconds: { type: "integer", description: "End the call after so many seconds." },
+  timeoutSeconds: { type: "integer", description: "Timeout of the call, in seconds." },
   watch: { type: "boolean", description: "Stream changes instead of one list." },
 };
 

@@ -1,6 +1,6 @@
 /** Descriptions of the core kinds, except for pods and volumes. */
 export default `
-Namespace: A room for names: most objects live in one, and access and quotas are given by it.
+Namespace: A scope for names: most objects belong to one, and authorization and quotas apply per namespace.
 NamespaceSpec: What must happen before a namespace goes.
   finalizers: Who must be done first; "kubernetes" stands for the removal of everything inside.
 NamespaceStatus: How far a namespace is.
@@ -48,7 +48,7 @@ NodeSystemInfo: What a node is made of.
   kubeletVersion: Version of the kubelet.
   kubeProxyVersion: Deprecated: version of kube-proxy.
   operatingSystem: linux or windows.
-  architecture: Architecture of the processor.
+  architecture: CPU architecture.
   swap: Swap memory of the node.
 NodeSwapStatus: Swap memory of a node.
   capacity: Size of the swap memory in bytes.
@@ -80,7 +80,7 @@ Taint: What keeps pods away from a node.
 Service: One address for a group of pods, and balance among them.
 ServiceSpec: Which pods, which ports, and who can reach them.
   ports: Ports of the service.
-  selector: Labels of the pods. Without a selector, another program must write the endpoints.
+  selector: Labels of the pods. Without a selector, another controller must write the endpoints.
   clusterIP: Address of the service in the cluster; given by the server, or asked for, or None for a headless service.
   clusterIPs: Addresses of the service in the cluster, at most one of each family.
   type: ClusterIP, NodePort (a port on each node too), LoadBalancer (a balancer outside too) or ExternalName (an alias).
@@ -198,7 +198,7 @@ ReplicationControllerStatus: How many there are.
 ReplicationControllerCondition: One aspect of its state.
 Binding: Puts a pod on a node.
   target: The node.
-ComponentStatus: Health of a part of the control plane. Deprecated.
+ComponentStatus: Health of a control plane component. Deprecated.
   conditions: What it says of itself.
 ComponentCondition: Whether it is well.
   type: Healthy.

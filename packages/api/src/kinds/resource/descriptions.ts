@@ -55,7 +55,7 @@ OpaqueDeviceConfiguration: Settings that only the driver understands.
   parameters: The settings, an object of any form.
 DeviceToleration: A taint of devices that is no obstacle.
   effect: The effect that is tolerated; nothing means all.
-  tolerationSeconds: How long a pod may stay when its device gets such a taint. Unset: for ever.
+  tolerationSeconds: How long a pod may stay when its device gets such a taint. Unset: forever.
 CapacityRequirements: How much is needed of a device.
   requests: Amounts by the names of capacities.
 ResourceClaimConsumerReference: Who may use the devices of a claim.
@@ -106,11 +106,11 @@ Device: A device, and what is known of it.
   allowMultipleAllocations: Whether several claims may have it at once.
   nodeAllocatableResourceMappings: What it takes of the node's own resources.
 DeviceAttribute: A property. Exactly one of its fields is set.
-  int: A whole number.
+  int: An integer.
   bool: Yes or no.
   string: A text of at most 64 characters.
   version: A version such as 1.2.3.
-  ints: Several whole numbers.
+  ints: Several integers.
   bools: Several truth values.
   strings: Several texts.
   versions: Several versions.

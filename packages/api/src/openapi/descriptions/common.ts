@@ -51,8 +51,8 @@ labelSelector: Which objects are meant, by their labels.
 groups: Groups of the user.
 extra: Further facts about the user, by key.
 username: Name of the user.
-caBundle: Certificates of the authorities, in PEM, that sign the server's certificate. Empty: those that the host trusts.
-timeoutSeconds: How many seconds an answer may take.
+caBundle: PEM-encoded CA certificates that sign the server's certificate. Empty: those that the host trusts.
+timeoutSeconds: How many seconds a response may take.
 description: Text for people.
 attributes: Further properties.
 appProtocol: Protocol above the transport, such as "kubernetes.io/h2c" or "https": a hint for programs that route the traffic.

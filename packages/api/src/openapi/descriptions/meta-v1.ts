@@ -55,7 +55,7 @@ DeleteOptions: How to delete.
   orphanDependents: Deprecated: use propagationPolicy.
   propagationPolicy: What becomes of objects that depend on this one: Orphan, Background or Foreground.
   dryRun: "All" goes through everything and changes nothing.
-  ignoreStoreReadErrorWithClusterBreakingPotential: Delete an object even where it cannot be read from the store.
+  ignoreStoreReadErrorWithClusterBreakingPotential: Delete an object even where it cannot be read from etcd.
 Preconditions: What must hold of the stored object for a change to happen.
   uid: The UID that it must have.
   resourceVersion: The version that it must have.

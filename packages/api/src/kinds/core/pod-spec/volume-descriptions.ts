@@ -12,7 +12,7 @@ Volume: Storage that the containers of a pod may mount: a name and one source.
   glusterfs: Deprecated: a Glusterfs volume.
   persistentVolumeClaim: The volume that a claim in the same namespace is bound to.
   rbd: Deprecated: a Rados block device.
-  flexVolume: Deprecated: a volume of an exec based plug-in.
+  flexVolume: Deprecated: a volume of an exec-based plugin.
   cinder: Deprecated: a volume of OpenStack Cinder.
   cephfs: Deprecated: a CephFS directory.
   flocker: Deprecated: a Flocker volume.
@@ -160,10 +160,10 @@ FCVolumeSource: A Fibre Channel disk.
   targetWWNs: World wide names of the target.
   lun: Number of the unit.
   wwids: World wide identifiers, instead of target and unit.
-FlexVolumeSource: A volume of an exec based plug-in.
-  driver: Name of the plug-in.
-  options: Settings for the plug-in.
-FlexPersistentVolumeSource = FlexVolumeSource: A volume of an exec based plug-in.
+FlexVolumeSource: A volume of an exec-based plugin.
+  driver: Name of the plugin.
+  options: Settings for the plugin.
+FlexPersistentVolumeSource = FlexVolumeSource: A volume of an exec-based plugin.
 FlockerVolumeSource: A Flocker volume.
   datasetName: Name of the dataset.
   datasetUUID: UUID of the dataset.
@@ -227,7 +227,7 @@ PersistentVolumeSpec: Where a volume is, how much it holds, who may use it.
   cephfs: Deprecated: a CephFS directory.
   fc: A Fibre Channel disk.
   flocker: Deprecated: a Flocker volume.
-  flexVolume: Deprecated: a volume of an exec based plug-in.
+  flexVolume: Deprecated: a volume of an exec-based plugin.
   azureFile: Deprecated: an Azure file share.
   vsphereVolume: Deprecated: a vSphere disk.
   quobyte: Deprecated: a Quobyte volume.

@@ -174,7 +174,7 @@ Toleration: A taint that the pod puts up with.
   operator: Equal or Exists. Default: Equal.
   value: The taint's value, for Equal.
   effect: The taint's effect; empty for every effect.
-  tolerationSeconds: How long a NoExecute taint is put up with; nothing means for ever.
+  tolerationSeconds: How long a NoExecute taint is put up with; nothing means forever.
 HostAlias: Names for an address in the pod's hosts file.
   hostnames: The names.
 PodDNSConfig: DNS settings of a pod.
