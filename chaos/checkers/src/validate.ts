@@ -43,7 +43,7 @@ export function validateHistory(operations: readonly Operation<KvInput, KvOutput
   const result = checkLinearizable(kvModel, watches.length > 0 ? operations : resolveIndeterminate(operations, history));
   if (result.verdict === "undecided") return { ...verdict, undecided: result.message };
   if (result.verdict === "linearizable") return verdict;
-  const short = shorten(result.part);
+  const short = shorten(result.partition);
   const shown = short.operations.map((operation) => ({
     client: String(operation.client),
     call_ms: operation.call,

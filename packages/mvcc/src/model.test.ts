@@ -57,7 +57,7 @@ function seen(watcher: { got: Version[] }): { mod: number; key: string; value: s
 }
 
 function run(seed: number): void {
-  calm = false;
+  draining = false;
   const random = seededRandom(seed);
   const space = { store: new Store(), lessor: new Lessor() };
   const { store } = space;
@@ -76,7 +76,7 @@ function run(seed: number): void {
     if (random.next() < 0.5) hub.catchUp();
     if (i % 20 === 0) compare(random, store, model);
   }
-  calm = true;
+  draining = true;
   hub.publish();
   while (hub.catchUp());
   compare(random, store, model);
@@ -90,7 +90,7 @@ function run(seed: number): void {
 }
 
 /** True at the end of a run, when every receiver accepts all events. */
-let calm = false;
+let draining = false;
 
 function step(random: Random, i: number, key: () => string, space: { store: Store; lessor: Lessor }, model: Model): void {
   const roll = random.next();
@@ -133,7 +133,7 @@ function open(random: Random, hub: WatchHub, store: Store, key: () => string) {
   w.watcher = hub.watch(
     { key: w.key, end, start, noPut: false, noDelete: false },
     {
-      writable: () => calm || random.next() < 0.7,
+      writable: () => draining || random.next() < 0.7,
       events: (_w, versions) => void w.got.push(...versions),
       compacted: () => {
         w.compacted = true;

@@ -31,14 +31,14 @@ test("a learner joins and is promoted, and the leader is removed, without losing
     await until(async () => (await fourth.value("k119", true)) === "v119");
     await until(() => promote(follower, member!.ID).then(() => true));
 
-    const gone = cluster.members[leader]!;
-    const exited = new Promise<number | null>((resolve) => gone.process!.once("exit", resolve));
+    const removed = cluster.members[leader]!;
+    const exited = new Promise<number | null>((resolve) => removed.process!.once("exit", resolve));
     const { members } = await list(follower);
     assert.deepEqual(
       members.map((m) => m.isLearner),
       [false, false, false, false],
     );
-    const id = members.find((m) => m.clientURLs.includes(gone.clientUrl))!.ID;
+    const id = members.find((m) => m.clientURLs.includes(removed.clientUrl))!.ID;
     // This call goes through the leader that is being removed, so its response may be lost, as in etcd.
     await follower.call(`${CLUSTER}/MemberRemove`, rpc.MemberRemoveRequest.encode({ ID: id }).finish()).catch(lostWithLeader);
     assert.equal(await exited, 1, "a removed member exits");

@@ -6,7 +6,7 @@ import { checkLinearizable, type KvInput, type KvOutput, kvModel, type Operation
 type Op = Operation<KvInput, KvOutput>;
 
 /**
- * Parses a history with one operation per line: "client call return what". The last part is one of these:
+ * Parses a history with one operation per line: "client call return what". The last field is one of these:
  *
  *   put a 1
  *   get a 1              `get a -` if there is no such key
@@ -83,12 +83,12 @@ const GOOD: Record<string, string> = {
     a 2 9 cas x 1 2 ok
     b 2 9 cas x 1 3 no
     a 10 11 get x 2`,
-  "an unanswered swap explains a failed one": `
+  "an indeterminate swap explains a failed one": `
     a 0 1 put x 1
     b 2 0 cas x 1 2 ok ?
     a 3 4 cas x 1 3 no
     a 5 6 get x 2`,
-  "keys are judged apart": `
+  "keys are checked separately": `
     a 0 9 put x 1
     a 0 9 put y 1
     b 1 2 get x 1
@@ -131,10 +131,10 @@ const BAD: Record<string, string> = {
     a 0 1 put x 1
     a 2 9 delete x 1
     b 2 9 delete x 1`,
-  "an unanswered write took effect before it was called": `
+  "an indeterminate write took effect before it was called": `
     b 1 2 get x 2
     a 3 0 put x 2 ?`,
-  "an unanswered write took effect twice": `
+  "an indeterminate write took effect twice": `
     a 0 0 put x 1 ?
     b 1 2 get x 1
     b 3 4 put x 2

@@ -4,8 +4,8 @@ import { search } from "./search.ts";
 export type Verdict<I, O> =
   | { readonly verdict: "linearizable" }
   | { readonly verdict: "undecided"; readonly message: string }
-  /** `part` has the operations that contradict each other, and all others on the same keys. */
-  | { readonly verdict: "violation"; readonly message: string; readonly part: readonly Operation<I, O>[] };
+  /** `partition` has the operations that contradict each other, and all others on the same keys. */
+  | { readonly verdict: "violation"; readonly message: string; readonly partition: readonly Operation<I, O>[] };
 
 /** The search gives up after this many steps. Correct histories need far fewer. */
 const STEPS_MAX = 2_000_000;
@@ -33,7 +33,7 @@ export function checkLinearizable<S, I, O>(
       "and cannot be extended with",
       line(result.stuck),
     ].join("\n");
-    return { verdict: "violation", message, part: group };
+    return { verdict: "violation", message, partition: group };
   }
   return undecided ?? { verdict: "linearizable" };
 }

@@ -63,7 +63,7 @@ function correct(random: Random, count: number, lostShare: number): Op[] {
   });
 }
 
-const judge = (operations: readonly Op[]) => checkLinearizable(kvModel, operations).verdict;
+const verdictOf = (operations: readonly Op[]) => checkLinearizable(kvModel, operations).verdict;
 
 test("leaving out operations on which no other relies never makes a correct history wrong", () => {
   for (let seed = 1; seed <= 150; seed++) {
@@ -77,13 +77,13 @@ test("leaving out operations on which no other relies never makes a correct hist
       };
       return operation.output ? { ...operation, output: plain(operation.output) } : operation;
     });
-    assert.equal(judge(operations), "linearizable", `seed ${seed}, everything`);
-    const part = without(
+    assert.equal(verdictOf(operations), "linearizable", `seed ${seed}, everything`);
+    const subset = without(
       operations,
       operations.filter(() => random.next() < 0.5),
     );
-    assert.ok(part.length < operations.length);
-    assert.equal(judge(part), "linearizable", `seed ${seed}, ${part.length} of ${operations.length}`);
+    assert.ok(subset.length < operations.length);
+    assert.equal(verdictOf(subset), "linearizable", `seed ${seed}, ${subset.length} of ${operations.length}`);
   }
 });
 
@@ -103,8 +103,8 @@ test("a stale read among hundreds of operations is shown with few others", () =>
       operations.map((operation) => (operation === victim ? { ...victim, output: reply } : operation)),
     );
     assert.ok(result.verdict === "violation", `seed ${seed}: ${result.verdict}`);
-    const short = shorten(result.part);
-    assert.equal(judge(short.operations), "violation");
+    const short = shorten(result.partition);
+    assert.equal(verdictOf(short.operations), "violation");
     assert.ok(short.operations.length <= 5, `seed ${seed}: ${short.operations.length} operations`);
     assert.ok(short.operations.includes(short.stuck));
   }

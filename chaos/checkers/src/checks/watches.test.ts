@@ -118,7 +118,7 @@ test("hundreds of indeterminate writes are checked quickly once they are resolve
     ops.push(lost ? write("a", `${i}`, i, 0) : write("a", `${i}`, i, i + 3, revision));
     if (happens) history.push(put(revision, "a", `${i}`));
   }
-  const settled = resolveIndeterminate(ops, history);
-  assert.equal(settled.length, history.length);
-  assert.equal(checkLinearizable(kvModel, settled).verdict, "linearizable");
+  const resolved = resolveIndeterminate(ops, history);
+  assert.equal(resolved.length, history.length);
+  assert.equal(checkLinearizable(kvModel, resolved).verdict, "linearizable");
 });

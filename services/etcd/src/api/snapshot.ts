@@ -14,10 +14,10 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
   router.streaming(
     "/etcdserverpb.Maintenance/Snapshot",
     (call) => {
-      const client = { gone: false, wake: () => {} };
+      const client = { closed: false, wake: () => {} };
       call.onDrain = () => client.wake();
       call.onClose = () => {
-        client.gone = true;
+        client.closed = true;
         client.wake();
       };
       call.onMessage = () =>
@@ -30,12 +30,12 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
   );
 }
 
-async function stream(c: ApiContext, call: StreamCall, client: { gone: boolean; wake: () => void }): Promise<void> {
+async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean; wake: () => void }): Promise<void> {
   const { machine } = c.replica;
   const turn = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
     call.send(encode(rpc.SnapshotResponse, { header: headerOf(c), remainingBytes, blob }));
-    if (call.writable || client.gone) return turn();
+    if (call.writable || client.closed) return turn();
     await new Promise<void>((resolve) => {
       client.wake = resolve;
     });
@@ -51,7 +51,7 @@ async function stream(c: ApiContext, call: StreamCall, client: { gone: boolean; 
       hash.update(chunk);
       remaining -= chunk.length;
       await send(chunk, remaining);
-      if (client.gone) return;
+      if (client.closed) return;
     }
     await send(hash.digest(), 0);
     call.end();

@@ -8,7 +8,7 @@ import { Reads } from "./reads.ts";
 function fake() {
   const requested: number[] = [];
   const readIndex = (id: number) => requested.push(id) > 0;
-  return { asked: requested, readIndex } as unknown as RawNode & { asked: number[] };
+  return { requested, readIndex } as unknown as RawNode & { requested: number[] };
 }
 
 function setup() {
@@ -16,32 +16,32 @@ function setup() {
   const node = fake();
   const responses: string[] = [];
   const read = (name: string, now_ms: number) => reads.request(now_ms, (error) => responses.push(`${name}: ${error?.message ?? "served"}`));
-  return { reads, node, answers: responses, read };
+  return { reads, node, responses, read };
 }
 
 test("reads that arrive during a round wait for the next one", () => {
-  const { reads, node, answers: responses, read } = setup();
+  const { reads, node, responses, read } = setup();
   read("a", 0);
   reads.flush(node, 0);
   read("b", 1);
   reads.flush(node, 1);
-  reads.indexed(node.asked[0]!, 5);
+  reads.indexed(node.requested[0]!, 5);
   reads.release(4);
   assert.deepEqual(responses, []);
   reads.release(5);
   assert.deepEqual(responses, ["a: served"]);
   reads.flush(node, 2);
-  reads.indexed(node.asked[1]!, 5);
+  reads.indexed(node.requested[1]!, 5);
   reads.release(5);
   assert.deepEqual(responses, ["a: served", "b: served"]);
 });
 
 test("a confirmed read fails at its deadline if the entries that it waits for never arrive", () => {
-  const { reads, node, answers: responses, read } = setup();
+  const { reads, node, responses, read } = setup();
   read("early", 0);
   read("late", 1000);
   reads.flush(node, 1000);
-  reads.indexed(node.asked[0]!, 5);
+  reads.indexed(node.requested[0]!, 5);
   reads.tick(REQUEST_TIMEOUT_MS - 1);
   assert.deepEqual(responses, []);
   reads.tick(REQUEST_TIMEOUT_MS);
@@ -51,11 +51,11 @@ test("a confirmed read fails at its deadline if the entries that it waits for ne
 });
 
 test("a read that starts when another one fails is served", () => {
-  const { reads, node, answers: responses, read } = setup();
+  const { reads, node, responses, read } = setup();
   reads.request(0, () => read("again", REQUEST_TIMEOUT_MS));
   reads.tick(REQUEST_TIMEOUT_MS);
   reads.flush(node, REQUEST_TIMEOUT_MS);
-  reads.indexed(node.asked[0]!, 1);
+  reads.indexed(node.requested[0]!, 1);
   reads.release(1);
   assert.deepEqual(responses, ["again: served"]);
 });

@@ -126,7 +126,7 @@ export class Nemesis {
     simulator.after(EVERY_MS, () => this.tick());
     const any = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
-    for (const { share, inject: strike } of this.faults) if (simulator.chance(share)) strike(any, leader);
+    for (const { share, inject } of this.faults) if (simulator.chance(share)) inject(any, leader);
     if (simulator.chance(this.heal)) network.heal();
     if (simulator.chance(this.heal)) any.disk.free_bytes = Infinity;
   }
