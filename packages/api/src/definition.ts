@@ -147,8 +147,8 @@ export interface ScaleView<T = any> {
 }
 
 /**
- * Says how the objects of a definition are stored. Several definitions can be views of the same stored objects:
- * events.k8s.io/v1 shows core/v1 events, and autoscaling/v1 shows the objects of autoscaling/v2.
+ * Describes how a resource is stored. Several definitions can be views of the same stored objects: events.k8s.io/v1 is a view of core/v1
+ * events, and autoscaling/v1 of autoscaling/v2.
  */
 export interface StorageView {
   /** Group and plural name of the definition that owns the storage. */
@@ -182,7 +182,7 @@ export interface KindVersion {
 export interface KindVersions {
   /** Whether the schemas may have changed since managers recorded their fields. */
   readonly mayHaveChanged?: boolean;
-  /** Returns undefined if the kind doesn't have this version, or not any more. */
+  /** Returns undefined if the kind doesn't have this version, or no longer does. */
   find(apiVersion: string): KindVersion | undefined;
   /**
    * Converts an object into another of these versions, and leaves the argument unchanged. The object may be incomplete or invalid, and

@@ -70,9 +70,8 @@ function groupDocument({ group, versions }: { group: string; versions: readonly 
 }
 
 /**
- * Returns the document of /api/v1 or /apis/GROUP/VERSION.
- * @param hash makes a short hash of the group, version and kind that objects are stored as. If it changes, clients have to
- *   write their objects again.
+ * Returns the document for /api/v1 or /apis/GROUP/VERSION.
+ * @param hash computes the storageVersionHash from the stored group, version and kind. If it changes, clients must rewrite their objects.
  */
 export function legacyResourceList(
   definitions: Definitions,

@@ -68,7 +68,7 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   const read = Object.hasOwn(def.selectableFields, label) ? def.selectableFields[label] : undefined;
   if (read) return read;
   const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
-  // Kinds without a list of their own share one that has the namespace, even if their objects have none.
+  // Kinds without their own selectable fields use a default set that includes the namespace, even if they are cluster-scoped.
   if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";
   const problem = hasOwnList
     ? (def.unselectable?.(label) ?? `field label not supported: ${label}`)

@@ -17,7 +17,7 @@ const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 const INDENTS = Array.from({ length: 65 }, (_, depth) => `\n${"  ".repeat(depth)}`);
 const indentAt = (depth: number): string => INDENTS[Math.min(depth, INDENTS.length - 1)]!;
 
-/** Indents a JSON text by two spaces. Parsing it for this would round large numbers. */
+/** Indents JSON by two spaces, without parsing it, which would round large numbers. */
 export function indentJson(text: string): string {
   const out: string[] = [];
   let depth = 0;

@@ -1,6 +1,6 @@
 /**
- * Checks whether the expressions of a ValidatingAdmissionPolicy fit the kinds that it applies to (KEP-3488, "type checking").
- * Problems don't cause an error. They are written into the policy's status as warnings for its author.
+ * Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that it applies to (KEP-3488, "type checking"). Problems
+ * aren't errors; they are reported as warnings in the policy's status.
  */
 import type { ValidatingAdmissionPolicy } from "@flotilla/api";
 import { type CelType, DYN } from "@flotilla/cel";

@@ -216,7 +216,7 @@ const REFUSED: [name: string, body: object, message: RegExp][] = [
   ],
 ];
 for (const [name, body, message] of REFUSED) {
-  test(`refuses ${name}`, () => assert.throws(() => apply(apply(undefined, config(2, { a: "1" }), "me"), body, "me"), { message }));
+  test(`rejects ${name}`, () => assert.throws(() => apply(apply(undefined, config(2, { a: "1" }), "me"), body, "me"), { message }));
 }
 
 test("apply owns the given fields but not their defaults, and rejects duplicate items", () => {

@@ -58,7 +58,7 @@ const REFUSED: [configuration: object, problem: string][] = [
   ],
 ];
 for (const [configuration, problem] of REFUSED) {
-  test(`refuses ${JSON.stringify(configuration)}`, () => {
+  test(`rejects ${JSON.stringify(configuration)}`, () => {
     assert.throws(() => merge({ containers: [{ name: "a" }] }, configuration), { message: problem });
   });
 }

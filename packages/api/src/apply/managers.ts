@@ -38,7 +38,7 @@ const identityOf = ({ manager, operation, apiVersion, subresource = "" }: Manage
 /** Returns whether an entry that a client sent is well formed. */
 export const isEntry = (entry: Partial<ManagerEntry>): boolean => entryProblem(entry, 0) === undefined;
 
-/** Returns what is wrong with the first malformed entry of the object's managedFields, if there is one. */
+/** Returns the error for the first malformed managedFields entry, if any. */
 export const managersProblem = (obj: KubeObject): string | undefined =>
   ((obj.metadata?.managedFields ?? []) as Partial<ManagerEntry>[]).map(entryProblem).find((problem) => problem !== undefined);
 

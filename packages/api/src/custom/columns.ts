@@ -1,4 +1,4 @@
-/** Makes table columns from additionalPrinterColumns (apiextensions-apiserver/pkg/registry/customresource/tableconvertor). */
+/** Builds table columns from additionalPrinterColumns (apiextensions-apiserver/pkg/registry/customresource/tableconvertor). */
 import { parseRfc3339 } from "@flotilla/base";
 import { createdColumn, nameColumn, type TableColumn } from "../define.ts";
 import { humanDuration } from "../duration.ts";

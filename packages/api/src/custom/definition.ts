@@ -165,7 +165,7 @@ function withoutEmpty(names: object | undefined): Partial<CustomResourceDefiniti
 
 function validateObject(lazy: LazySchema, obj: KubeObject, old: KubeObject | undefined, errors: FieldErrors, ctx?: WriteContext): void {
   const { schema, scale } = lazy;
-  // Errors about values that were wrong before and did not change are ignored, except for the object's type (KEP-4008).
+  // Errors for unchanged values are ratcheted, except for apiVersion and kind (KEP-4008).
   validateValue(schema.source, obj, "", errors, { old: old && { ...old, apiVersion: undefined, kind: undefined } });
   if (scale) validateScale(scale, obj, errors);
   validateEmbedded(schema, obj, "", errors);

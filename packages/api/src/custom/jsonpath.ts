@@ -18,7 +18,7 @@ export function parseJsonPath(text: string): JsonPath {
     try {
       return findAll(parts, root)[0] ?? [];
     } catch {
-      // A path that doesn't fit this object, for whatever reason, gives an empty cell.
+      // A path that doesn't match this object, for whatever reason, gives an empty cell.
       return [];
     }
   };

@@ -1,4 +1,4 @@
-/** The scale subresource of custom resources. Their definition says at which paths the numbers of replicas are. */
+/** The scale subresource of custom resources. The CRD specifies the paths of the replica counts. */
 import type { ScaleView } from "../definition.ts";
 import type { FieldErrors } from "../field-error.ts";
 import { setMember } from "../json-equal.ts";

@@ -16,7 +16,7 @@ import type { Structural } from "./structural.ts";
 
 export type Convert = NonNullable<StorageView["convert"]>;
 
-/** Returns the schema for an apiVersion, or undefined if the definition doesn't have this version any more. */
+/** Returns the schema for an apiVersion, or undefined if the CRD no longer has this version. */
 export type SchemaOf = (apiVersion: string | undefined) => Structural | undefined;
 
 /** @param webhook converts objects if the definition has a webhook. Otherwise only their apiVersion changes */

@@ -1,6 +1,6 @@
 /**
- * Checks that a schema is structural (KEP-1979): it says which fields there are and what types they have. The schemas inside of
- * allOf, anyOf, oneOf and not may only check values, and only those of fields that are defined outside of them.
+ * Checks that a schema is structural (KEP-1979): it specifies every field and its type. Subschemas of allOf, anyOf, oneOf and not may only
+ * contain value validations, and only for fields that are defined outside them.
  */
 import { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";

@@ -66,7 +66,7 @@ export function countMembers(text: string): number {
   return count;
 }
 
-/** Returns the paths of members that occur twice in valid JSON, such as `spec.replicas`, in the order of the text. */
+/** Returns the paths of duplicate keys in valid JSON, such as `spec.replicas`, in document order. */
 export function duplicateMembers(text: string): string[] {
   const found = new Set<string>();
   let chars = 0;

@@ -11,7 +11,7 @@ interface Match {
   readonly size: number;
 }
 
-/** A range of both texts, either equal or different. The ends are exclusive. */
+/** A range of both inputs, either equal or different. The ends are exclusive. */
 interface Range {
   readonly equal: boolean;
   readonly a: readonly [start: number, end: number];

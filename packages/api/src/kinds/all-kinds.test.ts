@@ -17,7 +17,7 @@ const DEPTH_MAX = 5;
 
 const text = fc.string({ maxLength: 6 });
 const filled = fc.string({ minLength: 1, maxLength: 6 });
-/** Makes scalar values in their canonical form. */
+/** Generates scalar values in canonical form. */
 const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
   bool: fc.boolean(),
   int32: fc.integer(),

@@ -151,7 +151,7 @@ const INVALID: [string, Tree, string[]][] = [
       'spec.containers[0].resources.requests[requests.a/b]: Invalid value: "requests.a/b": doesn\'t follow extended resource name standard',
     ],
   ],
-  // Since 1.36 a missing value is reported as such, and not as a wrong one.
+  // Since 1.36 a missing value is reported as Required, not Invalid.
   ["RuntimeClass", {}, ["handler: Required value"]],
   ["PriorityLevelConfiguration", {}, ['spec.type: Unsupported value: "": supported values: "Exempt", "Limited"']],
   [

@@ -128,7 +128,7 @@ function pathParameter(writer: Writer, parameter: Json): void {
   });
 }
 
-/** The field numbers of the text members of Schema, by their names in JSON. */
+/** The field numbers of Schema's string fields, by JSON name. */
 const TEXTS: Record<string, number> = { $ref: 1, format: 2, title: 3, description: 4, pattern: 13 };
 const DOUBLES: Record<string, number> = { multipleOf: 6, maximum: 7, minimum: 9 };
 const INTEGERS: Record<string, number> = { maxLength: 11, minLength: 12, maxItems: 14, minItems: 15, maxProperties: 17, minProperties: 18 };

@@ -1,4 +1,4 @@
-/** Lists the operations of a kind in a form from which the paths of both OpenAPI v2 and v3 are made. */
+/** Lists a kind's operations, from which the paths of both OpenAPI v2 and v3 are built. */
 import type { ResourceDefinition, SubresourceDefinition, Verb } from "../definition.ts";
 import { protobufSchemaOf } from "../protobuf/envelope.ts";
 
@@ -8,7 +8,7 @@ export interface Gvk {
   readonly kind: string;
 }
 
-/** Says what a body contains: an object of the kind, a list of them, a patch, or another type by its full name. */
+/** The content of a body: an object of the kind, a list, a patch, or another type by its full name. */
 export type BodyType = "object" | "list" | "patch" | `${string}.${string}`;
 
 export interface Operation {

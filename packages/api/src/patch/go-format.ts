@@ -45,7 +45,7 @@ export function asConverterError(problem: string): string {
   const source = number.includes(".") ? "float64" : CONVERTER_TYPES[actual];
   if (source === undefined) return problem;
   if (wanted.startsWith("[]")) return `cannot restore slice from ${source}`;
-  // A ResourceList is a map with a name of its own.
+  // ResourceList is a named map type.
   if (wanted.startsWith("map[") || wanted.endsWith("ResourceList")) return `cannot restore map from ${source}`;
   if (wanted.includes(".")) return `cannot restore struct from: ${source}`;
   return CONVERTIBLE[source]?.test(wanted) ? `cannot convert ${source} to ${wanted}` : `unrecognized type: ${wanted}`;

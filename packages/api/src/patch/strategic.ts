@@ -75,7 +75,7 @@ function mergeMember(type: StructType | undefined, result: Obj, key: string, val
   } else setMember(result, key, plainValue(value));
 }
 
-/** Merges a value without a schema. Its objects and lists can't be merged, since nothing says how. */
+/** Merges a schemaless value. Nested objects and lists can't be merged, since they have no patch strategy. */
 function mergeRaw(result: Obj, key: string, live: Obj, patch: Obj): void {
   const inner = Object.keys(patch).find(
     (name) => (isObject(patch[name]) && isObject(live[name])) || (Array.isArray(patch[name]) && Array.isArray(live[name])),

@@ -133,7 +133,7 @@ function readElement(field: Field, reader: Reader, wire: number, budget: ValueBu
   }
 }
 
-/** Returns field 1 of a message as text. */
+/** Returns field 1 of a message as a string. */
 function firstText(bytes: Uint8Array): string {
   const reader = new Reader(bytes);
   let text = "";

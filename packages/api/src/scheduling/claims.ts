@@ -20,7 +20,7 @@ export interface PodClaims {
   waiting: PersistentVolumeClaim[];
 }
 
-/** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
+/** Returns the pod's claims, or upstream's message for why the pod cannot run on any node yet. */
 export function claimsOf(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;

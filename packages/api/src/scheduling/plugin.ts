@@ -37,7 +37,7 @@ export interface Cycle<L extends Listers = Listers> {
 }
 
 export interface Rejection {
-  /** Reasons with the same text as upstream's, since they are counted and shown to users. */
+  /** Reasons worded exactly as upstream's, since they are counted and shown to users. */
   reasons: string[];
   /** True if removing pods from the node would not help, so that preemption can skip it. */
   unresolvable: boolean;

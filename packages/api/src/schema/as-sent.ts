@@ -10,7 +10,7 @@ export function recordEmpty(owner: object, name: string, value: unknown): void {
   else empty.set(owner, { [name]: value });
 }
 
-/** Returns whether the client sent an empty list or map that the object doesn't have any more. */
+/** Returns whether the client sent an empty list or map that was dropped from the object. */
 export const hasSentEmpty = (owner: object | undefined, name: string): boolean =>
   owner !== undefined && (owner as Record<string, unknown>)[name] === undefined && empty.get(owner)?.[name] !== undefined;
 

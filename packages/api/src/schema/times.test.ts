@@ -4,7 +4,7 @@ import { canonicalTime } from "./times.ts";
 
 const [SECONDS, MICRO] = ["2006-01-02T15:04:05Z07:00", "2006-01-02T15:04:05.000000Z07:00"];
 
-/** A time as it was sent, and what is stored, or the end of the error. */
+/** A timestamp as sent, and either the stored form or the end of the error message. */
 const TIMES: [text: string, plain: string | undefined, micro: string | undefined][] = [
   ["2026-01-02T03:04:05Z", "2026-01-02T03:04:05Z", `as "${MICRO}": cannot parse "Z" as ".000000"`],
   ["2026-01-02T03:04:05.678Z", "2026-01-02T03:04:05Z", `as "${MICRO}": cannot parse ".678Z" as ".000000"`],

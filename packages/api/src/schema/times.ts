@@ -33,8 +33,8 @@ const LAST_MS = Date.parse("9999-12-31T23:59:59Z");
 const ZERO = "0001-01-01T00:00:00Z";
 
 /**
- * Returns the time in UTC as it is stored, or undefined for Go's zero time.
- * @param micro whether the time has microseconds (metav1.MicroTime). Then the text must have six digits for them
+ * Returns the timestamp in UTC as it is stored, or undefined for Go's zero time.
+ * @param micro whether it is a metav1.MicroTime, which must have six fractional digits
  * @throws Error with Go's message
  */
 export function canonicalTime(text: string, micro: boolean): string | undefined {
@@ -76,7 +76,7 @@ function partsOf(text: string, layout: readonly Part[]): string[] {
 
 const outOfRange = (text: string, what: string): Error => new Error(`parsing time ${quoted(text)}: ${what} out of range`);
 
-/** Quotes a text as Go's messages about times do: all bytes outside of printable ASCII are shown as `\\x` and two digits. */
+/** Quotes a string like Go's time errors: bytes outside printable ASCII are shown as `\\x` and two digits. */
 function quoted(text: string): string {
   const bytes = [...new TextEncoder().encode(text)];
   const shown = bytes.map((byte) => {

@@ -1,6 +1,6 @@
 import { beforeFirst, parseIp } from "@flotilla/base";
 
-/** Returns whether Go's url.ParseRequestURI accepts the text. These are absolute URLs, and absolute paths with or without a query. */
+/** Returns whether Go's url.ParseRequestURI accepts the string: an absolute URL, or an absolute path with an optional query. */
 export function isRequestUri(text: string): boolean {
   if (/[\x00-\x1f\x7f]/.test(text)) return false;
   if (text === "*") return true;

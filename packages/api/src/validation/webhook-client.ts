@@ -30,7 +30,7 @@ function validateUrl(text: string, field: string, errors: FieldErrors): void {
   if (parts.query) errors.invalid(field, parts.query, "query parameters are not permitted in the URL");
 }
 
-/** Splits a URL as in RFC 3986, appendix B. The class URL silently corrects mistakes that have to be reported here. */
+/** Splits a URL as in RFC 3986, appendix B. The URL class silently fixes errors that must be reported here. */
 function splitUrl(text: string): { scheme: string; user?: string; host: string; query?: string; fragment?: string } {
   const [, scheme = "", authority = "", query, fragment] =
     /^(?:([^:/?#]+):)?(?:\/\/([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/s.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** Decides which PersistentVolume fits which claim. The volume binder and the scheduler both use these rules. */
+/** Matches PersistentVolumes to claims. Both the volume binder and the scheduler use these rules. */
 import { DEFAULT_STORAGE_CLASS, newestDefault } from "../default-class.ts";
 import { matchesNodeSelectorTerm } from "../kinds/core/node/affinity.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim } from "../kinds/core/types.ts";
@@ -69,7 +69,7 @@ export interface MatchOptions {
   node?: Node;
   /** Names of volumes already chosen for other claims. */
   taken?: ReadonlySet<string>;
-  /** Whether the class waits for the first consumer. Without a node, only a volume that is reserved for the claim fits then. */
+  /** Whether the class is WaitForFirstConsumer. Without a node, only a volume pre-bound to the claim then matches. */
   waits?: boolean;
 }
 

@@ -35,7 +35,7 @@ export const endpointSlices = defineResource(EndpointSlices, {
   },
   strategy: {
     tracksGeneration: true,
-    // Labels say to which Service a slice belongs, so they count, too.
+    // Labels determine which Service a slice belongs to, so they count too.
     specChanged: ({ metadata, endpoints = [], ports = [] }, old) =>
       !jsonEqual([metadata.labels ?? {}, endpoints, ports], [old.metadata.labels ?? {}, old.endpoints ?? [], old.ports ?? []]),
     validate: validateTypeAndPorts,

@@ -5,7 +5,7 @@ import { defaultRequests, validateDeviceClaim } from "./devices.ts";
 import { defaultTolerations } from "./taints.ts";
 import { type ResourceClaim, ResourceClaims } from "./types.ts";
 
-/** A pod's claim to devices. The status says which devices were allocated to it (KEP-4381). */
+/** A pod's request for devices. The status lists the allocated devices (KEP-4381). */
 export const resourceClaims = defineResource(ResourceClaims, {
   subresources: [statusOnlySubresource<ResourceClaim>("ResourceClaim", { prepareForUpdate: dropReleased, validateUpdate: validateStatus })],
   table: [nameColumn(), column("State", state), ageColumn()],

@@ -16,7 +16,7 @@ export const csiNodes = defineResource(CSINodes, {
     allowUnconditionalUpdate: false,
     validate,
     validateUpdate({ spec }, old, errors) {
-      // A driver can only be added or removed as a whole. Nothing but its limit of volumes may change. An empty list is the same as none.
+      // Drivers can be added or removed, but only their volume limit is mutable. An empty list equals a missing one.
       const byName = groupBy(spec?.drivers ?? [], ({ name }) => name);
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
         for (const { allocatable: __, ...driver } of byName.get(before.name) ?? []) {

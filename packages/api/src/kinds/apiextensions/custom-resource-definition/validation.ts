@@ -62,7 +62,7 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   }
 }
 
-/** The rule for names also holds for the prefix of a generated name, even if the definition has a name of its own. */
+/** The name rule also applies to generateName, even if the CRD has an explicit name. */
 export function validateNewCrd({ metadata, spec }: CustomResourceDefinition, errors: FieldErrors): void {
   const wanted = `${spec?.names?.plural ?? ""}.${spec?.group ?? ""}`;
   const checked: string[] = [];

@@ -63,7 +63,7 @@ export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldE
 export function cronJobWarnings(job: CronJob, old?: CronJob): string[] {
   const zone = job.spec?.schedule?.includes("TZ")
     ? [
-        // Upstream's text names a field that doesn't exist.
+        // Upstream's message names a field that doesn't exist.
         "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details",
       ]
     : [];

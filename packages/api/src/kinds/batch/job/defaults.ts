@@ -24,7 +24,7 @@ export function defaultJob({ metadata, spec }: Job): void {
   defaultJobTemplate(spec);
 }
 
-/** Defaults of a CronJob's template. The others are set when a Job is made from it. */
+/** Defaults for a CronJob's template. The others are set when a Job is created from it. */
 export function defaultJobTemplate(spec: NonNullable<Job["spec"]>): void {
   for (const rule of spec.podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";

@@ -18,7 +18,7 @@ test("some template fields are mutable, and only while the job is suspended and 
   );
 });
 
-test("a job gets labels and a selector of its own", () => {
+test("a job gets generated labels and a selector", () => {
   const made = make("Job", job({})) as any;
   beforeCreate(defOf("Job"), made, context);
   assert.deepEqual(made.spec.selector, { matchLabels: { "batch.kubernetes.io/controller-uid": "uid-1" } });

@@ -20,7 +20,7 @@ export function validateRequest(request: string | undefined, errors: FieldErrors
   if (first?.label !== "CERTIFICATE REQUEST") errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
 }
 
-/** Returns what is wrong with the PEM blocks of an issued certificate. */
+/** Validates the PEM blocks of an issued certificate. Returns the error, if any. */
 function certificateProblem(certificate: string): string | undefined {
   const blocks = pemBlocksOf(certificate);
   for (const { label, headers, content } of blocks) {

@@ -48,7 +48,7 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   }
 }
 
-/** These annotations have no effect any more, but upstream still checks them. */
+/** These annotations no longer have any effect, but upstream still validates them. */
 function validateOldAnnotations(
   { [TAINTS]: taints, [AVOID_PODS]: avoided }: Record<string, string>,
   field: string,

@@ -56,7 +56,7 @@ const NO_CONTAINER = "must match the name of an entry in spec.initContainers.nam
 const NO_RESOURCE =
   "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests";
 
-/** Checks the ResourceClaim that was made for extended resources, which containers request without a claim. */
+/** Validates the status of the ResourceClaim generated for extended resources, which containers request without a claim. */
 function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void {
   const { extendedResourceClaimStatus: extended } = status ?? {};
   if (!extended) return;

@@ -1,4 +1,4 @@
-/** Checks that clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy of a Service fit each other (KEP-563). */
+/** Checks that a Service's clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy are consistent (KEP-563). */
 
 import { familyOf, parseIp, zip } from "@flotilla/base";
 import { FieldErrors, invalidError } from "../../../field-error.ts";
