@@ -39,7 +39,7 @@ const SEARCHED_LABEL = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 const SEARCHED = `${SEARCHED_LABEL}(\\.${SEARCHED_LABEL})*`;
 const SEARCHED_RE = new RegExp(`^${SEARCHED}$`);
 
-/** Checks the search domains of pods, which may have underscores (KEP-4427). */
+/** Validates the search domains of pods, which may have underscores (KEP-4427). */
 export function searchDomainErrors(value: string): string[] {
   const errors = byteLength(value) > 253 ? [tooLong(253)] : [];
   const text = SUBDOMAIN_TEXT.replace("characters, '-' or", "characters, '_', '-' or");
@@ -70,7 +70,7 @@ export function dns1035LabelErrors(value: string): string[] {
   return errors;
 }
 
-/** Checks label keys, annotation keys and condition types, which have the form `[prefix/]name`. */
+/** Validates label keys, annotation keys and condition types, which have the form `[prefix/]name`. */
 export function qualifiedNameErrors(value: string): string[] {
   const errors: string[] = [];
   const parts = split(value, "/");
@@ -109,7 +109,7 @@ export function labelValueErrors(value: string): string[] {
   return errors;
 }
 
-/** Checks the names of RBAC objects and a few others, which can be any segment of a path. */
+/** Validates the names of RBAC objects and a few others, which can be any segment of a path. */
 export function pathSegmentErrors(value: string): string[] {
   if (value === "." || value === "..") return [`may not be '${value}'`];
   const errors: string[] = [];
@@ -117,7 +117,7 @@ export function pathSegmentErrors(value: string): string[] {
   return errors;
 }
 
-/** Checks the keys of ConfigMaps and Secrets. */
+/** Validates the keys of ConfigMaps and Secrets. */
 export function configKeyErrors(value: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 253) errors.push(tooLong(253));
@@ -138,7 +138,7 @@ export function configKeyErrors(value: string): string[] {
   return errors;
 }
 
-/** Checks the names of environment variables. Since Kubernetes 1.32, all printable ASCII characters but "=" are allowed. */
+/** Validates the names of environment variables. Since Kubernetes 1.32, all printable ASCII characters but "=" are allowed. */
 export function envVarNameErrors(value: string): string[] {
   if (value === "") return [];
   return /^[ -<>-~]+$/.test(value)
@@ -146,7 +146,7 @@ export function envVarNameErrors(value: string): string[] {
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-/** Checks the names of ports in containers and services (IANA_SVC_NAME, RFC 6335). */
+/** Validates the names of ports in containers and services (IANA_SVC_NAME, RFC 6335). */
 export function portNameErrors(value: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 15) errors.push(tooLong(15));
@@ -161,7 +161,7 @@ export function portNumberErrors(port: number): string[] {
   return port >= 1 && port <= 65535 ? [] : ["must be between 1 and 65535, inclusive"];
 }
 
-/** Checks the names of HTTP headers that probes send. */
+/** Validates the names of HTTP headers that probes send. */
 export function headerNameErrors(value: string): string[] {
   if (/^[-A-Za-z0-9]+$/.test(value)) return [];
   return [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", "[-A-Za-z0-9]+", "X-Header-Name")];
@@ -177,6 +177,6 @@ const BEYOND_ASCII = /[\u0080-\uffff]/;
 
 export const byteLength = (text: string): number => (BEYOND_ASCII.test(text) ? ENCODER.encode(text).length : text.length);
 
-/** Whether a resource is an extended one such as "nvidia.com/gpu", which is outside of the kubernetes.io domain. */
+/** Whether a resource is an extended one such as "nvidia.com/gpu", which is outside the kubernetes.io domain. */
 export const isExtendedResourceName = (name: string): boolean =>
   name.includes("/") && !name.includes("kubernetes.io/") && !name.startsWith("requests.");

@@ -8,7 +8,7 @@ import { validatePart } from "./validate.ts";
 /** Wraps a fragment of metadata, kind or apiVersion in a complete resource. */
 type Wrap = (part: unknown) => Record<string, unknown>;
 
-/** Defaults inside of additionalProperties have no effect, so they aren't checked. */
+/** Defaults inside additionalProperties have no effect, so they aren't checked. */
 export function validateDefaults(schema: Structural, path: string, errors: FieldErrors, outer?: Wrap): void {
   const { defaultValue, items, properties, hasDefaults, embedded } = schema;
   if (!hasDefaults) return;

@@ -1,4 +1,4 @@
-/** Checks how a schema uses the keywords of OpenAPI and the extensions of Kubernetes, also inside of allOf, anyOf, oneOf and not. */
+/** Checks how a schema uses the keywords of OpenAPI and the extensions of Kubernetes, also inside allOf, anyOf, oneOf and not. */
 import type { FieldErrors } from "../field-error.ts";
 import { hasSentEmpty } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";

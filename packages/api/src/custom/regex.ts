@@ -33,7 +33,7 @@ export class RegexBudget {
   }
 }
 
-/** Patterns are used deep inside of validation and of the CEL compiler, so the budget isn't passed down to them. */
+/** Patterns are used deep inside validation and of the CEL compiler, so the budget isn't passed down to them. */
 let activeBudget: RegexBudget | undefined;
 
 /** Counts the regular expressions of a synchronous function against `budget`. In a nested call, only the outer budget counts. */

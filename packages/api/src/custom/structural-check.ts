@@ -20,7 +20,7 @@ const EMBEDDED = "x-kubernetes-embedded-resource";
 const PRESERVE = "x-kubernetes-preserve-unknown-fields";
 const INT_OR_STRING = "x-kubernetes-int-or-string";
 const JUNCTIONS = ["allOf", "anyOf", "oneOf"] as const;
-/** Keywords that define fields, with the value that they must have inside of allOf, anyOf, oneOf and not. */
+/** Keywords that define fields, with the value that they must have inside allOf, anyOf, oneOf and not. */
 const OUTSIDE_LOGIC: Record<string, "empty" | "undefined" | "false"> = {
   type: "empty",
   default: "undefined",
@@ -132,7 +132,7 @@ function values(schema: JsonSchema, skipsAnyOf: boolean, skipsFirst: boolean, pa
   }
 }
 
-/** Checks a schema inside of allOf, anyOf, oneOf or not. */
+/** Checks a schema inside allOf, anyOf, oneOf or not. */
 function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors: FieldErrors): void {
   const { items, additionalProperties } = part;
   const properties: Record<string, JsonSchema> = part["properties"] ?? {};

@@ -32,7 +32,7 @@ export interface Structural {
   readonly mapKeys: readonly string[];
   readonly mapType: "granular" | "atomic" | undefined;
   readonly rules: readonly Rule[];
-  /** Whether this schema or any schema inside of it has a default. */
+  /** Whether this schema or any schema inside it has a default. */
   readonly hasDefaults: boolean;
   readonly source: JsonSchema;
 }

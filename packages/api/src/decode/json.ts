@@ -55,7 +55,7 @@ function syntaxMessage(text: string, error: SyntaxError): string {
 /** Names the type of a JSON value as Go's decoder does in its errors. */
 export const goKind = (value: unknown): string => (Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value);
 
-/** Counts the members in the text by the colons outside of strings. */
+/** Counts the members in the text by the colons outside strings. */
 export function countMembers(text: string): number {
   let count = 0;
   for (let at = 0; at < text.length; at++) {

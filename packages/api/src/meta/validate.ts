@@ -1,4 +1,4 @@
-/** Checks the metadata of all kinds (apimachinery/pkg/api/validation/objectmeta.go). */
+/** Validates the metadata of all kinds (apimachinery/pkg/api/validation/objectmeta.go). */
 import type { ResourceDefinition } from "../definition.ts";
 import type { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
@@ -80,7 +80,7 @@ const inOrder = ({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }
   ...{ controller, blockOwnerDeletion },
 });
 
-/** Checks metadata.finalizers, or the spec.finalizers of a Namespace. */
+/** Validates metadata.finalizers, or the spec.finalizers of a Namespace. */
 export function validateFinalizerNames(finalizers: readonly string[], field: string, errors: FieldErrors): void {
   for (const finalizer of finalizers) {
     errors.invalidEach(field, finalizer, qualifiedNameErrors(finalizer));

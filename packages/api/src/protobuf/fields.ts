@@ -15,5 +15,5 @@ export const writeInt = (writer: Writer, number: number, value: number | bigint)
 export const writeDouble = (writer: Writer, number: number, value: number): void => void writer.varint(number * 8 + DOUBLE).double(value);
 export const writeText = (writer: Writer, number: number, value: string): void => void writer.varint(number * 8 + SIZED).string(value);
 export const writeBytes = (writer: Writer, number: number, value: Uint8Array): void => void writer.varint(number * 8 + SIZED).sized(value);
-/** Begins a message inside of a message, and returns a position. `writer.end` needs this position to end the message. */
+/** Begins a message inside a message, and returns a position. `writer.end` needs this position to end the message. */
 export const beginMessage = (writer: Writer, number: number): number => writer.begin(number * 8 + SIZED);

@@ -34,7 +34,7 @@ export function hasSentEmpties(value: unknown): boolean {
 
 const hasOwnSentEmpties = (owner: object): boolean => Object.keys(empty.get(owner) ?? {}).some((name) => hasSentEmpty(owner, name));
 
-/** Remembers the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
+/** Records the members of maps of bytes that were sent as null. They are stored as empty, which for upstream is another value. */
 const nullBytes = new WeakMap<object, Set<string>>();
 
 export function recordNullBytes(map: object, key: string): void {
@@ -43,7 +43,7 @@ export function recordNullBytes(map: object, key: string): void {
 
 export const sentNullBytes = (map: unknown): ReadonlySet<string> | undefined => nullBytes.get(map as object);
 
-/** Remembers the objects and maps in which a quantity was null or missing. It is stored as "0", which for upstream is another value. */
+/** Records the objects and maps in which a quantity was null or missing. It is stored as "0", which for upstream is another value. */
 const unsetQuantities = new WeakSet<object>();
 
 export function recordUnsetQuantity(owner: object): void {

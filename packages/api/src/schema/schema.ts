@@ -19,7 +19,7 @@ export type Scalar =
   | "duration"
   /** Any JSON value (runtime.RawExtension). */
   | "raw"
-  /** Any JSON value, but null only inside of lists (JSON in apiextensions). */
+  /** Any JSON value, but null only inside lists (JSON in apiextensions). */
   | "json"
   /** A set of field paths (metav1.FieldsV1). */
   | "fields"

@@ -17,7 +17,7 @@ export function nonNegative(field: string, value: Int64 | undefined, errors: Fie
   if (value !== undefined && value < 0) errors.invalid(field, value, NON_NEGATIVE);
 }
 
-/** Checks a required field that has a fixed set of values. */
+/** Validates a required field that has a fixed set of values. */
 export function oneOf(field: string, value: string | undefined, supported: readonly string[], errors: FieldErrors): void {
   if (!value) errors.required(field);
   else if (!supported.includes(value)) errors.notSupported(field, value, supported);
@@ -81,7 +81,7 @@ export function isEmptySelector(selector: LabelSelector): boolean {
   return Object.keys(selector.matchLabels ?? {}).length === 0 && (selector.matchExpressions ?? []).length === 0;
 }
 
-/** Checks names such as "acme.io/foo". */
+/** Validates names such as "acme.io/foo". */
 export function validateDomainPath(value: string, field: string, errors: FieldErrors): void {
   if (value === "") return errors.required(field);
   const slash = value.indexOf("/");

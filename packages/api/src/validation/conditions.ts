@@ -18,7 +18,7 @@ const REASON_RULE =
 const REASON_BYTES_MAX = 1024;
 const MESSAGE_BYTES_MAX = 32 * 1024;
 
-/** Checks conditions of the type that newer kinds share (upstream: metav1.Condition). Older kinds have their own, with fewer rules. */
+/** Validates conditions of the type that newer kinds share (upstream: metav1.Condition). Older kinds have their own, with fewer rules. */
 export function validateConditions(conditions: readonly Condition[] | undefined, field: string, errors: FieldErrors): void {
   const seen = new Set<string>();
   for (const [index, condition] of (conditions ?? []).entries()) {

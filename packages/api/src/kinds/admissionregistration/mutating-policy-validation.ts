@@ -1,5 +1,5 @@
 /**
- * Checks MutatingAdmissionPolicies and their bindings, except for the CEL expressions in them (KEP-3962; upstream:
+ * Validates MutatingAdmissionPolicies and their bindings, except for the CEL expressions in them (KEP-3962; upstream:
  * admissionregistration/validation).
  */
 import type { FieldErrors } from "../../field-error.ts";

@@ -1,5 +1,5 @@
 /**
- * Checks the rules that say which requests a webhook or policy applies to (upstream:
+ * Validates the rules that say which requests a webhook or policy applies to (upstream:
  * pkg/apis/admissionregistration/validation).
  */
 

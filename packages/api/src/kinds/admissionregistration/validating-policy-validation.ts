@@ -1,5 +1,5 @@
 /**
- * Checks ValidatingAdmissionPolicies and their bindings, except for the CEL expressions in them (KEP-3488; upstream:
+ * Validates ValidatingAdmissionPolicies and their bindings, except for the CEL expressions in them (KEP-3488; upstream:
  * admissionregistration/validation).
  */
 

@@ -1,4 +1,4 @@
-/** Checks validating and mutating admission webhooks. */
+/** Validates validating and mutating admission webhooks. */
 
 import type { FieldErrors } from "../../field-error.ts";
 import { dns1035LabelErrors, dns1123SubdomainErrors } from "../../names.ts";
@@ -85,7 +85,7 @@ function validateQualifiedName(name: string, field: string, errors: FieldErrors)
   else if (name.split(".").length < 3) errors.invalid(field, name, "should be a domain with at least three segments separated by dots");
 }
 
-/** Checks the versions of AdmissionReview or ConversionReview that a webhook understands. At least one must be known here. */
+/** Validates the versions of AdmissionReview or ConversionReview that a webhook understands. At least one must be known here. */
 export function validateReviewVersions(versions: readonly string[], field: string, errors: FieldErrors): void {
   if (versions.length === 0) return errors.required(field, `must specify one of ${REVIEW_VERSIONS.join(", ")}`);
   const repeated = repeatedIndexes(versions);

@@ -123,7 +123,7 @@ const IP_BITS = new Map([
   ["IPv6", 128],
 ]);
 
-/** Checks an address of this type. The addresses of an unknown type aren't checked, since the slice reports the type. */
+/** Validates an address of this type. The addresses of an unknown type aren't checked, since the slice reports the type. */
 function validateAddress(address: string, type: string, field: string, index: number, errors: FieldErrors): void {
   const at = `${field}[${index}]`;
   if (type === "FQDN" && address === "") return errors.required(at);

@@ -1,4 +1,4 @@
-/** Checks roles and bindings (upstream: pkg/apis/rbac/validation). */
+/** Validates roles and bindings (upstream: pkg/apis/rbac/validation). */
 import type { FieldErrors } from "../../field-error.ts";
 import { dns1123SubdomainErrors, pathSegmentErrors } from "../../names.ts";
 import { immutable, isUsableSelector, validateLabelSelector } from "../../validation/common.ts";

@@ -1,4 +1,4 @@
-/** Checks a device as its driver describes it in a ResourceSlice. */
+/** Validates a device as its driver describes it in a ResourceSlice. */
 
 import type * as k8s from "@kubernetes/client-node";
 import type { FieldErrors } from "../../field-error.ts";

@@ -101,7 +101,7 @@ function validateOne(request: OneRequest, field: string, errors: FieldErrors): v
   validateTolerations(request.tolerations ?? [], `${field}.tolerations`, errors);
 }
 
-/** Checks selectors, except for whether their expressions are valid CEL, which the API server does. */
+/** Validates selectors, except for whether their expressions are valid CEL, which the API server does. */
 export function validateSelectors(selectors: readonly Selector[], field: string, errors: FieldErrors): void {
   validateList(selectors, field, ITEMS_MAX, errors, ({ cel }, at) => {
     if (!cel) errors.required(`${at}.cel`);

@@ -52,7 +52,7 @@ export function poolName(name: string | undefined, field: string, errors: FieldE
 }
 
 /**
- * Checks the name of an attribute, such as "model" or "gpu.example.com/model".
+ * Validates the name of an attribute, such as "model" or "gpu.example.com/model".
  * @param full whether the name must have a domain
  */
 export function attributeName(name: string, field: string, errors: FieldErrors, full = false): void {

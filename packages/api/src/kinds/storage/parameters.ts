@@ -1,4 +1,4 @@
-/** Checks the parameters that StorageClasses and VolumeAttributesClasses pass to a driver. */
+/** Validates the parameters that StorageClasses and VolumeAttributesClasses pass to a driver. */
 import type { FieldErrors } from "../../field-error.ts";
 import { byteLength, qualifiedNameErrors } from "../../names.ts";
 

@@ -212,7 +212,7 @@ function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo
   const { key, matcher, maxSkew } = constraint;
   const crowding = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
   if (key === HOSTNAME) return (node) => (key in node.labels ? crowding(countOn(node, pod, matcher), scored.length) : 0);
-  // As upstream, the nodes without the label add one to the number of domains.
+  // As in upstream, the nodes without the label add one to the number of domains.
   const counts = new Map<string | undefined, number>(scored.map(({ labels }) => [labels[key], 0]));
   for (const node of counted) {
     const domain = node.labels[key];

@@ -1,5 +1,5 @@
 /**
- * Checks CustomResourceDefinitions, in the order of upstream's messages (upstream:
+ * Validates CustomResourceDefinitions, in the order of upstream's messages (upstream:
  * apiextensions-apiserver/pkg/apis/apiextensions/validation).
  */
 

@@ -46,7 +46,7 @@ export const statefulSets = defineResource(StatefulSets, {
   },
   strategy: {
     tracksGeneration: true,
-    // The name is the start of each pod's host name.
+    // The name is the start of each pod's hostname.
     nameErrors: (name, prefix) => dns1123LabelErrors(asPrefix(name, prefix)),
     prepareForCreate(set) {
       set.status = withCounts<NonNullable<StatefulSet["status"]>>(undefined, COUNTS);

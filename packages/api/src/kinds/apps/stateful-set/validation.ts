@@ -1,4 +1,4 @@
-/** Checks StatefulSets (upstream: pkg/apis/apps/validation). */
+/** Validates StatefulSets (upstream: pkg/apis/apps/validation). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
@@ -39,7 +39,7 @@ function validateClaims({ volumeClaimTemplates = [] }: Partial<Spec>, errors: Fi
 }
 
 /**
- * Returns the template as its pods will have it. The controller chooses their host names. Each claim template adds a volume of its
+ * Returns the template as its pods will have it. The controller chooses their hostnames. Each claim template adds a volume of its
  * name, which replaces a volume of the template with the same name.
  */
 function templateOfPods({ template, volumeClaimTemplates }: Partial<Spec>): Spec["template"] | undefined {

@@ -1,4 +1,4 @@
-/** Checks HorizontalPodAutoscalers (upstream: pkg/apis/autoscaling/validation). */
+/** Validates HorizontalPodAutoscalers (upstream: pkg/apis/autoscaling/validation). */
 import { isNonEmpty } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123LabelErrors, pathSegmentErrors } from "../../../names.ts";

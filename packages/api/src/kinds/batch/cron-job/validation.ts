@@ -1,4 +1,4 @@
-/** Checks CronJobs (upstream: pkg/apis/batch/validation). */
+/** Validates CronJobs (upstream: pkg/apis/batch/validation). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { byteLength } from "../../../names.ts";
@@ -52,7 +52,7 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
     errors.invalidIfNew(field, zone, [`unknown time zone ${zone}`]);
 }
 
-/** A time zone inside of the schedule is forbidden in new objects. Older ones that have one may keep it, with a warning. */
+/** A time zone inside the schedule is forbidden in new objects. Older ones that have one may keep it, with a warning. */
 export function validateCronJobUpdate(job: CronJob, old: CronJob, errors: FieldErrors): void {
   if (!old.spec?.schedule?.includes("TZ") || job.spec?.timeZone !== undefined) return;
   const kept = errors.list.filter(({ field, message }) => !(field === "spec.schedule" && message.endsWith(ZONE_IN_SCHEDULE)));

@@ -1,4 +1,4 @@
-/** Checks Jobs and job templates (upstream: pkg/apis/batch/validation). */
+/** Validates Jobs and job templates (upstream: pkg/apis/batch/validation). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";
@@ -87,7 +87,7 @@ function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): 
   }
 }
 
-/** Checks everything but the selector. The rules are the same for a job and for the template of a CronJob. */
+/** Validates everything but the selector. The rules are the same for a job and for the template of a CronJob. */
 export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: FieldErrors): void {
   for (const name of [...COUNTS, ...INDEX_COUNTS]) nonNegative(`${field}.${name}`, spec[name], errors);
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {

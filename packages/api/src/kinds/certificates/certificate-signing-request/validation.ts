@@ -31,7 +31,7 @@ function certificateProblem(certificate: string): string | undefined {
   return blocks.length === 0 ? "must contain at least one CERTIFICATE PEM block" : undefined;
 }
 
-/** Checks the name of a signer, such as "example.com/signer-name". */
+/** Validates the name of a signer, such as "example.com/signer-name". */
 export function validateSignerName(name: string | undefined, errors: FieldErrors): void {
   const at = "spec.signerName";
   if (!name) return errors.required(at);

@@ -1,4 +1,4 @@
-/** Checks events. events.k8s.io has stricter rules for new events than core/v1 (KEP-383). */
+/** Validates events. events.k8s.io has stricter rules for new events than core/v1 (KEP-383). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { byteLength, qualifiedNameErrors } from "../../../names.ts";
@@ -13,7 +13,7 @@ const OTHER_NAMESPACE = "does not match event.namespace";
 const UNSET = "needs to be unset";
 
 /**
- * Checks the rules of both APIs. An event with an eventTime was written for events.k8s.io and must obey its rules everywhere.
+ * Validates the rules of both APIs. An event with an eventTime was written for events.k8s.io and must obey its rules everywhere.
  * @param controllerField what the API calls the controller that reports the event
  */
 export function validateEvent(event: Event, errors: FieldErrors, controllerField = "reportingComponent"): void {
@@ -38,7 +38,7 @@ function requireUpTo(field: string, text: string, max: number, errors: FieldErro
   if (byteLength(text) > max) errors.invalid(field, "", `can have at most ${max} characters`);
 }
 
-/** Checks events that are created through events.k8s.io. They must not use the deprecated fields. */
+/** Validates events that are created through events.k8s.io. They must not use the deprecated fields. */
 export function validateNewEvent(event: Event, errors: FieldErrors): void {
   validateSeries(event, errors);
   if (event.eventTime === undefined) errors.required("eventTime");

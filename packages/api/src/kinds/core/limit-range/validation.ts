@@ -1,4 +1,4 @@
-/** Checks LimitRanges (upstream: ValidateLimitRange). */
+/** Validates LimitRanges (upstream: ValidateLimitRange). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../names.ts";
 import { compareQuantity, formatQuantity, parseQuantity, type Quantity, type ResourceList } from "../../../quantity.ts";

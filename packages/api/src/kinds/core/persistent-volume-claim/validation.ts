@@ -1,4 +1,4 @@
-/** Checks PersistentVolumeClaims (upstream: ValidatePersistentVolumeClaim). */
+/** Validates PersistentVolumeClaims (upstream: ValidatePersistentVolumeClaim). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference } from "../../../internal/form.ts";

@@ -1,4 +1,4 @@
-/** Checks PersistentVolumes (upstream: ValidatePersistentVolume). */
+/** Validates PersistentVolumes (upstream: ValidatePersistentVolume). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference, internalForm } from "../../../internal/form.ts";
@@ -59,7 +59,7 @@ export function validatePersistentVolume({ metadata, spec = {} }: PersistentVolu
 
 const INLINE = "in the context of inline volumes";
 
-/** Checks a volume that a VolumeAttachment describes itself, instead of naming a PersistentVolume. */
+/** Validates a volume that a VolumeAttachment describes itself, instead of naming a PersistentVolume. */
 export function validateInlineVolume(spec: VolumeSpec, at: string, errors: FieldErrors): void {
   const forbid = (name: keyof VolumeSpec, isSet: boolean, detail = `may not be specified ${INLINE}`) => {
     if (isSet) errors.forbidden(`${at}.${name}`, detail);

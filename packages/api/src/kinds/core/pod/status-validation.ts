@@ -126,7 +126,7 @@ const HEALTH_MESSAGE_MAX = 1024;
 const NO_CLAIM =
   "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
 
-/** Checks the health of the devices that a container has. */
+/** Validates the health of the devices that a container has. */
 function validateResourceStatuses(field: string, status: ContainerStatus, containers: readonly Container[], errors: FieldErrors): void {
   const container = containers.find(({ name }) => name === status.name);
   for (const [index, { name = "", resources = [] }] of (status.allocatedResourcesStatus ?? []).entries()) {

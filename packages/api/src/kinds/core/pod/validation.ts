@@ -1,4 +1,4 @@
-/** Checks pods beyond their spec, above all which fields may change after creation. */
+/** Validates pods beyond their spec, above all which fields may change after creation. */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalDifference } from "../../../internal/form.ts";

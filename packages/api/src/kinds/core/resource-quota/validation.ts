@@ -1,4 +1,4 @@
-/** Checks ResourceQuotas (upstream: ValidateResourceQuota). */
+/** Validates ResourceQuotas (upstream: ValidateResourceQuota). */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";

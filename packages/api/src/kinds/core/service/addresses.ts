@@ -38,7 +38,7 @@ function validateAddresses(spec: ServiceSpec, errors: FieldErrors): void {
   if (validateEach(ips, errors)) validatePair(spec, ips, families, errors);
 }
 
-/** Checks each address by itself. Returns false if one is malformed: the rules about all of them are skipped then. */
+/** Validates each address by itself. Returns false if one is malformed: the rules about all of them are skipped then. */
 function validateEach(ips: readonly string[], errors: FieldErrors): boolean {
   let valid = true;
   ips.forEach((ip, index) => {

@@ -1,4 +1,4 @@
-/** Checks the fields and the status that only Services of type LoadBalancer have. */
+/** Validates the fields and the status that only Services of type LoadBalancer have. */
 import { parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { dns1123SubdomainErrors, qualifiedNameErrors } from "../../../names.ts";
@@ -82,7 +82,7 @@ function validateIngressAddress(ip: string | undefined, mode: string | undefined
   else if (mode !== undefined && mode !== "VIP" && mode !== "Proxy") errors.notSupported(`${field}.ipMode`, mode, ["Proxy", "VIP"]);
 }
 
-/** Checks a host name in a load balancer's status. */
+/** Validates a hostname in a load balancer's status. */
 export function validateIngressHost(hostname: string, field: string, errors: FieldErrors): void {
   errors.invalidEach(field, hostname, dns1123SubdomainErrors(hostname));
   if (parseIp(hostname)) errors.invalid(field, hostname, "must be a DNS name, not an IP address");

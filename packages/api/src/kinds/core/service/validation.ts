@@ -1,4 +1,4 @@
-/** Checks Services (upstream: ValidateService). The API server allocates their addresses and node ports. */
+/** Validates Services (upstream: ValidateService). The API server allocates their addresses and node ports. */
 
 import type { FieldErrors } from "../../../field-error.ts";
 import { internalForm } from "../../../internal/form.ts";

@@ -14,7 +14,7 @@ interface WorkloadSpec {
 }
 
 /**
- * Checks the selector and the template of Deployments, ReplicaSets and StatefulSets.
+ * Validates the selector and the template of Deployments, ReplicaSets and StatefulSets.
  * @param kind name of the kind in upstream's messages about selectors
  * @param owner its name in the messages about templates
  */
@@ -99,7 +99,7 @@ const REPLICA_COUNTS = [
   "terminatingReplicas",
 ];
 
-/** Checks the counts in the status of ReplicaSets and ReplicationControllers. */
+/** Validates the counts in the status of ReplicaSets and ReplicationControllers. */
 export function validateReplicaStatus({ status }: { status?: object }, errors: FieldErrors): void {
   const counts = status as Counts;
   nonNegativeCounts(counts, REPLICA_COUNTS, errors);

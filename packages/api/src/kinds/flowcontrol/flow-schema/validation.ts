@@ -1,4 +1,4 @@
-/** Checks FlowSchemas (upstream: pkg/apis/flowcontrol/validation, ValidateFlowSchema). */
+/** Validates FlowSchemas (upstream: pkg/apis/flowcontrol/validation, ValidateFlowSchema). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../names.ts";

@@ -1,4 +1,4 @@
-/** Checks PriorityLevelConfigurations (upstream: pkg/apis/flowcontrol/validation, ValidatePriorityLevelConfiguration). */
+/** Validates PriorityLevelConfigurations (upstream: pkg/apis/flowcontrol/validation, ValidatePriorityLevelConfiguration). */
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import { validateConditions } from "../conditions.ts";

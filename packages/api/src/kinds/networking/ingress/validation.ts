@@ -1,4 +1,4 @@
-/** Checks ingresses and their classes (upstream: pkg/apis/networking/validation). */
+/** Validates ingresses and their classes (upstream: pkg/apis/networking/validation). */
 import { parseIp } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import {

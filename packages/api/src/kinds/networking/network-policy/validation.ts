@@ -1,4 +1,4 @@
-/** Checks NetworkPolicies (upstream: ValidateNetworkPolicy). */
+/** Validates NetworkPolicies (upstream: ValidateNetworkPolicy). */
 import { parseCidr } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { portNameErrors, portNumberErrors } from "../../../names.ts";

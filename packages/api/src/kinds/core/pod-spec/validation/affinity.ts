@@ -1,4 +1,4 @@
-/** Checks the rules about where a pod may run: affinity, topology spread and node selectors. */
+/** Validates the rules about where a pod may run: affinity, topology spread and node selectors. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../../../../names.ts";
 import { validateLabelSelector } from "../../../../validation/common.ts";
@@ -39,7 +39,7 @@ function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: Fie
   });
 }
 
-/** Checks a node selector of a pod or in the node affinity of a PersistentVolume. */
+/** Validates a node selector of a pod or in the node affinity of a PersistentVolume. */
 export function validateNodeSelector(selector: NodeSelector, field: string, errors: FieldErrors): void {
   const terms = selector.nodeSelectorTerms ?? [];
   if (terms.length === 0) errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");

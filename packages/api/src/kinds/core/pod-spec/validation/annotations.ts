@@ -1,4 +1,4 @@
-/** Checks the annotations that have a meaning for pods, in pods and in templates. */
+/** Validates the annotations that have a meaning for pods, in pods and in templates. */
 
 import type { FieldErrors } from "../../../../field-error.ts";
 import { annotatedList } from "../../../../meta/annotations.ts";

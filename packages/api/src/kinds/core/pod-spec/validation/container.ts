@@ -1,4 +1,4 @@
-/** Checks the containers of a pod (upstream: pkg/apis/core/validation validateContainers). */
+/** Validates the containers of a pod (upstream: pkg/apis/core/validation validateContainers). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { dns1123LabelErrors, portNameErrors, portNumberErrors } from "../../../../names.ts";
 import type { Int64 } from "../../../../types.ts";

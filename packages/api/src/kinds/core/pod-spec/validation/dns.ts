@@ -1,4 +1,4 @@
-/** Checks hostAliases and dnsConfig, from which the kubelet writes a pod's /etc/hosts and /etc/resolv.conf. */
+/** Validates hostAliases and dnsConfig, from which the kubelet writes a pod's /etc/hosts and /etc/resolv.conf. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { dns1123SubdomainErrors, searchDomainErrors } from "../../../../names.ts";
 import { ipErrors } from "../../../../validation/ip.ts";

@@ -1,4 +1,4 @@
-/** Checks the environment variables of a container. */
+/** Validates the environment variables of a container. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { subdomainName } from "../../../../meta/validate.ts";
 import { configKeyErrors, dns1123LabelErrors, dns1123SubdomainErrors, envVarNameErrors } from "../../../../names.ts";
@@ -36,7 +36,7 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
 
 const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"] as const;
 
-/** Checks a variable whose value is in a file. An earlier container has written this file into a volume of the pod (KEP-3721). */
+/** Validates a variable whose value is in a file. An earlier container has written this file into a volume of the pod (KEP-3721). */
 function validateFileRef({ key, volumeName, path }: FileRef, field: string, errors: FieldErrors): void {
   if (!key) errors.required(`${field}.key`);
   else errors.invalidEach(`${field}.key`, key, envVarNameErrors(key));

@@ -1,4 +1,4 @@
-/** Checks ephemeral containers, which join a running pod (KEP-277). They can't have ports, probes or resources of their own. */
+/** Validates ephemeral containers, which join a running pod (KEP-277). They can't have ports, probes or resources of their own. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { isSent } from "../../../../schema/as-sent.ts";
 import type { EphemeralContainer } from "../../types.ts";

@@ -1,4 +1,4 @@
-/** Checks references of the downward API, which gives containers the fields and resources of their pod as variables and files. */
+/** Validates references of the downward API, which gives containers the fields and resources of their pod as variables and files. */
 import { captures } from "@flotilla/base";
 import type { FieldErrors } from "../../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../../names.ts";
@@ -55,7 +55,7 @@ interface ResourceRef {
   divisor?: string;
 }
 
-/** Checks a reference to a container's resource. In a variable, it may leave out the container and means the variable's own. */
+/** Validates a reference to a container's resource. In a variable, it may leave out the container and means the variable's own. */
 export function validateResourceRef(ref: ResourceRef, inFile: boolean, field: string, errors: FieldErrors): void {
   const { resource = "" } = ref;
   if (inFile && !ref.containerName) errors.required(`${field}.containerName`);

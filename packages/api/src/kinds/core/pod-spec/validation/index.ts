@@ -1,4 +1,4 @@
-/** Checks the specs of pods and of pod templates (upstream: ValidatePodSpec). */
+/** Validates the specs of pods and of pod templates (upstream: ValidatePodSpec). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { validateAnnotations, validateLabels } from "../../../../meta/validate.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors, qualifiedNameErrors } from "../../../../names.ts";

@@ -1,4 +1,4 @@
-/** Checks `spec.os`, and that the pod has no settings of another operating system. */
+/** Validates `spec.os`, and that the pod has no settings of another operating system. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { isSent } from "../../../../schema/as-sent.ts";
 import type { PodSpec } from "../../types.ts";

@@ -1,4 +1,4 @@
-/** Checks paths in volumes, mounts and profiles. */
+/** Validates paths in volumes, mounts and profiles. */
 import type { FieldErrors } from "../../../../field-error.ts";
 
 const MODE_MAX = 0o777;

@@ -1,4 +1,4 @@
-/** Checks probes and lifecycle hooks. */
+/** Validates probes and lifecycle hooks. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { headerNameErrors, portNameErrors, portNumberErrors } from "../../../../names.ts";
 import type { Int64 } from "../../../../types.ts";
@@ -71,7 +71,7 @@ function validateAction(kind: (typeof KINDS)[number], handler: Handler, field: s
   for (const { name } of httpHeaders) errors.invalidEach(`${field}.httpHeaders`, name ?? "", headerNameErrors(name ?? ""));
 }
 
-/** Checks a port, which is a number or the name of a container's port. */
+/** Validates a port, which is a number or the name of a container's port. */
 export function validatePort(port: number | string | undefined, field: string, errors: FieldErrors): void {
   if (typeof port === "string") errors.invalidEach(field, port, portNameErrors(port));
   else errors.invalidEach(field, port ?? 0, portNumberErrors(port ?? 0));

@@ -1,4 +1,4 @@
-/** Checks projected and downwardAPI volumes, whose files come from other objects. */
+/** Validates projected and downwardAPI volumes, whose files come from other objects. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import type { Volume } from "../../types.ts";
 import { FILE_FIELDS, validateFieldRef, validateResourceRef } from "./field-ref.ts";

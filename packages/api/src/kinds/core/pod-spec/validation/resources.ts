@@ -1,4 +1,4 @@
-/** Checks resource requests and limits (upstream: ValidateResourceRequirements). */
+/** Validates resource requests and limits (upstream: ValidateResourceRequirements). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { qualifiedNameErrors } from "../../../../names.ts";
 import { compareQuantity, parseQuantity, QuantityError, quantityValue, type ResourceList } from "../../../../quantity.ts";

@@ -44,7 +44,7 @@ const RESIZABLE = ["cpu", "memory"];
 const RESIZE_POLICIES = ["NotRequired", "RestartContainer"];
 
 /**
- * Checks a container's resizePolicy. Upstream's messages name the list, without the index of the item.
+ * Validates a container's resizePolicy. Upstream's messages name the list, without the index of the item.
  * @param policy the pod's restart policy
  */
 export function validateResizePolicy(container: Container, policy: string | undefined, field: string, errors: FieldErrors): void {

@@ -7,7 +7,7 @@ export type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const KEYLESS = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
 
-/** Checks the tolerations of a pod or a RuntimeClass. */
+/** Validates the tolerations of a pod or a RuntimeClass. */
 export function validateTolerations(tolerations: readonly Toleration[], field: string, errors: FieldErrors): void {
   tolerations.forEach((toleration, index) => {
     const at = `${field}[${index}]`;

@@ -28,7 +28,7 @@ const required =
   (source, field, errors) =>
     require(source, names, field, errors);
 
-/** Checks the disks of GCE and AWS. Their rules differ only in the name of one field. */
+/** Validates the disks of GCE and AWS. Their rules differ only in the name of one field. */
 const disk =
   (name: string, toPath: (field: string) => string): SourceCheck =>
   (source, field, errors) => {

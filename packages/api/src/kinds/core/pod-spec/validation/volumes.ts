@@ -1,4 +1,4 @@
-/** Checks the volumes of a pod. Each needs a name and exactly one source. */
+/** Validates the volumes of a pod. Each needs a name and exactly one source. */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { validateAnnotations, validateLabels } from "../../../../meta/validate.ts";
 import { dns1123LabelErrors, dns1123SubdomainErrors } from "../../../../names.ts";
@@ -101,7 +101,7 @@ const ORDER = ["emptyDir", "hostPath", "gitRepo", "gcePersistentDisk", "awsElast
 /** Fields whose names upstream's messages spell differently. */
 const SPELLINGS: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI", uid: "uID" };
 
-/** Checks the volumes, and returns by name those that containers may mount. */
+/** Validates the volumes, and returns by name those that containers may mount. */
 export function validateVolumes(
   volumes: readonly Volume[],
   pod: Pod["metadata"] | undefined,

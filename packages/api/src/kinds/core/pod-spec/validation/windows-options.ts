@@ -1,4 +1,4 @@
-/** Checks the options for containers on Windows (upstream: validateWindowsSecurityContextOptions). */
+/** Validates the options for containers on Windows (upstream: validateWindowsSecurityContextOptions). */
 import type { FieldErrors } from "../../../../field-error.ts";
 import { byteLength, dns1123SubdomainErrors } from "../../../../names.ts";
 import type { PodSpec } from "../../types.ts";
