@@ -14,20 +14,20 @@ function start(leader: number, ...voters: number[]) {
 }
 
 test("a removed follower exits immediately", () => {
-  const { departure: removal, seen } = start(2, 2, 3);
+  const { removal, seen } = start(2, 2, 3);
   removal.removed();
   removal.rejectedBy(3);
   assert.equal(seen.left, 1);
 });
 
 test("a member that hasn't learned of its removal exits when a peer rejects it", () => {
-  const { departure: removal, seen } = start(NONE, 1, 2, 3);
+  const { removal, seen } = start(NONE, 1, 2, 3);
   removal.rejectedBy(3);
   assert.equal(seen.left, 1);
 });
 
 test("a removed leader exits when a quorum of the others knows of the removal", () => {
-  const { departure: removal, seen } = start(1, 2, 3, 4);
+  const { removal, seen } = start(1, 2, 3, 4);
   removal.removed();
   removal.rejectedBy(2);
   removal.rejectedBy(2);
@@ -37,7 +37,7 @@ test("a removed leader exits when a quorum of the others knows of the removal", 
 });
 
 test("a removed leader that was restarted exits when there is a new leader", () => {
-  const { departure: removal, node, seen } = start(NONE, 2, 3);
+  const { removal, node, seen } = start(NONE, 2, 3);
   removal.removed();
   assert.equal(seen.left, 0);
   node.leader = 2;
@@ -46,7 +46,7 @@ test("a removed leader that was restarted exits when there is a new leader", () 
 });
 
 test("a removed leader that reaches no peer exits after 30 seconds", () => {
-  const { clock, departure: removal, seen } = start(1, 2);
+  const { clock, removal, seen } = start(1, 2);
   removal.removed();
   clock.advance(29_000);
   assert.equal(seen.left, 0);
