@@ -29,7 +29,7 @@ test("bodies that aren't a valid pod are rejected with upstream's messages", () 
 });
 
 test("errors from custom unmarshalers take precedence over type errors, as in Go's decoder", () => {
-  const refused = (spec: string) => {
+  const rejection = (spec: string) => {
     try {
       decode(`{"spec":${spec}}`);
     } catch (error) {
@@ -38,11 +38,11 @@ test("errors from custom unmarshalers take precedence over type errors, as in Go
     return "";
   };
   const quantity = '"overhead":{"cpu":"x"}';
-  assert.match(refused(`{"hostname":1,"subdomain":2,${quantity}}`), /^quantities must match/);
-  assert.match(refused('{"hostname":1,"subdomain":true}'), /cannot unmarshal number .* PodSpec.spec.hostname /);
+  assert.match(rejection(`{"hostname":1,"subdomain":2,${quantity}}`), /^quantities must match/);
+  assert.match(rejection('{"hostname":1,"subdomain":true}'), /cannot unmarshal number .* PodSpec.spec.hostname /);
   // Go names the struct that has the sources of a volume, although JSON doesn't.
   assert.match(
-    refused('{"volumes":[{"secret":[]}]}'),
+    rejection('{"volumes":[{"secret":[]}]}'),
     /Go struct field Volume.spec.volumes.VolumeSource.secret of type v1.SecretVolumeSource/,
   );
 });

@@ -96,12 +96,12 @@ async function pruned(versions: KindVersions, draft: Draft): Promise<KubeObject>
   if (!last || !shape) return merged;
   // Most applies drop no fields, so the webhook call can be skipped.
   if (last.apiVersion === id.apiVersion && isEmptySet(difference(last.fieldsV1, given))) return merged;
-  const whole = await wrapError("failed to convert merged object to last applied version", convert(versions, merged, last.apiVersion));
-  const bare = withIdentity(withoutApplied(shape, whole, last.fieldsV1), whole);
-  const owned = await wrapError("failed add back owned items", withAllOwned(versions, whole, bare, ownedByVersion(draft)));
+  const full = await wrapError("failed to convert merged object to last applied version", convert(versions, merged, last.apiVersion));
+  const stripped = withIdentity(withoutApplied(shape, full, last.fieldsV1), full);
+  const owned = await wrapError("failed add back owned items", withAllOwned(versions, full, stripped, ownedByVersion(draft)));
   const failure = "failed add back dangling items: failed to convert pruned object to last applied version";
   const left = await wrapError(failure, convert(versions, owned, last.apiVersion));
-  return convert(versions, withIdentity(withoutAbandoned(shape, whole, left, last.fieldsV1), whole), id.apiVersion);
+  return convert(versions, withIdentity(withoutAbandoned(shape, full, left, last.fieldsV1), full), id.apiVersion);
 }
 
 /** Returns the fields that have an owner after the apply. */
@@ -112,20 +112,20 @@ function ownedByVersion({ id, others, given }: Draft): Map<string, FieldSet> {
 }
 
 /**
- * Adds the owned fields of `whole` back to `bare`, one version at a time. Their own version goes first, so that a webhook receives as
+ * Adds the owned fields of `full` back to `stripped`, one version at a time. Their own version goes first, so that a webhook receives as
  * complete an object as possible.
  */
 async function withAllOwned(
   versions: KindVersions,
-  whole: KubeObject,
-  bare: KubeObject,
+  full: KubeObject,
+  stripped: KubeObject,
   owned: ReadonlyMap<string, FieldSet>,
 ): Promise<KubeObject> {
-  let left = bare;
-  for (const apiVersion of new Set([whole.apiVersion!, ...owned.keys()])) {
+  let left = stripped;
+  for (const apiVersion of new Set([full.apiVersion!, ...owned.keys()])) {
     const [version, fields] = [versions.find(apiVersion), owned.get(apiVersion)];
     if (!version || !fields) continue;
-    const all = await wrapError(`failed to convert merged object at version ${apiVersion}`, convert(versions, whole, apiVersion));
+    const all = await wrapError(`failed to convert merged object at version ${apiVersion}`, convert(versions, full, apiVersion));
     const part = await wrapError(`failed to convert pruned object at version ${apiVersion}`, convert(versions, left, apiVersion));
     left = withIdentity(withOwned(version.shape, all, part, fields), all);
   }

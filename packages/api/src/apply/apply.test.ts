@@ -197,7 +197,7 @@ test("the fields of an object without managed fields belong to the manager befor
   assert.throws(() => apply(live, config(3, { a: "1" }), "me"), /conflict with "before-first-apply" using apps\/v1: \.spec\.replicas/);
 });
 
-const REFUSED: [name: string, body: object, message: RegExp][] = [
+const REJECTED: [name: string, body: object, message: RegExp][] = [
   ["another version", { ...config(1, {}), apiVersion: "apps/v2" }, /^invalid object type: apps\/v2, Kind=Deployment$/],
   [
     "a field that is none",
@@ -215,7 +215,7 @@ const REFUSED: [name: string, body: object, message: RegExp][] = [
     /the name of the object \(b\) does not match the name on the URL \(web\)/,
   ],
 ];
-for (const [name, body, message] of REFUSED) {
+for (const [name, body, message] of REJECTED) {
   test(`rejects ${name}`, () => assert.throws(() => apply(apply(undefined, config(2, { a: "1" }), "me"), body, "me"), { message }));
 }
 

@@ -46,7 +46,7 @@ test("false, 0 and empty values replace other values", () => {
   assert.deepEqual([merged.spec.hostNetwork ?? false, merged.spec.hostname ?? ""], [false, ""]);
 });
 
-const REFUSED: [configuration: object, problem: string][] = [
+const REJECTED: [configuration: object, problem: string][] = [
   [
     { spec: { initContainers: [{ name: "a", args: ["x"] }], affinity: { nodeAffinity: {} } } },
     "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.initContainers[0].args",
@@ -57,7 +57,7 @@ const REFUSED: [configuration: object, problem: string][] = [
     'failed to convert patch object to typed object: .spec.containers: duplicate entries for key [name="a"]',
   ],
 ];
-for (const [configuration, problem] of REFUSED) {
+for (const [configuration, problem] of REJECTED) {
   test(`rejects ${JSON.stringify(configuration)}`, () => {
     assert.throws(() => merge({ containers: [{ name: "a" }] }, configuration), { message: problem });
   });

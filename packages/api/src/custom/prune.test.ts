@@ -33,7 +33,7 @@ const PRUNING: Row[] = [
     { k: { a: "1" } },
   ],
   [
-    "a map that keeps all does so for itself alone",
+    "preserve-unknown-fields on a map applies only to the map itself",
     object(undefined, { ...KEEP, additionalProperties: object({}) }),
     { k: { b: 1 } },
     { k: {} },

@@ -209,7 +209,7 @@ const ORDERS: [what: string, containers: unknown[], order: string[] | undefined,
   ["a changed one stays", [{ name: "side", image: "n" }], undefined, ["main", "side"]],
   ["the patch's own order", [{ name: "side" }, { name: "main" }], undefined, ["side", "main"]],
   ["as $setElementOrder says", [{ name: "new", image: "n" }], ["main", "side", "new"], ["main", "side", "new"]],
-  ["items of the server alone stay in front of what followed them", [{ name: "side", image: "n" }], ["side"], ["main", "side"]],
+  ["server-only items stay before what followed them", [{ name: "side", image: "n" }], ["side"], ["main", "side"]],
 ];
 for (const [what, containers, order, expected] of ORDERS) {
   test(`strategic merge, order: ${what}`, () => {

@@ -117,8 +117,8 @@ test("every container needs a request or limit for each resource that a quota co
   const pod = { metadata: {}, spec: containers([{ cpu: "1" }, {}], [{}, { cpu: "1" }]) } as Pod;
   const names = ["limits.cpu", "pods", "requests.cpu"];
   assert.equal(missingRequirements(names, PODS, pod as never), "must specify limits.cpu for: c0; requests.cpu for: c1");
-  const whole = { ...pod, spec: { ...pod.spec, resources: { limits: { cpu: "2" } } } };
-  assert.equal(missingRequirements(names, PODS, whole as never), undefined);
+  const podLevel = { ...pod, spec: { ...pod.spec, resources: { limits: { cpu: "2" } } } };
+  assert.equal(missingRequirements(names, PODS, podLevel as never), undefined);
 });
 
 test("a quota error names only the resources that exceed the quota", () => {
@@ -176,19 +176,19 @@ test("devices requested as an extended resource are counted once, and a forged s
 
 test("a pod that is being resized uses the maximum of its desired, allocated and actual resources", () => {
   const cpu = (request: string, limit: string) => ({ requests: { cpu: request }, limits: { cpu: limit } });
-  const told = [{ name: "c", allocatedResources: { cpu: "3" }, resources: cpu("2", "4") }];
+  const statuses = [{ name: "c", allocatedResources: { cpu: "3" }, resources: cpu("2", "4") }];
   const main = (resources: object) => ({ containers: [{ name: "c", resources }] });
   const init = (more: object) => ({ containers: [], initContainers: [{ name: "c", resources: cpu("1", "1"), ...more }] });
   const used = (spec: object, status: object) => {
     const usage = quotaUsage(PODS, { metadata: {}, spec, status }, 0, NO_DEVICES);
     return [usage["requests.cpu"], usage["limits.cpu"]];
   };
-  assert.deepEqual(used(main(cpu("1", "1")), { containerStatuses: told }), ["3", "4"]);
-  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: told }), ["5", "6"]);
+  assert.deepEqual(used(main(cpu("1", "1")), { containerStatuses: statuses }), ["3", "4"]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses }), ["5", "6"]);
   const conditions = [{ type: "PodResizePending", status: "True", reason: "Infeasible" }];
-  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: told, conditions }), ["3", "4"]);
+  assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses, conditions }), ["3", "4"]);
   assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: [{ name: "c" }], conditions }), ["5", "6"]);
-  assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: told }), ["3", "4"]);
-  assert.deepEqual(used(init({}), { initContainerStatuses: told }), ["1", "1"]);
+  assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: statuses }), ["3", "4"]);
+  assert.deepEqual(used(init({}), { initContainerStatuses: statuses }), ["1", "1"]);
   assert.deepEqual(used({ ...main({}), resources: cpu("1", "1") }, { resources: cpu("2", "4") }), ["1", "1"]);
 });

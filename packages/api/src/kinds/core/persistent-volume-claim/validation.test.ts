@@ -29,14 +29,14 @@ test("a claim's request can shrink only if its volume hasn't reached that size y
     spec: { resources: { requests: { storage } } },
     status: capacity ? { phase: "Bound", capacity: { storage: capacity } } : { phase: "Pending" },
   });
-  const refused = (to: PersistentVolumeClaim, from: PersistentVolumeClaim) => {
+  const rejected = (to: PersistentVolumeClaim, from: PersistentVolumeClaim) => {
     const errors = new FieldErrors();
     validateClaimUpdate(to, from, errors);
     return errors.list.map(({ field }) => field);
   };
-  assert.deepEqual(refused(claim("2Gi", "1Gi"), claim("3Gi", "1Gi")), []);
-  assert.deepEqual(refused(claim("1Gi", "2Gi"), claim("3Gi", "2Gi")), ["spec.resources.requests.storage"]);
-  assert.deepEqual(refused(claim("1Gi"), claim("3Gi")), ["spec"]); // an unbound claim can't change at all
+  assert.deepEqual(rejected(claim("2Gi", "1Gi"), claim("3Gi", "1Gi")), []);
+  assert.deepEqual(rejected(claim("1Gi", "2Gi"), claim("3Gi", "2Gi")), ["spec.resources.requests.storage"]);
+  assert.deepEqual(rejected(claim("1Gi"), claim("3Gi")), ["spec"]); // an unbound claim can't change at all
 });
 
 test("dataSource and dataSourceRef must refer to the same source", () => {

@@ -5,13 +5,13 @@ import { causesOf, context, defOf, make } from "../../testing/causes.ts";
 
 const running = { running: {} };
 const ended = (exitCode: number) => ({ terminated: { exitCode } });
-const REFUSED = ["status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"];
+const REJECTED = ["status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"];
 
 const CASES: [what: string, spec: object, container: object, exitCode: number, causes: string[]][] = [
   ["a pod that starts its containers again", { restartPolicy: "Always" }, {}, 0, []],
   ["a failed container that is started again", { restartPolicy: "OnFailure" }, {}, 1, []],
-  ["a container that has succeeded", { restartPolicy: "OnFailure" }, {}, 0, REFUSED],
-  ["a container that is never started again", { restartPolicy: "Never" }, {}, 1, REFUSED],
+  ["a container that has succeeded", { restartPolicy: "OnFailure" }, {}, 0, REJECTED],
+  ["a container that is never restarted", { restartPolicy: "Never" }, {}, 1, REJECTED],
   ["a container with a policy of its own", { restartPolicy: "Never" }, { restartPolicy: "Always" }, 1, []],
 ];
 for (const [what, spec, container, exitCode, causes] of CASES) {

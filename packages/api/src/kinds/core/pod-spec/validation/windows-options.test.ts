@@ -12,7 +12,7 @@ const problems = (options: Parameters<typeof validateWindowsOptions>[0]): string
 test("Windows user names are local or domain-qualified", () => {
   for (const user of ["ContainerUser", "EXAMPLE\\jane", "example.com\\jane", "NT AUTHORITY\\SYSTEM"])
     assert.deepEqual(problems({ runAsUserName: user }), [], user);
-  const refused: Record<string, string> = {
+  const rejected: Record<string, string> = {
     "": "runAsUserName cannot be an empty string",
     "a\\b\\c": "runAsUserName cannot contain more than one backslash",
     "a\\": "runAsUserName's User cannot be empty",
@@ -20,7 +20,7 @@ test("Windows user names are local or domain-qualified", () => {
     "a:b": "runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]",
     "a\nb": "runAsUserName cannot contain control characters",
   };
-  for (const [user, why] of Object.entries(refused))
+  for (const [user, why] of Object.entries(rejected))
     assert.deepEqual(problems({ runAsUserName: user }), [`w.runAsUserName: Invalid value: ${JSON.stringify(user)}: ${why}`]);
 });
 
