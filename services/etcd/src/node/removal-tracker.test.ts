@@ -10,7 +10,7 @@ function start(leader: number, ...voters: number[]) {
   const conf: Conf = { voters, outgoing: [], learners: [], learnersNext: [] };
   const node = { leader, conf };
   const seen = { left: 0 };
-  return { clock, node, seen, departure: new RemovalTracker(clock, 1, node, () => seen.left++) };
+  return { clock, node, seen, removal: new RemovalTracker(clock, 1, node, () => seen.left++) };
 }
 
 test("a removed follower exits immediately", () => {
