@@ -314,7 +314,8 @@ function checkNamespacePreconditions(
     ["UID", "uid"],
     ["ResourceVersion", "resourceVersion"],
   ] as const) {
-    const [requested, present] = [preconditions[key], live.metadata[key]];
+    const requested = preconditions[key];
+    const present = live.metadata[key];
     if (requested !== undefined && requested !== present)
       throw conflict(def, live, `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${present}`);
   }

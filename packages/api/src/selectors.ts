@@ -122,7 +122,8 @@ function includes(values: readonly string[], value: string): boolean {
 const INTEGER = /^[+-]?[0-9]+$/;
 
 function compareIntegers(left: string, right: string, operator: "gt" | "lt"): boolean {
-  const [a, b] = [BigInt(left.replace("+", "")), BigInt(right.replace("+", ""))];
+  const a = BigInt(left.replace("+", ""));
+  const b = BigInt(right.replace("+", ""));
   return operator === "gt" ? a > b : a < b;
 }
 

@@ -1,6 +1,7 @@
 /** Compares versions so that the most stable and newest comes first: v2, v1, v1beta2, v1alpha1 (version priority of CRDs). */
 export function compareVersions(a: string, b: string): number {
-  const [x, y] = [rank(a), rank(b)];
+  const x = rank(a);
+  const y = rank(b);
   return y.stability - x.stability || y.major - x.major || y.minor - x.minor || (a < b ? -1 : 1);
 }
 

@@ -123,7 +123,8 @@ async function withAllOwned(
 ): Promise<KubeObject> {
   let left = stripped;
   for (const apiVersion of new Set([full.apiVersion!, ...owned.keys()])) {
-    const [version, fields] = [versions.find(apiVersion), owned.get(apiVersion)];
+    const version = versions.find(apiVersion);
+    const fields = owned.get(apiVersion);
     if (!version || !fields) continue;
     const all = await wrapError(`failed to convert merged object at version ${apiVersion}`, convert(versions, full, apiVersion));
     const part = await wrapError(`failed to convert pruned object at version ${apiVersion}`, convert(versions, left, apiVersion));

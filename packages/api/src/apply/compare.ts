@@ -109,7 +109,8 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
 
 function differInItems(shape: Shape, before: unknown, after: unknown): Difference {
   const children = new ChildDifferences();
-  const [old, now] = [byElement(shape, before), byElement(shape, after)];
+  const old = byElement(shape, before);
+  const now = byElement(shape, after);
   for (const element of new Set([...old.keys(), ...now.keys()])) {
     const [left = [], right = []] = [old.get(element), now.get(element)];
     // An item without its key can't be owned. It always counts as changed, which clears the object's managedFields.

@@ -31,10 +31,12 @@ export const memberWith = (below: FieldSet | undefined): FieldSet =>
  */
 function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) => boolean): FieldSet {
   const result: FieldSet = {};
-  const [keepsA, keepsB] = [keeps(true, false), keeps(false, true)];
+  const keepsA = keeps(true, false);
+  const keepsB = keeps(false, true);
   for (const element in a) {
     if (element === SELF) continue;
-    const [inA, inB] = [a[element]!, b[element]];
+    const inA = a[element]!;
+    const inB = b[element];
     if (inB === undefined) {
       if (keepsA) result[element] = inA;
       continue;

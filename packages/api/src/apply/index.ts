@@ -270,7 +270,8 @@ function within(def: ResourceDefinition, subresource: string | undefined, fields
   if (subresource === "finalize") return without(fields, ["status"]);
   if (subresource !== "status" && subresource !== "approval") return fields;
   const { unowned = [], fixedMetadata = [] } = def.subresources.find(({ name }) => name === subresource) ?? {};
-  const [owned, meta] = [without(status, unowned), without(metadata, fixedMetadata)];
+  const owned = without(status, unowned);
+  const meta = without(metadata, fixedMetadata);
   return {
     ...(status && (isEmptySet(status) || !isEmptySet(owned)) ? { "f:status": owned } : {}),
     ...(isEmptySet(meta) ? {} : { "f:metadata": meta }),

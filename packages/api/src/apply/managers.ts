@@ -125,7 +125,8 @@ export function writeManagers(obj: KubeObject, entries: ManagerEntry[]): void {
 
 function byAge(a: ManagerEntry, b: ManagerEntry): number {
   for (const key of ["operation", "time", "manager", "apiVersion", "subresource"] as const) {
-    const [left, right] = [a[key] ?? "", b[key] ?? ""];
+    const left = a[key] ?? "";
+    const right = b[key] ?? "";
     if (left !== right) return left < right ? -1 : 1;
   }
   return 0;

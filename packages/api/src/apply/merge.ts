@@ -49,7 +49,8 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
     if (shared[nextShared] === element) nextShared++;
     merged.push(mergeApplied(itemShape(shape), duplicated.has(element) ? undefined : first.get(element), applied[index]));
   };
-  let [l, a] = [0, 0];
+  let l = 0;
+  let a = 0;
   while (l < live.length || a < applied.length) {
     const element = liveElements[l];
     if (element !== undefined && !wanted.has(element)) {

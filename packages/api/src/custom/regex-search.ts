@@ -135,7 +135,8 @@ function addThreads(
  * whether there is a word boundary.
  */
 function conditions(runes: readonly number[], at: number): number {
-  const [before, after] = [runes[at - 1], runes[at]];
+  const before = runes[at - 1];
+  const after = runes[at];
   let bits = 0;
   if (before === undefined || before === NEWLINE) bits |= 1;
   if (after === undefined || after === NEWLINE) bits |= 2;

@@ -27,7 +27,8 @@ export function storageOf(
   webhook: Convert | undefined,
 ): StorageView {
   const stored = spec.versions.find(({ storage }) => storage)!.name;
-  const [apiVersion, storedVersion] = [`${spec.group}/${version}`, `${spec.group}/${stored}`];
+  const apiVersion = `${spec.group}/${version}`;
+  const storedVersion = `${spec.group}/${stored}`;
   /** Changes the object in place. */
   const prunedAs = (obj: KubeObject, wanted: string): KubeObject => {
     obj.apiVersion = wanted;
@@ -35,7 +36,8 @@ export function storageOf(
     return obj;
   };
   const refresh = (obj: KubeObject): KubeObject => {
-    const [copy, schema] = [cloneJson(obj), schemaOf(obj.apiVersion)];
+    const copy = cloneJson(obj);
+    const schema = schemaOf(obj.apiVersion);
     if (!schema) return copy;
     pruneObject(schema, copy);
     defaultObject(schema, copy);

@@ -25,7 +25,8 @@ export function validateRules(schema: JsonSchema, path: string, errors: FieldErr
 }
 
 function validateRuleStrings({ rule, message = "", messageExpression = "" }: Partial<Rule>, at: string, errors: FieldErrors): void {
-  const [expression, text] = [rule?.trim() ?? "", message.trim()];
+  const expression = rule?.trim() ?? "";
+  const text = message.trim();
   if (expression === "") errors.required(`${at}.rule`, "rule is not specified");
   else if (message !== "" && text === "") errors.invalid(`${at}.message`, message, "must be non-empty if specified");
   else if (LINE_BREAK.test(text)) errors.invalid(`${at}.message`, message, "must not contain line breaks");

@@ -27,14 +27,16 @@ const STEPS_MAX = 1_000_000;
 
 /** Returns the diff with three lines of context, or "" if the inputs are equal. Each line ends with a newline. */
 export function unifiedDiff(before: string, after: string): string {
-  const [a, b] = [before.split("\n"), after.split("\n")];
+  const a = before.split("\n");
+  const b = after.split("\n");
   return hunks(ranges(matches(a, b), a.length, b.length))
     .map((hunk) => hunkText(hunk, a, b))
     .join("");
 }
 
 function hunkText(hunk: readonly Range[], a: readonly string[], b: readonly string[]): string {
-  const [first, last] = [hunk[0]!, hunk.at(-1)!];
+  const first = hunk[0]!;
+  const last = hunk.at(-1)!;
   const lines = [`@@ -${position(first.a[0], last.a[1])} +${position(first.b[0], last.b[1])} @@`];
   for (const range of hunk) {
     const old = a.slice(...range.a);
@@ -86,7 +88,9 @@ function longest(
   [aStart, aEnd]: Range["a"],
   [bStart, bEnd]: Range["b"],
 ): Match {
-  let [at, to, size] = [aStart, bStart, 0];
+  let at = aStart;
+  let to = bStart;
+  let size = 0;
   /** The length of the match that ends at each line of `b` and the last line of `a`. */
   let lengths: Map<number, number> | undefined;
   for (let line = aStart; line < aEnd; line++) {
@@ -108,7 +112,8 @@ function longest(
 
 function ranges(found: readonly Match[], aLength: number, bLength: number): Range[] {
   const all: Range[] = [];
-  let [aAt, bAt] = [0, 0];
+  let aAt = 0;
+  let bAt = 0;
   for (const { at, to, size } of found) {
     if (aAt < at || bAt < to) all.push({ equal: false, a: [aAt, at], b: [bAt, to] });
     const last = all.at(-1);

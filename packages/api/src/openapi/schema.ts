@@ -32,7 +32,9 @@ const NAMED: Partial<Record<Scalar, { name: string; schema: Schema }>> = {
 export function openApiName(full: string): string {
   const slash = full.indexOf("/");
   const dot = full.lastIndexOf(".");
-  const [group, version, kind] = [full.slice(0, slash), full.slice(slash + 1, dot), full.slice(dot + 1)];
+  const group = full.slice(0, slash);
+  const version = full.slice(slash + 1, dot);
+  const kind = full.slice(dot + 1);
   return `${GO_PACKAGES[group] ?? `io.k8s.api.${group}`}.${version}.${kind}`;
 }
 

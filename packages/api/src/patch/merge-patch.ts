@@ -15,7 +15,8 @@ export function applyMergePatch(target: unknown, patch: unknown): unknown {
 
 /** Returns the merge patch that turns `before` into `after`, neither of which may contain nulls. Lists are replaced as a whole. */
 export function createMergePatch(before: object, after: object): Record<string, unknown> {
-  const [old, fresh] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  const old = new Map(Object.entries(before));
+  const fresh = new Map(Object.entries(after));
   const patch: Record<string, unknown> = {};
   for (const key of old.keys()) if (!fresh.has(key)) setMember(patch, key, null);
   for (const [key, value] of fresh) {

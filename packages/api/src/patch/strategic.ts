@@ -203,7 +203,8 @@ function inOrder(merged: readonly unknown[], order: readonly unknown[], live: re
   const otherIndexes = others.map(liveIndexOf);
   const orderedIndexes = ordered.map(liveIndexOf);
   const result: unknown[] = [];
-  let [nextOrdered, nextOther] = [0, 0];
+  let nextOrdered = 0;
+  let nextOther = 0;
   while (nextOrdered < ordered.length && nextOther < others.length) {
     const left = otherIndexes[nextOther]!;
     const right = orderedIndexes[nextOrdered]!;

@@ -191,7 +191,8 @@ class Walk implements ConformResult {
 
   /** Checks the JSON schema in a union, or its list of schemas or names. Upstream doesn't report unknown fields in these schemas. */
   private union(type: StructType, { scalar }: Field, value: unknown): void {
-    const [reported, earlier] = [this.unknown.length, this.mismatched];
+    const reported = this.unknown.length;
+    const earlier = this.mismatched;
     this.mismatched = undefined;
     const schema = structOf(JSON_SCHEMA);
     if (isObject(value)) this.struct(schema, value);

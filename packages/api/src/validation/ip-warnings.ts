@@ -13,7 +13,8 @@ function normalizedIp(text: string): string | undefined {
 export function ipWarnings(text: string, field: string): string[] {
   const normalized = normalizedIp(text);
   if (normalized === undefined || normalized === text) return [];
-  const [given, canonical] = [JSON.stringify(text), JSON.stringify(normalized)];
+  const given = JSON.stringify(text);
+  const canonical = JSON.stringify(normalized);
   if (ipErrors(text).length > 0) return [`${field}: non-standard IP address ${given} is invalid: use ${canonical}`];
   return [`${field}: IPv6 address ${given} should be in RFC 5952 canonical format (${canonical})`];
 }
@@ -28,7 +29,8 @@ export function cidrWarnings(text: string, field: string): string[] {
   const address = normalizedIp(ip);
   const network = address && parseCidr(`${address}/${Number(prefix)}`);
   if (!network) return [];
-  const [given, canonical] = [JSON.stringify(text), JSON.stringify(formatCidr(network))];
+  const given = JSON.stringify(text);
+  const canonical = JSON.stringify(formatCidr(network));
   const warnings: string[] = [];
   if (parseIp(address)?.value !== network.address) {
     const single = JSON.stringify(`${address}/${network.bits}`);

@@ -80,7 +80,8 @@ function validateResources(resources: readonly string[], field: string, errors: 
     if (entry === "") errors.required(`${field}[${index}]`);
     const slash = entry.indexOf("/");
     if (slash < 0) continue;
-    const [resource, subresource] = [entry.slice(0, slash), entry.slice(slash + 1)];
+    const resource = entry.slice(0, slash);
+    const subresource = entry.slice(slash + 1);
     if (anySubresource.has(resource)) {
       errors.invalid(`${field}[${index}]`, entry, `if '${resource}/*' is present, must not specify ${entry}`);
     }

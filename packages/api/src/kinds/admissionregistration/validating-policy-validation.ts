@@ -20,7 +20,8 @@ const VALUE_EXPRESSION_BYTES_MAX = 5 * 1024;
 export function validateValidatingPolicy(policy: ValidatingAdmissionPolicy, errors: FieldErrors): void {
   const spec: PolicySpec = policy.spec ?? {};
   validatePolicySpec(spec, errors);
-  const [validations, annotations] = [spec.validations ?? [], spec.auditAnnotations ?? []];
+  const validations = spec.validations ?? [];
+  const annotations = spec.auditAnnotations ?? [];
   if (validations.length === 0 && annotations.length === 0) {
     const text = "validations or auditAnnotations must contain at least one item";
     errors.required("spec.validations", text);

@@ -12,7 +12,8 @@ export const serviceCIDRs = defineResource(ServiceCIDRs, {
   strategy: {
     validateCreate: ({ spec }, errors) => validateCidrs(spec?.cidrs ?? [], errors),
     validateUpdate({ spec }, old, errors) {
-      const [cidrs, before] = [spec?.cidrs ?? [], old.spec?.cidrs ?? []];
+      const cidrs = spec?.cidrs ?? [];
+      const before = old.spec?.cidrs ?? [];
       const extended = before.length === 1 && cidrs.length === 2;
       if (cidrs.length !== before.length && !extended) return errors.invalid("spec.cidrs", cidrs, FIELD_IMMUTABLE);
       before.forEach((cidr, index) => {

@@ -62,7 +62,8 @@ function validateRange({ min, max, step }: Range, defaultValue: string, total: s
   if (compareQuantity(first, quantity(total)) > 0)
     errors.invalid(`${field}.step`, step, `one step ${formatQuantity(first)} is larger than capacity value: ${total}`);
   for (const value of max === undefined ? [defaultValue] : [defaultValue, max]) {
-    const [size, above] = [roundedInteger(step), roundedInteger(value) - roundedInteger(min)];
+    const size = roundedInteger(step);
+    const above = roundedInteger(value) - roundedInteger(min);
     const rule = `value is not a multiple of a given step (${step}) from (${min})`;
     if (size === 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, rule);
   }

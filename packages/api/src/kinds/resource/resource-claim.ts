@@ -33,7 +33,8 @@ function state({ metadata, status }: ResourceClaim): string {
 function dropReleased(claim: ResourceClaim, old: ResourceClaim): void {
   const { status } = claim;
   if (!status?.devices) return;
-  const [now, before] = [allocated(claim), allocated(old)];
+  const now = allocated(claim);
+  const before = allocated(old);
   status.devices = status.devices.filter((device) => now.has(keyOf(device)) || !before.has(keyOf(device)));
   if (status.devices.length === 0) delete status.devices;
 }

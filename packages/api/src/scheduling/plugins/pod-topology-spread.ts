@@ -184,7 +184,8 @@ function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "bef
   let crowdings: Crowding[] = [];
   return {
     beforeScores(feasible) {
-      const [counted, scored] = [cycle.nodes.filter((node) => !ignored(node)), feasible.filter((node) => !ignored(node))];
+      const counted = cycle.nodes.filter((node) => !ignored(node));
+      const scored = feasible.filter((node) => !ignored(node));
       crowdings = constraints.map((constraint) => crowdingOf(constraint, cycle.pod, counted, scored));
     },
     score: (node) => Math.round(crowdings.reduce((sum, crowding) => sum + crowding(node), 0)),

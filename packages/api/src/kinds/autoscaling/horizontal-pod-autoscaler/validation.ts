@@ -40,7 +40,8 @@ export function validateAutoscaler(
   else if (max < 0) errors.invalid("spec.maxReplicas", max, "must be greater than or equal to 1");
   if (min !== undefined && max < min) errors.invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`");
   validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", errors);
-  const [target, before] = [spec.scaleTargetRef, old?.spec?.scaleTargetRef];
+  const target = spec.scaleTargetRef;
+  const before = old?.spec?.scaleTargetRef;
   if (!before || target?.kind !== before.kind || target.apiVersion !== before.apiVersion) validateTargetVersion(target, errors);
   metrics.forEach((metric, index) => {
     validateMetric(metric, `spec.metrics[${index}]`, errors);

@@ -72,6 +72,7 @@ export class Schedule {
 
 /** Whether the day of the month or the day of the week matches. If one of them is a star, both must match. */
 function dayMatches(rule: CronSchedule, { day, weekday }: LocalTime): boolean {
-  const [ofMonth, ofWeek] = [rule.daysOfMonth.has(day), rule.daysOfWeek.has(weekday)];
+  const ofMonth = rule.daysOfMonth.has(day);
+  const ofWeek = rule.daysOfWeek.has(weekday);
   return rule.anyDayOfMonth || rule.anyDayOfWeek ? ofMonth && ofWeek : ofMonth || ofWeek;
 }

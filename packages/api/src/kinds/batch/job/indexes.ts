@@ -21,8 +21,10 @@ export function countIndexes(text: string, completions: number): number | string
 
 /** Returns the first index that is in both lists. Malformed intervals are skipped, since `countIndexes` reports them. */
 export function firstShared(one: string, other: string, completions: number): number | undefined {
-  const [a, b] = [intervalsOf(one, completions), intervalsOf(other, completions)];
-  let [i, j] = [0, 0];
+  const a = intervalsOf(one, completions);
+  const b = intervalsOf(other, completions);
+  let i = 0;
+  let j = 0;
   for (let left = a[i], right = b[j]; left && right; left = a[i], right = b[j]) {
     if (left.low <= right.high && right.low <= left.high) return Math.max(left.low, right.low);
     if (left.low <= right.low) i++;

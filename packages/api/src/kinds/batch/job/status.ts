@@ -30,7 +30,8 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   const { spec, status = {} } = job;
   for (const name of COUNTS) nonNegative(`status.${name}`, status[name], errors);
   validateUncounted(status, errors);
-  const [now, before] = [conditionsOf(job), conditionsOf(old)];
+  const now = conditionsOf(job);
+  const before = conditionsOf(old);
   const changed: Transition["changed"] = (...names) =>
     names.some((name) => {
       if (name in now) return now[name as keyof Conditions] !== before[name as keyof Conditions];
@@ -54,7 +55,8 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
 function conditionsOf({ status }: Job): Conditions {
   // A type may be in the list more than once, and then one true entry is enough.
   const holds = (type: string) => (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
-  const [Complete, Failed] = [holds("Complete"), holds("Failed")];
+  const Complete = holds("Complete");
+  const Failed = holds("Failed");
   return {
     Complete,
     Failed,
@@ -114,7 +116,8 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
     const total = countIndexes(text, completions!);
     if (typeof total === "string") errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
   };
-  const [isCompletedNew, isFailedNew] = [changed("completedIndexes"), changed("failedIndexes")];
+  const isCompletedNew = changed("completedIndexes");
+  const isFailedNew = changed("failedIndexes");
   if (isCompletedNew && completions !== undefined) parse("completedIndexes", completed);
   if (isFailedNew && completions !== undefined && backoffLimitPerIndex !== undefined && failed !== undefined)
     parse("failedIndexes", failed);

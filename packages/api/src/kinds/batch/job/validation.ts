@@ -155,7 +155,8 @@ function validateRestartPolicy(spec: Partial<JobSpec>, field: string, errors: Fi
 }
 
 export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void {
-  const [spec, before] = [job.spec, old.spec];
+  const spec = job.spec;
+  const before = old.spec;
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
   if (!isSuspendedWithoutPods(old)) immutableStruct("core/v1.PodTemplateSpec", "spec.template", spec.template, before.template, errors);

@@ -83,7 +83,8 @@ export function validateStatusChange(
   errors: FieldErrors,
 ): void {
   validateConditions(csr, errors);
-  const [before, after] = [old.status?.certificate ?? "", csr.status?.certificate ?? ""];
+  const before = old.status?.certificate ?? "";
+  const after = csr.status?.certificate ?? "";
   const problem = after && after !== before ? certificateProblem(after) : undefined;
   if (problem) errors.invalid("status.certificate", "<certificate data>", problem);
   const of = (object: CertificateSigningRequest, type: string) => conditionsOf(object).filter((each) => each.type === type);

@@ -72,7 +72,8 @@ const FIXED = {
 export function validateNewEventUpdate(event: Event, old: Event, errors: FieldErrors): void {
   if (!jsonEqual(event.series, old.series)) validateSeries(event, errors);
   for (const [name, shown] of Object.entries(FIXED)) {
-    const [value, before] = [event[name as keyof Event], old[name as keyof Event]];
+    const value = event[name as keyof Event];
+    const before = old[name as keyof Event];
     if (typeof shown === "object" && shown !== null) immutableStruct(shown.type, name, value as object | undefined, before, errors);
     else immutable(name, value ?? shown, before ?? shown, errors);
   }

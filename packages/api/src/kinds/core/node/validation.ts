@@ -84,7 +84,8 @@ function validateTaints(taints: readonly Taint[], field: string, errors: FieldEr
 
 export function validateNodeUpdate(node: Node, old: Node, errors: FieldErrors): void {
   validateNodeStatus(node, old, errors);
-  const [spec, before] = [node.spec ?? {}, old.spec ?? {}];
+  const spec = node.spec ?? {};
+  const before = old.spec ?? {};
   if (before.podCIDRs?.length && !jsonEqual(spec.podCIDRs, before.podCIDRs)) {
     errors.forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid');
   }

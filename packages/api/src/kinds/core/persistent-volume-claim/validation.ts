@@ -71,7 +71,8 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   // The class may be set once, too, unless the old annotation names another one.
   const setsClass = before.storageClassName === undefined && (oldClass === undefined || oldClass === spec.storageClassName);
   if (setsClass) restored.storageClassName = before.storageClassName;
-  const [requested, previous] = [spec.resources?.requests?.["storage"], before.resources?.requests?.["storage"]];
+  const requested = spec.resources?.requests?.["storage"];
+  const previous = before.resources?.requests?.["storage"];
   if (claim.status?.phase === "Bound") {
     if (isSent(spec.resources, "requests") && previous !== undefined) {
       restored.resources = { ...spec.resources, requests: { ...spec.resources?.requests, storage: previous } };

@@ -168,7 +168,8 @@ function validateCsi(csi: CsiSource, field: string, errors: FieldErrors): void {
 
 export function validatePersistentVolumeUpdate({ spec }: PersistentVolume, old: PersistentVolume, errors: FieldErrors): void {
   const source = (of: VolumeSpec = {}) => Object.fromEntries(sourcesOf(of).map((name) => [name, of[name as keyof VolumeSpec]]));
-  const [before, now] = [source(old.spec), source(spec)];
+  const before = source(old.spec);
+  const now = source(spec);
   // This secret may be added later.
   if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec?.csi) {
     const { controllerExpandSecretRef: _, ...csi } = spec.csi;

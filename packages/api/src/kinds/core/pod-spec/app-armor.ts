@@ -58,7 +58,8 @@ export function validateAppArmorAnnotations(annotations: Annotations, fieldPath:
   if (keys.length === 0) return;
   const names = new Set(containersOf(spec).map(({ name }) => name));
   for (const key of keys) {
-    const [name, value] = [key.slice(APP_ARMOR_PREFIX.length), annotations[key]!];
+    const name = key.slice(APP_ARMOR_PREFIX.length);
+    const value = annotations[key]!;
     if (!names.has(name)) errors.invalid(`${fieldPath}[${key}]`, name, "container not found");
     if (value !== "" && value !== "runtime/default" && value !== "unconfined" && !value.startsWith(LOCALHOST)) {
       errors.invalid(`${fieldPath}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`);

@@ -36,7 +36,8 @@ const isResizeInfeasible = ({ status }: Pod): boolean => findCondition(status?.c
 
 const heldRequests: Rule = (resources, reported, isInfeasible) => {
   const desired = (resources?.requests ?? {}) as ResourceList;
-  const [allocated, actual] = [reported?.allocatedResources ?? {}, reported?.resources?.requests];
+  const allocated = reported?.allocatedResources ?? {};
+  const actual = reported?.resources?.requests;
   if (!actual || (jsonEqual(desired, actual) && jsonEqual(desired, allocated))) return resources;
   return { ...resources, requests: maxResourceLists(maxResourceLists(isInfeasible ? {} : desired, allocated), actual) };
 };

@@ -20,7 +20,8 @@ const ONLY_RESIZABLE = "only cpu and memory resources are mutable";
 export function keepAllButResources(pod: Pod, old: Pod): void {
   const spec: PodSpec = { ...old.spec };
   for (const list of LISTS) {
-    const [requested, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
+    const requested = pod.spec?.[list] ?? [];
+    const before = old.spec?.[list] ?? [];
     if (!haveSameNames(requested, before)) spec[list] = requested;
     else if (before.length > 0)
       spec[list] = zip(requested, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
@@ -51,7 +52,8 @@ const haveSameNames = (a: readonly Container[], b: readonly Container[]): boolea
 /** Checks that both pods have the same containers in the same order. Returns whether that is so. */
 function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
   for (const list of LISTS) {
-    const [requested, before] = [pod.spec?.[list] ?? [], old.spec?.[list] ?? []];
+    const requested = pod.spec?.[list] ?? [];
+    const before = old.spec?.[list] ?? [];
     if (requested.length !== before.length) errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
       before.forEach(({ name }, i) => {
@@ -62,7 +64,8 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
 }
 
 export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void {
-  const [spec, before] = [pod.spec, old.spec];
+  const spec = pod.spec;
+  const before = old.spec;
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
   if (before.os?.name === "windows") return errors.forbidden("[]", "windows pods cannot be resized");
   validatePod(pod, errors);

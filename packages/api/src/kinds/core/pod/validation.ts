@@ -55,7 +55,8 @@ function validateImages(spec: PodSpec | undefined, list: "containers" | "initCon
 }
 
 export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
-  const [spec, before] = [pod.spec, old.spec];
+  const spec = pod.spec;
+  const before = old.spec;
   validateFixedAnnotations(pod, old, errors);
   for (const list of ["containers", "initContainers"] as const) {
     if ((spec[list] ?? []).length !== (before[list] ?? []).length)
@@ -79,7 +80,8 @@ function withoutEmpties(spec: PodSpec): PodSpec {
 }
 
 function validateFixedAnnotations(pod: Pod, old: Pod, errors: FieldErrors): void {
-  const [annotations, before] = [pod.metadata.annotations ?? {}, old.metadata.annotations ?? {}];
+  const annotations = pod.metadata.annotations ?? {};
+  const before = old.metadata.annotations ?? {};
   validateAppArmorUpdate(annotations, before, errors);
   if (annotations[MIRROR_ANNOTATION] === before[MIRROR_ANNOTATION]) return;
   const what = before[MIRROR_ANNOTATION] === undefined ? "add" : "remove or update";

@@ -16,7 +16,8 @@ function warnings({ spec }: ResourceQuota): string[] {
   return ["cpu", "memory", "ephemeral-storage"].flatMap((resource) => {
     const isShort = resource !== "ephemeral-storage" && hard[`requests.${resource}`] === undefined;
     const name = isShort ? resource : `requests.${resource}`;
-    const [request, limit] = [hard[name], hard[`limits.${resource}`]];
+    const request = hard[name];
+    const limit = hard[`limits.${resource}`];
     if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0) return [];
     return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
   });

@@ -80,7 +80,8 @@ function validateImmutableEntries(
   before: ServiceSpec,
   errors: FieldErrors,
 ): void {
-  const [values, old] = [spec[field] ?? [], before[field] ?? []];
+  const values = spec[field] ?? [];
+  const old = before[field] ?? [];
   old.forEach((value, index) => {
     const kept = values.length === old.length || (index === 0 && values.length > 0);
     if (kept && values[index] !== value) errors.invalid(`spec.${field}[${index}]`, values, "may not change once set");

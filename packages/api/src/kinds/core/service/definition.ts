@@ -57,7 +57,8 @@ export const services = defineResource(Services, {
       checkClusterIps(service, undefined);
     },
     prepareForUpdate(service, old) {
-      const [spec, before] = [service.spec, old.spec ?? {}];
+      const spec = service.spec;
+      const before = old.spec ?? {};
       keepAllocated(spec, before);
       normalizeClusterIps(spec, before);
       dropTypeDependentFields(spec, before);

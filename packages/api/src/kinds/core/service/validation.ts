@@ -128,7 +128,8 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
 }
 
 export function validateServiceUpdate(service: Service, old: Service, errors: FieldErrors): void {
-  const [spec, before] = [service.spec ?? {}, old.spec ?? {}];
+  const spec = service.spec ?? {};
+  const before = old.spec ?? {};
   validateAddressesUpdate(spec, before, errors);
   const { type, loadBalancerClass } = spec;
   if (type === "LoadBalancer" && before.type === type && !jsonEqual(loadBalancerClass, before.loadBalancerClass)) {

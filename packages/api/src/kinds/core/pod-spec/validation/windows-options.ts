@@ -24,7 +24,8 @@ export function validateWindowsOptions(options: WindowsOptions, field: string, e
 /** HostProcess containers can't share a pod with other containers, and must use the host network. */
 export function validateHostProcesses(spec: PodSpec, field: string, errors: FieldErrors): void {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
-  let [count, hostProcesses] = [0, 0];
+  let count = 0;
+  let hostProcesses = 0;
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       const ofContainer = securityContext?.windowsOptions?.hostProcess;
