@@ -19,7 +19,7 @@ import { NODE_GROUP } from "./tokens.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 const SYSTEM = "kube-system";
-const TYPES: Record<string, ResourceType<any>> = {
+const TYPES: Record<string, ResourceType> = {
   ClusterRole: ClusterRoles,
   ClusterRoleBinding: ClusterRoleBindings,
   ConfigMap: ConfigMaps,

@@ -32,7 +32,7 @@ export interface ClassroomContext {
 }
 
 const FIELD_MANAGER = "flotilla-classroom";
-const KINDS: ResourceType<any>[] = [ConfigMaps, Secrets, Services, StatefulSets];
+const KINDS: ResourceType[] = [ConfigMaps, Secrets, Services, StatefulSets];
 /** Several clusters often change together, when a lesson begins or ends. */
 const SETTLE_MS = 500;
 

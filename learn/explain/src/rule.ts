@@ -32,11 +32,12 @@ export interface Finding {
 }
 
 /** Explains one thing about objects of some kinds. The order of all rules is in rules/index.ts. */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Rule<T = any> {
   /** The kinds that it explains. Without it, the rule applies to every object. */
   about?: readonly ResourceType<T>[];
   /** The other kinds that it reads from the snapshot. */
-  reads: readonly ResourceType<any>[];
+  reads: readonly ResourceType[];
   /** Must only say what the object, the snapshot and their events show. If a kind could not be read, `snapshot.all` is undefined. */
   explain(object: T, snapshot: ClusterSnapshot): Finding[];
 }

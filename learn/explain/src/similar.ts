@@ -14,7 +14,7 @@ export function similarName(name: string, candidates: Iterable<string>): string 
 }
 
 /** The sentence `There is "settings".`, if an object of this kind has a name like the missing one. It begins with a space. */
-export function alternative(snapshot: ClusterSnapshot, type: ResourceType<any>, missing: string, namespace?: string): Text {
+export function alternative(snapshot: ClusterSnapshot, type: ResourceType, missing: string, namespace?: string): Text {
   const all = (snapshot.all(type, namespace) ?? []) as readonly KubeObject[];
   const name = similarName(
     missing,

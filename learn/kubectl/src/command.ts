@@ -27,6 +27,7 @@ export interface Call<F extends Flags = Flags> {
 }
 
 /** A command or one of its subcommands. All of them are in commands/index.ts. */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Command<F extends Flags = any> {
   readonly name: string;
   readonly aliases?: readonly string[];

@@ -44,6 +44,7 @@ export interface WriteContext {
  * What a kind does to objects before they are stored (upstream: rest.RESTCreateStrategy and similar interfaces). The
  * functions prepare* change `obj`, and the functions validate* only add to `errors`. The library takes care of the metadata.
  */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface UpdateStrategy<T = any> {
   /**
    * Runs at last, also on create. It removes fields that upstream checks and counts as changes, but doesn't keep.
@@ -56,6 +57,7 @@ export interface UpdateStrategy<T = any> {
   warnings?(obj: T, old?: T): string[];
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Strategy<T = any> extends UpdateStrategy<T> {
   /** @param warn takes a text for a Warning header, about what the client sent */
   prepareForCreate?(obj: T, ctx: WriteContext, warn: (text: string) => void): void;
@@ -113,6 +115,7 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
 export const WRITABLE_METADATA = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
 export type WritableMetadata = (typeof WRITABLE_METADATA)[number];
 
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface SubresourceDefinition<T = any> {
   /** "status", "scale", "log", "token", … */
   readonly name: string;
@@ -138,6 +141,7 @@ export interface SubresourceDefinition<T = any> {
 }
 
 /** Turns an object of a kind into an autoscaling/v1 Scale and back. */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface ScaleView<T = any> {
   /** Where the object has the number that the Scale has in spec.replicas, such as ["spec", "replicas"]. */
   readonly path: readonly string[];
@@ -210,6 +214,7 @@ export interface CustomSchema {
   onRetired?(listener: () => void): () => void;
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface ResourceDefinition<T extends KubeObject = any> {
   readonly group: string; // "" is the core group
   readonly version: string;

@@ -16,6 +16,7 @@ export interface LimitedSocket extends ConnectionAddresses {
 
 /** The part of Node's TCP, TLS, HTTP and HTTP/2 servers that the limiter needs. */
 export interface LimitedServer {
+  // biome-ignore lint/suspicious/noExplicitAny: matches EventEmitter's signature
   on(event: string, listener: (socket: any) => void): unknown;
 }
 

@@ -20,6 +20,7 @@ export interface Overload {
 
 export type Library = readonly Overload[];
 
+// biome-ignore lint/suspicious/noExplicitAny: the arguments are checked against a signature at run time
 type Run = (args: any[], evaluation: Evaluation) => Value;
 
 /** Declares a function: `fn("size", "list<A> -> int", …)`. */

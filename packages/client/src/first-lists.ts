@@ -1,5 +1,5 @@
 import { type Clock, type Logger, untilAborted } from "@flotilla/base";
-import type { Informer } from "./informer.ts";
+import type { InformerSync } from "./informer.ts";
 
 /** Any working server can list these kinds within this time. controller-runtime's CacheSyncTimeout is the same. */
 const LIMIT_MS = 2 * 60_000;
@@ -10,11 +10,11 @@ const LIMIT_MS = 2 * 60_000;
  */
 export class FirstLists {
   private readonly ports: { clock: Clock; log: Logger };
-  private readonly informers: readonly Informer<any>[];
+  private readonly informers: readonly InformerSync[];
   /** Monotonic time at which the wait began. */
   private since_ms = Number.POSITIVE_INFINITY;
 
-  constructor(ports: { clock: Clock; log: Logger }, informers: readonly Informer<any>[]) {
+  constructor(ports: { clock: Clock; log: Logger }, informers: readonly InformerSync[]) {
     this.ports = ports;
     this.informers = informers;
   }

@@ -8,6 +8,7 @@ import { SharedInformer } from "./shared-informer.ts";
  * combined.
  */
 export function createInformerFactory(ports: ReflectorPorts): InformerFactory {
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   const informers = new Map<string, SharedInformer<any>>();
   let running: AbortSignal | undefined;
   return {

@@ -27,6 +27,13 @@ export interface Informer<T> {
   synced(): Promise<void>;
 }
 
+/** The part of an informer that doesn't depend on its kind, for code that waits for several caches. */
+export interface InformerSync {
+  readonly type: ResourceType<unknown>;
+  hasSynced(): boolean;
+  synced(): Promise<void>;
+}
+
 export interface InformerOptions<T> extends ReflectOptions {
   indexers?: Record<string, (object: Stored<T>) => string[]>;
 }

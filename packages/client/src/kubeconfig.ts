@@ -37,10 +37,19 @@ export class KubeconfigError extends Error {
 
 const GRPC_EXTENSION = "flotilla.dev/grpc";
 
-interface Named<K extends string> {
-  name: string;
-  entry: Record<string, any>;
-  _key?: K;
+type FileField = "certificate-authority" | "client-certificate" | "client-key";
+
+/** The fields of a context, a cluster or a user that we read. */
+interface Entry extends Partial<Record<FileField | `${FileField}-data`, string>> {
+  cluster?: string;
+  user?: string;
+  namespace?: string;
+  server?: string;
+  "tls-server-name"?: string;
+  "insecure-skip-tls-verify"?: boolean;
+  extensions?: unknown;
+  token?: string;
+  tokenFile?: string;
 }
 
 /**
@@ -64,13 +73,13 @@ export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: s
 }
 
 export function parseKubeconfig(text: string, readFile: ReadFile, directory: string, contextName?: string): ClientConfig {
-  const doc = (parse(text) ?? {}) as Record<string, any>;
+  const doc = (parse(text) ?? {}) as Record<string, unknown>;
   const wanted = contextName ?? doc["current-context"];
   const context = find(doc["contexts"], "context", wanted);
   const cluster = find(doc["clusters"], "cluster", context["cluster"]);
   const user = context["user"] ? find(doc["users"], "user", context["user"]) : {};
   if (!cluster["server"]) throw new KubeconfigError(`cluster "${context["cluster"]}" has no server`);
-  const file = (entry: Record<string, any>, name: string) => pem(entry, name, readFile, directory);
+  const file = (entry: Entry, name: FileField) => pem(entry, name, readFile, directory);
   return {
     server: cluster["server"],
     grpcServers: grpcServers(cluster),
@@ -99,29 +108,29 @@ export function inClusterConfig(
   };
 }
 
-function find(list: unknown, key: string, name: unknown): Record<string, any> {
+function find(list: unknown, key: "context" | "cluster" | "user", name: unknown): Entry {
   if (typeof name !== "string" || name === "") throw new KubeconfigError(`no current ${key} is set`);
-  const entries = Array.isArray(list) ? (list as (Named<string> & Record<string, any>)[]) : [];
+  const entries = Array.isArray(list) ? (list as ({ name: string } & Partial<Record<typeof key, Entry>>)[]) : [];
   const found = entries.find((e) => e.name === name);
   if (!found) throw new KubeconfigError(`${key} "${name}" does not exist`);
   return found[key] ?? {};
 }
 
-function pem(entry: Record<string, any>, name: string, readFile: ReadFile, directory: string): string | undefined {
+function pem(entry: Entry, name: FileField, readFile: ReadFile, directory: string): string | undefined {
   const data = entry[`${name}-data`];
   if (data) return Buffer.from(data, "base64").toString("utf8");
   const path = entry[name];
   return path ? readFile(resolve(directory, path)) : undefined;
 }
 
-function credentialsOf(user: Record<string, any>, directory: string): Credentials {
+function credentialsOf(user: Entry, directory: string): Credentials {
   const file = user["tokenFile"];
   if (file) return { kind: "tokenFile", path: resolve(directory, file) };
   if (user["token"]) return { kind: "token", token: user["token"] };
   return { kind: "none" };
 }
 
-function grpcServers(cluster: Record<string, any>): string[] {
+function grpcServers(cluster: Entry): string[] {
   const extensions = (cluster["extensions"] ?? []) as { name: string; extension?: { servers?: string[] } }[];
   return extensions.find((e) => e.name === GRPC_EXTENSION)?.extension?.servers ?? [];
 }

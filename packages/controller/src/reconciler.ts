@@ -1,6 +1,6 @@
 import { isApiError } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { FirstLists, type Informer } from "@flotilla/client";
+import { FirstLists, type InformerSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
 import { type QueueOptions, WorkQueue } from "./work-queue.ts";
 
@@ -36,7 +36,7 @@ export interface ReconcilerOptions {
   workers?: number;
   queue?: QueueOptions;
   /** Informers whose caches the controller reads. Its workers start once these are filled. */
-  reads?: readonly Informer<any>[];
+  reads?: readonly InformerSync[];
   /**
    * Brings the cluster one step closer to the desired state of the object `key`. It must read the current state and not rely on
    * which event came (level-based).

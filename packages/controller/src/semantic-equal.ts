@@ -11,7 +11,7 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
     return a.every((item, i) => semanticEqual(item, b[i]));
   }
   const keys = new Set([...Object.keys(a), ...Object.keys(b)]);
-  for (const key of keys) if (!semanticEqual((a as any)[key], (b as any)[key])) return false;
+  for (const key of keys) if (!semanticEqual(Reflect.get(a, key), Reflect.get(b, key))) return false;
   return true;
 }
 

@@ -16,4 +16,5 @@ export type ServerStreamMethod<Q, R> = Method<Q, R, false, true>;
 /** A method with any number of requests. */
 export type ClientStreamMethod<Q, R> = Method<Q, R, true>;
 
+// biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
 export type Service = Readonly<Record<string, Method<any, any>>>;

@@ -1,4 +1,4 @@
-import type { ApiClient, EventRecorder, Informer, InformerFactory, PathReader } from "@flotilla/client";
+import type { ApiClient, EventRecorder, InformerFactory, InformerSync, PathReader } from "@flotilla/client";
 import { Reconciler, type ReconcilerOptions, type ReconcilerPorts } from "@flotilla/controller";
 import type { ManagerConfig } from "./config.ts";
 
@@ -43,7 +43,7 @@ export interface ControllerDefinition {
 }
 
 /** Starts a reconciler that works until the manager stops and is included in the controller's health check. */
-export function startReconciler(context: LoopPorts, reads: Informer<any>[], options: ReconcilerOptions): Reconciler {
+export function startReconciler(context: LoopPorts, reads: InformerSync[], options: ReconcilerOptions): Reconciler {
   const reconciler = new Reconciler(context, { ...options, reads });
   context.started?.(reconciler);
   reconciler.start(context.signal);

@@ -1,5 +1,5 @@
 import type { NodeInfo, Reservation } from "@flotilla/api/scheduling/index.ts";
-import { type Random, randomInt } from "@flotilla/base";
+import { hasLength, type Random, randomItem } from "@flotilla/base";
 import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, reject } from "./plugin.ts";
 
 export type Decision =
@@ -130,7 +130,7 @@ export function rejectionOn(cycle: Cycle, framework: Framework, node: NodeInfo):
 }
 
 function best(running: Running[], feasible: NodeInfo[], random: Random): NodeInfo {
-  if (feasible.length === 1) return feasible[0]!;
+  if (hasLength(feasible, 1)) return feasible[0];
   const totals = new Map<NodeInfo, number>(feasible.map((n) => [n, 0]));
   for (const { instance, weight } of running) {
     const { score } = instance;
@@ -142,7 +142,7 @@ function best(running: Running[], feasible: NodeInfo[], random: Random): NodeInf
   }
   const top = Math.max(...totals.values());
   const tied = feasible.filter((n) => totals.get(n) === top);
-  return tied[randomInt(random, tied.length)]!;
+  return randomItem(random, tied);
 }
 
 /**

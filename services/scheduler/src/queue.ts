@@ -5,6 +5,7 @@ import BTreeModule from "sorted-btree";
 import type { ClusterEvent } from "./plugin.ts";
 
 // sorted-btree is a CommonJS package with a default export, which Node nests one level deeper than bundlers do.
+// biome-ignore lint/suspicious/noExplicitAny: the package's CommonJS default export isn't typed for ES modules
 const BTree = ((BTreeModule as any).default ?? BTreeModule) as typeof import("sorted-btree").default;
 
 /** First and longest delay after a failed attempt. */

@@ -19,7 +19,7 @@ import {
   VolumeAttachments,
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
-import type { ApiClient, EventRecorder, Informer, InformerFactory } from "@flotilla/client";
+import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client";
 import { DeviceBook } from "./devices/device-book.ts";
 import type { Listers } from "./plugin.ts";
 import { VolumeBook } from "./volumes/volume-book.ts";
@@ -40,7 +40,7 @@ export function createSources(ports: Ports) {
   const [pods, nodes, services] = [informers.informer(Pods), informers.informer(Nodes), informers.informer(Services)];
   const [replicaSets, namespaces] = [informers.informer(ReplicaSets), informers.informer(Namespaces)];
   const [statefulSets, controllers] = [informers.informer(StatefulSets), informers.informer(ReplicationControllers)];
-  const owners = [replicaSets, statefulSets, controllers] as Informer<any>[];
+  const owners = [replicaSets, statefulSets, controllers];
   const budgets = informers.informer(PodDisruptionBudgets);
   const volumes = createVolumeBook(ports);
   const devices = createDeviceBook(ports);
@@ -69,7 +69,7 @@ export function createSources(ports: Ports) {
      * The informers whose caches must be filled first. Those for devices aren't among them, because API servers before 1.34 don't have
      * these kinds.
      */
-    required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers] as Informer<any>[],
+    required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers],
   };
 }
 
@@ -93,7 +93,7 @@ function createVolumeBook(ports: Ports) {
     capacities: capacities.lister,
     attachments: attachments.lister,
   });
-  return { book, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] as Informer<any>[] };
+  return { book, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] };
 }
 
 function createDeviceBook(ports: Ports) {
@@ -102,5 +102,5 @@ function createDeviceBook(ports: Ports) {
   const classes = informers.informer(DeviceClasses);
   const slices = informers.informer(ResourceSlices);
   const book = new DeviceBook(ports, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
-  return { book, classes, informers: [claims, classes, slices] as Informer<any>[] };
+  return { book, classes, informers: [claims, classes, slices] };
 }

@@ -1,4 +1,5 @@
 import { readFileSync, readSync } from "node:fs";
+import { captures } from "@flotilla/base";
 
 /**
  * The vDSO of a process (vdso(7)): a small library that the kernel puts into each process, with which programs read the clock without
@@ -25,9 +26,9 @@ const SYMBOL_BYTES = 24;
  * @throws Error if it has none, or one for programs with 32 bits
  */
 export function readVdso(pid: number, memory: number): Vdso {
-  const range = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, "utf8"));
+  const range = captures(/^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m, readFileSync(`/proc/${pid}/maps`, "utf8"), 2);
   if (!range) throw new Error(`process ${pid} has no vDSO, in which its clock could be changed`);
-  const [address, end] = [Number.parseInt(range[1]!, 16), Number.parseInt(range[2]!, 16)];
+  const [address, end] = [Number.parseInt(range[0], 16), Number.parseInt(range[1], 16)];
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
   if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);

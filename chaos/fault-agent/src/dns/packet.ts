@@ -28,7 +28,7 @@ function beginOfUdp(frame: Buffer): number | undefined {
   if (type === IPV6) return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
   const isWhole = (frame.readUInt16BE(ETHERNET_BYTES + 6) & MORE_FRAGMENTS_AND_OFFSET) === 0;
   if (type !== IPV4 || frame[ETHERNET_BYTES + 9] !== UDP || !isWhole) return undefined;
-  return ETHERNET_BYTES + (frame[ETHERNET_BYTES]! & 15) * 4;
+  return ETHERNET_BYTES + (frame.readUInt8(ETHERNET_BYTES) & 15) * 4;
 }
 
 /** Makes the frame with the answer, which seems to come from the server that was asked (RFC 791, RFC 8200, RFC 768). */
@@ -65,7 +65,7 @@ function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   header[7] = TTL;
   frame.copy(header, 8, ETHERNET_BYTES + 24, ETHERNET_BYTES + 40);
   frame.copy(header, 24, ETHERNET_BYTES + 8, ETHERNET_BYTES + 24);
-  const lengthAndProtocol = Buffer.from([0, 0, header[4]!, header[5]!, 0, 0, 0, UDP]);
+  const lengthAndProtocol = Buffer.from([0, 0, header.readUInt8(4), header.readUInt8(5), 0, 0, 0, UDP]);
   datagram.writeUInt16BE(checksum(Buffer.concat([header.subarray(8), lengthAndProtocol, datagram])) || 0xffff, 6);
   return header;
 }

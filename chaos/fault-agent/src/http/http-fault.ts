@@ -21,7 +21,7 @@ const interceptions = new Map<string, Interception>();
 export async function startHttpFault(ports: FaultPorts, task: HttpTask): Promise<RunningFault> {
   const fault = task.fault!;
   const key = `${task.network} ${fault.port}`;
-  while (interceptions.get(key)?.closing) await interceptions.get(key)!.closing;
+  while (interceptions.get(key)?.closing) await interceptions.get(key)?.closing;
   const interception = interceptions.get(key) ?? intercept(ports, task);
   interceptions.set(key, interception);
   if (!isDeepStrictEqual(interception.tls, task.tls)) {

@@ -15,6 +15,7 @@ export async function listenIn(network: string, workDir: string, server: Server)
 /** Connects from another network namespace. A socket belongs to the namespace in which it is bound. */
 export function connectIn(network: string, workDir: string): Connect {
   // process.binding exists at runtime, but not in Node's types.
+  // biome-ignore lint/suspicious/noExplicitAny: Node's internal bindings have no types
   const { TCP, constants } = (process as unknown as { binding(name: string): any }).binding("tcp_wrap");
   return (to) => {
     const handle = new TCP(constants.SOCKET);

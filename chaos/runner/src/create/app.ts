@@ -1,5 +1,5 @@
 import { DaemonSets, Deployments, matchesLabels, type Service, Services, StatefulSets, type Stored } from "@flotilla/api";
-import { beforeFirst } from "@flotilla/base";
+import { beforeFirst, hasLength } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
 
@@ -112,7 +112,7 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
 
 /** Never guesses which of several Services the user means. */
 function onlyHttpPort(services: readonly App[]): App["http"] {
-  if (services.length === 1) return services[0]!.http;
+  if (hasLength(services, 1)) return services[0].http;
   if (services.length === 0) return { whyNot: "no Service selects its pods" };
   return { whyNot: `several Services select its pods (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
 }

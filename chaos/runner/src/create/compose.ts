@@ -70,7 +70,7 @@ export function compose(answers: Answers): string {
   const { text, labels } = TARGETS[name]!;
   const { load, expect } = LOADS[answers.load]!;
   return writeExperiment(answers.name, {
-    description: `${text[0]!.toUpperCase()}${text.slice(1)} ${ACTIONS[action]!.happens}${lasting ? ` for ${lasting}` : ""}.`,
+    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${ACTIONS[action]!.happens}${lasting ? ` for ${lasting}` : ""}.`,
     load: [load],
     faults: labels
       ? podFault(action, lasting, { namespaces: ["kube-system"], labelSelectors: labels })

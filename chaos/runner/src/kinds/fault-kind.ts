@@ -81,7 +81,7 @@ export interface FaultKind<S> {
 }
 
 /** Finds everything that is wrong with a spec that matches the schema. */
-export function checkSpec(kind: FaultKind<any>, spec: unknown, path: string, errors: FieldErrors): void {
+export function checkSpec(kind: FaultKind<unknown>, spec: unknown, path: string, errors: FieldErrors): void {
   const known = errors.list.length;
   checkRules(kind.schema, spec, path, errors);
   if (errors.list.length === known) kind.validate?.(spec, path, errors);

@@ -1,4 +1,5 @@
 // Judges the samples of probes and loads. Everything here is a pure function of the samples.
+import { isNonEmpty } from "@flotilla/base";
 import type { Phase } from "../experiment/types.ts";
 import { recovery, type Sample, type Series } from "./samples.ts";
 import { type Finding, format } from "./verdict.ts";
@@ -65,7 +66,7 @@ export function brokenContinuous(all: readonly Series[], struck_ms: number): Fin
     if (!isContinuous(series.phases)) return [];
     const since = series.samples.filter(({ end_ms }) => end_ms >= struck_ms);
     const failures = since.filter(isFailure);
-    return failures.length > 0 ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0]!)] : [];
+    return isNonEmpty(failures) ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])] : [];
   });
 }
 

@@ -34,6 +34,7 @@ export function clusterCommands(program: Command, context: Context): void {
   });
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 async function down(context: Context, options: any): Promise<void> {
   const settings = settingsOf(options, context.around);
   const clusters = clustersIn(dirname(settings.stateDir));

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
-import type { Command } from "commander";
+import type { Command, OptionValues } from "commander";
 import { fromOutside } from "../container-hints.ts";
 import { type Context, isOverHosts, withControl } from "../context.ts";
 import { contextFiles } from "../context-files.ts";
@@ -63,7 +63,7 @@ export function labCommands(program: Command, context: Context): void {
 }
 
 /** Runs the tutor on the user's terminal. Resolves to its exit code. */
-function runTutor({ around }: Context, command: string, args: readonly string[], options: Record<string, any>): Promise<number> {
+function runTutor({ around }: Context, command: string, args: readonly string[], options: OptionValues): Promise<number> {
   const settings = settingsOf(options as Parameters<typeof settingsOf>[0], around);
   // The last file is the one that terminals on the live page use.
   const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];

@@ -63,6 +63,7 @@ const zonesOf = (cloud: string | true | undefined): string[] =>
   cloud === undefined ? [] : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
 
 /** Converts the options of the command line into the configuration that flotillad expects. A new option gets a field here. */
+// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 function configOf(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
   return {
     name: clusterName,
@@ -82,6 +83,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
   };
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 async function up(context: Context, options: any, clusterFile: ConfigFile | undefined): Promise<void> {
   if (options.driver === "compose") {
     throw new UsageError(

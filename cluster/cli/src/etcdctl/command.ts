@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
-import type { Command } from "commander";
+import type { Command, OptionValues } from "commander";
 import type { EtcdClient } from "./client.ts";
 import type { Format } from "./output.ts";
 
@@ -31,5 +31,5 @@ export type Add = (
   parent: Command,
   usage: string,
   summary: string,
-  work: (session: Session, args: string[], options: Record<string, any>) => Promise<void>,
+  work: (session: Session, args: string[], options: OptionValues) => Promise<void>,
 ) => Command;

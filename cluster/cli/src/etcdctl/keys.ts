@@ -9,7 +9,7 @@ import {
   RangeRequest_SortTarget,
   type RangeResponse,
 } from "@flotilla/rpc/etcd";
-import type { Command } from "commander";
+import type { Command, OptionValues } from "commander";
 import type { Add } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, json, pairs } from "./output.ts";
 
@@ -69,7 +69,7 @@ export const keyCommands = {
         .option("--order <order>", "order of results; ASCEND or DESCEND (ASCEND by default)", "")
         .option("--sort-by <target>", "sort target; CREATE, KEY, MODIFY, VALUE, or VERSION", "")
         .option("--consistency <level>", "Linearizable(l) or Serializable(s)", "l"),
-    request(args: readonly string[], options: Record<string, any>): RangeRequest {
+    request(args: readonly string[], options: OptionValues): RangeRequest {
       const order = options["order"].toUpperCase();
       const target = (options["sortBy"].toUpperCase() || "KEY").replace("MODIFY", "MOD");
       if (order && !["ASCEND", "DESCEND"].includes(order)) throw new CtlError(`bad sort order ${options["order"]}`, BAD_FEATURE);
@@ -97,7 +97,7 @@ export const keyCommands = {
         .option("--prev-kv", "return the previous key-value pair before modification")
         .option("--ignore-value", "updates the key using its current value")
         .option("--ignore-lease", "updates the key using its current lease"),
-    request([key = "", value = ""]: readonly string[], options: Record<string, any>): PutRequest {
+    request([key = "", value = ""]: readonly string[], options: OptionValues): PutRequest {
       return {
         key: Buffer.from(key),
         value: Buffer.from(value),
@@ -116,7 +116,7 @@ export const keyCommands = {
         .option("--prefix", "delete keys with matching prefix")
         .option("--from-key", "delete keys that are greater than or equal to the given key using byte compare")
         .option("--prev-kv", "return deleted key-value pairs"),
-    request: (args: readonly string[], options: Record<string, any>): DeleteRangeRequest => ({
+    request: (args: readonly string[], options: OptionValues): DeleteRangeRequest => ({
       ...rangeOf(args, options, "del"),
       prevKv: options["prevKv"] === true,
     }),

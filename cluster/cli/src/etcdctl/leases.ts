@@ -1,7 +1,7 @@
 import { sleep, untilAborted } from "@flotilla/base";
 import { KVService, LeaseService, RangeRequest } from "@flotilla/rpc/etcd";
 import { LockService } from "@flotilla/rpc/etcd/lock";
-import type { Command } from "commander";
+import type { Command, OptionValues } from "commander";
 import type { Add, Session } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, leaseHex, pairs } from "./output.ts";
 
@@ -76,7 +76,7 @@ export function addLeaseCommands(program: Command, add: Add): void {
 }
 
 /** Holds a lock until it is interrupted, the command has ended, or the lease has expired. */
-async function lock(session: Session, [name = "", ...command]: string[], { ttl }: Record<string, any>): Promise<void> {
+async function lock(session: Session, [name = "", ...command]: string[], { ttl }: OptionValues): Promise<void> {
   const { client, print } = session;
   const interrupted = session.interruption();
   const { ID } = await client.call(LeaseService.leaseGrant, { TTL: Number(ttl), ID: "0" });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { GIT_VERSION, parseDuration } from "@flotilla/base";
 import { Code, RpcError, type TlsOptions } from "@flotilla/rpc";
+import type { OptionValues } from "commander";
 import { Command, CommanderError, Option } from "commander";
 import { EtcdClient } from "./client.ts";
 import type { Add, CtlPorts } from "./command.ts";
@@ -62,7 +63,7 @@ export function createProgram(ports: CtlPorts): Command {
   return program;
 }
 
-function tlsOf({ cacert, cert, key }: Record<string, any>): TlsOptions | undefined {
+function tlsOf({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
   const read = (path: string | undefined) => (path ? readFileSync(path) : undefined);
   const [ca, certificate, secret] = [cacert, cert, key].map(read);
   return ca || certificate ? { ...(ca && { ca }), ...(certificate && { cert: certificate }), ...(secret && { key: secret }) } : undefined;

@@ -49,6 +49,7 @@ export function clusterMaker(template: ClusterTemplate, key: string, classroom: 
 
 function prepare(object: KubeObject, classroom: Classroom, labels: Record<string, string>, linkVersion: number): KubeObject {
   const { metadata, ...rest } = object;
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   const made: any = {
     ...rest,
     metadata: {

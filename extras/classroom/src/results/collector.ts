@@ -65,7 +65,7 @@ export class ResultsCollector {
       const target = `${name}-results`;
       const { namespace } = this;
       const before = informers.informer(ConfigMaps, { namespace }).lister.get(target, namespace);
-      if (before && [CLASSROOM, STUDENT].some((label) => before.metadata.labels?.[label] !== labels![label])) {
+      if (before && [CLASSROOM, STUDENT].some((label) => before.metadata.labels?.[label] !== labels?.[label])) {
         return log.warn("results are not saved, because another ConfigMap has their name", { cluster: name, configMap: target });
       }
       if (semanticEqual(before?.data, data)) return;

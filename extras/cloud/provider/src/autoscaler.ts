@@ -85,7 +85,9 @@ async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
 }
 
 /** Gives the errors of the cloud their gRPC codes. */
+// biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
 function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>(handlers: H): H {
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   const wrap = (handle: (request: any) => Promise<unknown>) => async (request: any) => {
     try {
       return await handle(request);

@@ -7,9 +7,12 @@ import { type Listening, listenOn } from "@flotilla/process";
 /** What the API can do with the objects of one path. A method that is missing is refused. */
 export interface Resource {
   list(): Promise<readonly { id: string }[]> | readonly { id: string }[];
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   create?(body: any): Promise<object> | object;
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   put?(id: string, body: any): Promise<object> | object;
   remove?(id: string): Promise<void> | void;
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   actions?: Record<string, (id: string, body: any) => Promise<object> | object>;
 }
 
@@ -69,7 +72,7 @@ export async function handle(
     throw refuse();
   }
   if (action !== undefined) {
-    const act = Object.hasOwn(resource.actions ?? {}, action) ? resource.actions![action] : undefined;
+    const act = Object.hasOwn(resource.actions ?? {}, action) ? resource.actions?.[action] : undefined;
     if (method !== "POST" || !act) throw new CloudError("NotFound", `${name} have no action "${action}"`);
     return act(id, await read());
   }

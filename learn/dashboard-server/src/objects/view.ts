@@ -13,4 +13,5 @@ export interface ObjectView<T = KubeObject> {
   /** The key under which the recording keeps the versions of an object. Undefined: it doesn't. */
   keyOf?(object: T): string | undefined;
 }
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export type MakeView = (sources: Sources) => ObjectView<any>;

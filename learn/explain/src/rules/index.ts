@@ -68,7 +68,7 @@ export const RULES: readonly Rule[] = [
 ];
 
 /** The kinds in which problems of a cluster are looked for, from causes to effects. */
-export const SUBJECTS: readonly ResourceType<any>[] = [
+export const SUBJECTS: readonly ResourceType[] = [
   Parts,
   Nodes,
   APIServices,

@@ -5,7 +5,7 @@ import type { Evidence, Finding, Rule } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-const KINDS: Record<string, ResourceType<any>> = { configmap: ConfigMaps, secret: Secrets };
+const KINDS: Record<string, ResourceType> = { configmap: ConfigMaps, secret: Secrets };
 
 interface Missing {
   type: ResourceType<KubeObject>;

@@ -52,7 +52,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
       evidence: [
         fieldOf(pod, `${path}.lastState.terminated`, `${ended.reason}, exit code ${ended.exitCode}`),
         ...(killed ? [eventOf(killed)] : []),
-        ...(waits ? [fieldOf(pod, `${path}.state.waiting`, state.waiting!.message ?? "CrashLoopBackOff")] : []),
+        ...(waits ? [fieldOf(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
       ],
       next: `kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${name} --previous`,
     },

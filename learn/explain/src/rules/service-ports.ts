@@ -72,7 +72,7 @@ function silence(service: Service, { port }: ServicePort, at: number, known: rea
     {
       weight: "problem",
       text,
-      evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports![at]!.targetPort ?? port)],
+      evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
       ...(all && !inside && open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),
     },
   ];

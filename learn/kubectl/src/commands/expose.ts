@@ -58,6 +58,7 @@ export const expose = command({
 });
 
 /** Where the containers of a kind are, and by which labels its pods are found. */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(object: any): Record<string, string> }> = {
   Pod: {
     containers: (spec) => spec.containers,
@@ -69,6 +70,7 @@ const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(o
     },
   },
   Service: {
+    // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
     containers: (spec) => [{ name: "", ports: spec.ports?.map(({ port, protocol }: any) => ({ containerPort: port, protocol })) }],
     selector: ({ spec, metadata }) => {
       if (spec.selector) return spec.selector;

@@ -87,6 +87,7 @@ const POD_FLAGS = {
   containers: bool("A line for each container."),
   "field-selector": text("Only pods with these fields."),
   sum: bool("Add a line with the sum."),
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 } satisfies Record<string, Flag<any>>;
 
 const pod = command({

@@ -1,4 +1,4 @@
-import { type Container, type ContainerStatus, type Pod, quantityMilliValue, quantityValue } from "@flotilla/api";
+import { type Container, type ContainerStatus, type Pod, type Probe, quantityMilliValue, quantityValue } from "@flotilla/api";
 import { quoted } from "../print/go-text.ts";
 import { type Description, longTime, orNone, yesNo } from "./description.ts";
 
@@ -88,7 +88,7 @@ export function describeResources(out: Description, resources: Container["resour
   }
 }
 
-function probeText(probe: any): string {
+function probeText(probe: Probe): string {
   const { initialDelaySeconds = 0, timeoutSeconds = 0, periodSeconds = 0, successThreshold = 0, failureThreshold = 0 } = probe;
   const times = `delay=${initialDelaySeconds}s timeout=${timeoutSeconds}s period=${periodSeconds}s #success=${successThreshold} #failure=${failureThreshold}`;
   if (probe.exec) return `exec [${(probe.exec.command ?? []).join(" ")}] ${times}`;

@@ -11,6 +11,7 @@ export interface Reader {
 }
 
 /** Describes the objects of one kind. All of them are in kinds.ts. */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Describer<T = any> {
   /** The kind with its group, such as "Deployment.apps". */
   readonly kind: string;

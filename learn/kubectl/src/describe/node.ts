@@ -55,6 +55,7 @@ export const node = describer<Node>({
   },
 });
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const systemInfo = (info: any): [string, string][] => [
   ["Machine ID", info?.machineID],
   ["System UUID", info?.systemUUID],

@@ -6,6 +6,7 @@ const ATTRIBUTE_LENGTH_MAX = 140;
 type Row = readonly [title: string, value: unknown];
 
 /** For each source of a volume its text, and what is shown of it. Values that aren't set are shown as Go's zero values. */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: Row[]]> = {
   hostPath: ({ path, type }) => ["HostPath (bare host directory volume)", ["Path", path], ["HostPathType", type ?? "<none>"]],
   emptyDir: ({ medium = "", sizeLimit }) => [
@@ -69,7 +70,7 @@ export function describeSource(out: Description, sources: Omit<Volume, "name"> |
   for (const pair of more) out.line(4, "", pair);
 }
 
-function projected(out: Description, { sources }: any): void {
+function projected(out: Description, { sources }: NonNullable<Volume["projected"]>): void {
   out.line(2, "Type:", "Projected (a volume that contains injected data from multiple sources)");
   for (const { secret, downwardAPI, configMap, serviceAccountToken } of sources ?? []) {
     const named = secret ?? configMap;

@@ -15,6 +15,7 @@ export interface Flag<T = unknown> {
   parse(text: string, before: T | undefined): T;
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export type Flags = Readonly<Record<string, Flag<any>>>;
 export type Values<F extends Flags> = { readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never };
 

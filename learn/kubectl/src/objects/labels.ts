@@ -64,6 +64,7 @@ export async function changeMetadata(
     if (place === "labels")
       for (const key of pairs.remove) if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
     if (flags["dry-run"] !== "client" && (place === "annotations" || added + removed.length > 0)) {
+      // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       const patch: Record<string, any> = createMergePatch(found.object, object);
       if (flags["resource-version"] !== "") patch["metadata"] = { ...patch["metadata"], resourceVersion: flags["resource-version"] };
       const written = await patchObject(server, found, "merge", patch, writeQuery(call));

@@ -44,6 +44,7 @@ export class Server {
   }
 
   /** Returns the JSON of the answer. @throws ApiError */
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async ask<T = any>(path: string, request: Ask = {}): Promise<T> {
     return readJson<T>(await this.askText(path, request));
   }

@@ -4,6 +4,7 @@ import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Kind } from "./kinds.ts";
 import type { Ask, Query, Server } from "./server.ts";
 
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface WatchEvent<T = any> {
   readonly type: string;
   readonly object: T;
@@ -15,6 +16,7 @@ export type Watched =
   | { readonly type: "many"; readonly kind: Kind; readonly namespace: string | undefined; readonly selection: Query };
 
 /** Returns the changes until the server or the user ends the watch. @throws ApiError */
+// biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export async function* watch<T = any>(
   server: Server,
   watched: Watched,

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { allCaptures, type Clock, sleep } from "@flotilla/base";
 import { type Lab, type Run, replay, verdictsOf } from "@flotilla/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { Desk } from "../lab/desk.ts";
@@ -76,7 +76,7 @@ async function firstLook(conductor: Conductor, clock: Clock, signal: AbortSignal
 const ANSWER = `answer() { for each; do echo "answer $each"; done; }
 `;
 const answersIn = (output: string): [string, string][] =>
-  [...output.matchAll(/^answer (\w+)=(.*)$/gm)].map(([, name, value]) => [name!, value!]);
+  allCaptures(/^answer (\w+)=(.*)$/gm, output, 2).map(([name, value]) => [name, value]);
 
 /** Looks for predictions without a truth, and in the texts of both languages for names that neither the values nor the run have. */
 function gapsInTexts(desk: Desk, { folder, lab }: FoundLab, run: Run): string | undefined {
@@ -85,8 +85,8 @@ function gapsInTexts(desk: Desk, { folder, lab }: FoundLab, run: Run): string | 
   if (open) return `the run doesn't show the truth for the prediction "${open.name}"`;
   for (const language of ["en", "es"] as const) {
     const text = JSON.stringify(desk.load(folder, language).guide);
-    const unknown = [...text.matchAll(/\{\{(\w+)\}\}/g)]
-      .map(([, name]) => name!)
+    const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)
+      .map(([name]) => name)
       .find((name) => !(name in run.values) && !(name in run.seen));
     if (unknown) return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
   }

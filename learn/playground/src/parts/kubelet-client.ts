@@ -95,6 +95,7 @@ class Answer extends EventEmitter {
   statusCode = 0;
   readonly chunks = new Queue<Buffer>();
 
+  // biome-ignore lint/suspicious/noExplicitAny: matches EventEmitter's signature
   override on(event: string, listener: (...values: any[]) => void): this {
     super.on(event, listener);
     if (event === "data") void this.pump();

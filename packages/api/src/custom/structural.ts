@@ -5,6 +5,7 @@
 import { isObject } from "../schema/conform.ts";
 
 /** A schema (JSONSchemaProps) as it is written in a CustomResourceDefinition. */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 export type JsonSchema = Record<string, any>;
 
 export interface Rule {

@@ -83,6 +83,7 @@ function filter({ left, operator, right }: Extract<Node, { type: "filter" }>, va
   });
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 function compare(operator: string, left: any, right: any): boolean {
   switch (operator) {
     case "==":

@@ -6,6 +6,7 @@
 import { beginMessage, newWriter, type Writer, writeDouble, writeInt, writeText } from "../protobuf/fields.ts";
 import type { SwaggerDocument } from "../swagger.ts";
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Json = Record<string, any>;
 
 /** Upstream's media type without the "@", because Go's parser for media types refuses that character. */
@@ -145,6 +146,7 @@ function writeSchema(writer: Writer, schema: Json): void {
   extensions(writer, 31, schema);
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 function writeCompound(writer: Writer, key: string, value: any): void {
   switch (key) {
     case "default":

@@ -80,6 +80,7 @@ export interface Plugin<L extends Listers = Listers> {
   retryOn: readonly ClusterEvent[];
   begin: Begin<L>;
   /** Arguments that `pluginConfig` can set. They are validated against the schema and then passed to `apply`. */
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   settings?: { schema: JsonSchema; apply(args: any): Begin<L> };
 }
 

@@ -14,6 +14,7 @@ interface Verb {
   types: readonly string[];
   /** The error about other types. */
   only: string;
+  // biome-ignore lint/suspicious/noExplicitAny: the arguments are checked against a signature at run time
   write(value: any, precision?: number): string;
 }
 

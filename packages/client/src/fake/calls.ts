@@ -6,6 +6,7 @@ export interface FakeAction {
   namespace?: string;
   name?: string;
   /** The object, patch or delete options that were sent. */
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   body?: any;
 }
 

@@ -3,6 +3,7 @@ import type { WatchEvent } from "../client.ts";
 
 interface Entry {
   version: number;
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   event: WatchEvent<any>;
 }
 
@@ -15,6 +16,7 @@ export class WatchHub {
   /** How many events of the history may be delivered. */
   private limit = Number.POSITIVE_INFINITY;
 
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   publish(version: number, event: WatchEvent<any>): void {
     this.history.push({ version, event });
     this.notify();
@@ -40,6 +42,7 @@ export class WatchHub {
     };
   }
 
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async *follow(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
     if (from < this.compacted) throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
     const epoch = this.epoch;

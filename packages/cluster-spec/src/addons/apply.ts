@@ -40,7 +40,7 @@ import { standardStorageClass } from "./storage-class.ts";
 export const ADDON_RECORD = "flotilla-addons";
 const SYSTEM = "kube-system";
 
-const RBAC_TYPES: Record<string, ResourceType<any>> = {
+const RBAC_TYPES: Record<string, ResourceType> = {
   ClusterRole: ClusterRoles,
   ClusterRoleBinding: ClusterRoleBindings,
   Role: Roles,

@@ -22,6 +22,7 @@ export async function loadNetwork(dir: string): Promise<NetworkList | undefined>
 }
 
 /** Accepts a list of plug-ins, or the configuration of a single plug-in, which becomes a list with one entry. @throws Error */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 export function parseNetwork(value: any): NetworkList {
   if (typeof value?.name !== "string" || value.name === "") throw new Error("it has no name");
   const cniVersion = value.cniVersion ?? "0.2.0";

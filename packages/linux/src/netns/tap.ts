@@ -80,6 +80,7 @@ function withoutAddress(name: string): void {
  */
 function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   // process.binding exists at runtime, but not in Node's types.
+  // biome-ignore lint/suspicious/noExplicitAny: Node's internal bindings have no types
   const { Pipe, constants } = (process as unknown as { binding(name: string): any }).binding("pipe_wrap");
   const handle = new Pipe(constants.SOCKET);
   const code = handle.open(descriptor);

@@ -131,6 +131,7 @@ export class Channel {
     this.transport?.connection.close();
   }
 
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   private start(method: Method<any, any>, options: CallOptions, events: CallEvents): OpenStream {
     const { connection } = this.connected();
     const { timeout_ms, signal } = options;

@@ -20,8 +20,10 @@ export type Handlers<S> = { readonly [K in keyof S]?: Handler<S[K]> };
 /** Sends the responses of a call that has several. */
 export class Replies<R> {
   readonly call: StreamCall;
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   private readonly method: Method<any, R>;
 
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   constructor(call: StreamCall, method: Method<any, R>) {
     this.call = call;
     this.method = method;
@@ -50,6 +52,7 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
   for (const [name, method] of Object.entries(service)) {
     const handler = handlers[name];
     if (!handler) continue;
+    // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
     if (method.requestStream) router.streaming(method.path, converse(method, handler as Handler<Method<any, any, true>>));
     else if (method.responseStream) router.streaming(method.path, stream(method, handler as never), "server_stream");
     else router.unary(method.path, unary(method, handler as never));
@@ -80,15 +83,18 @@ function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): 
 }
 
 const unary =
-  (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
-  (bytes: Buffer, call: UnaryCall): void => {
-    // This is outside of the promise, so that a malformed request is refused at once.
-    const request = requestOf(method, bytes);
-    runHandler(call, () => answer(method, handler, request, call));
-  };
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
+    (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
+    (bytes: Buffer, call: UnaryCall): void => {
+      // This is outside of the promise, so that a malformed request is refused at once.
+      const request = requestOf(method, bytes);
+      runHandler(call, () => answer(method, handler, request, call));
+    };
 
 async function answer(
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   method: Method<any, any>,
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   handler: Handler<Method<any, any, false, false>>,
   request: unknown,
   call: UnaryCall,
@@ -97,20 +103,23 @@ async function answer(
 }
 
 const stream =
-  (method: Method<any, any>, handler: Handler<Method<any, any, false, true>>) =>
-  (call: StreamCall): void => {
-    call.onMessage = (bytes) => {
-      const replies = new Replies(call, method);
-      const request = requestOf(method, bytes);
-      runHandler(call, async () => handler(request, replies));
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
+    (method: Method<any, any>, handler: Handler<Method<any, any, false, true>>) =>
+    (call: StreamCall): void => {
+      call.onMessage = (bytes) => {
+        const replies = new Replies(call, method);
+        const request = requestOf(method, bytes);
+        runHandler(call, async () => handler(request, replies));
+      };
     };
-  };
 
 const converse =
-  (method: Method<any, any>, handler: Handler<Method<any, any, true>>) =>
-  (call: StreamCall): void => {
-    const conversation = new Conversation<any, any>(call, method);
-    call.onMessage = (bytes) => conversation.onRequest(requestOf(method, bytes));
-    call.onEnd = () => call.end();
-    handler(conversation);
-  };
+  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
+    (method: Method<any, any>, handler: Handler<Method<any, any, true>>) =>
+    (call: StreamCall): void => {
+      // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
+      const conversation = new Conversation<any, any>(call, method);
+      call.onMessage = (bytes) => conversation.onRequest(requestOf(method, bytes));
+      call.onEnd = () => call.end();
+      handler(conversation);
+    };

@@ -27,6 +27,7 @@ export interface Priorities {
   version(group: string, version: string): number;
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Json = Record<string, any>;
 
 /** Merges the lists of groups. They are sorted by priority and then by name, as in kube-aggregator. */

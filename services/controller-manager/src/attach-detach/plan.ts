@@ -93,7 +93,7 @@ export function planAttachments(
   for (const attachment of view.attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments that other programs have created have names without this prefix.
-    if (deletionTimestamp || wanted.has(name!) || !name!.startsWith("csi-")) continue;
+    if (deletionTimestamp || wanted.has(name!) || !name?.startsWith("csi-")) continue;
     if (!isHeld(attachment, view, unneeded_ms(name!))) actions.push({ kind: "detach", attachment });
   }
   const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
@@ -159,7 +159,7 @@ function conflictOf({ volume, node, pods }: Wanted, attachments: VolumeAttachmen
   const modes = view.volume(volume)?.spec?.accessModes ?? [];
   if (modes.some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany")) return undefined;
   const elsewhere = attachments.find(
-    ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name!.startsWith("csi-"),
+    ({ metadata, spec }) => spec?.source?.persistentVolumeName === volume && spec.nodeName !== node && metadata.name?.startsWith("csi-"),
   );
   if (!elsewhere) return undefined;
   const keysOf = (pod: Pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);

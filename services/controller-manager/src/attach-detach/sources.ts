@@ -51,6 +51,7 @@ export class AttachmentSources {
     });
   }
 
+  // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   get informers(): Informer<any>[] {
     return [this.pods, this.nodes, this.claims, this.volumes, this.drivers, this.csiNodes, this.attachments];
   }

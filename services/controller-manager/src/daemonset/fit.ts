@@ -11,6 +11,7 @@ export interface Fit {
 export function fitNode(set: DaemonSet, node: Node): Fit {
   const { spec } = daemonTemplate(set, "");
   const none = { shouldRun: false, mayStay: false };
+  if (!spec) return none;
   if (spec!.nodeName && spec!.nodeName !== node.metadata.name) return none;
   if (!matchesNodeAffinity(spec!, node)) return none;
   const taints = (node.spec?.taints ?? []) as Taint[];

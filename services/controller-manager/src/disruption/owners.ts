@@ -1,5 +1,5 @@
 import { controllerOf, Deployments, isNotFound, isOfType, type OwnerReference, type Pod, ReplicaSets, type Stored } from "@flotilla/api";
-import type { Informer } from "@flotilla/client";
+import type { InformerSync } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { Scales } from "../shared/scales.ts";
 
@@ -15,7 +15,7 @@ export class OwnerScales {
     this.scales = new Scales(context);
   }
 
-  get informers(): Informer<any>[] {
+  get informers(): InformerSync[] {
     return [this.deployments, this.replicaSets, this.scales.informer];
   }
 

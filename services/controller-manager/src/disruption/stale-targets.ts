@@ -1,5 +1,5 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Pod, Pods, type Stored } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { assert, rfc3339 } from "@flotilla/base";
 import { type Informer, splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -21,6 +21,7 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       if (since_ms === undefined) return undefined;
       const left_ms = since_ms + STALE_MS - clock.now();
       if (left_ms > 0) return { requeueAfter_ms: left_ms };
+      assert(pod?.status?.conditions, "a pod with a DisruptionTarget condition has a status");
       const observedGeneration = pod!.metadata.generation;
       const conditions = pod!.status!.conditions!.map((each) =>
         each.type === "DisruptionTarget"

@@ -68,18 +68,18 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
     case "Resource":
       return failing(
         "FailedGetResourceMetric",
-        `failed to get ${metric.resource!.name} resource metric value: `,
+        `failed to get ${metric.resource?.name} resource metric value: `,
         resource(metric, target, source),
       );
     case "ContainerResource": {
-      const prefix = `failed to get ${metric.containerResource!.container} container metric value: `;
+      const prefix = `failed to get ${metric.containerResource?.container} container metric value: `;
       return failing("FailedGetContainerResourceMetric", prefix, resource(metric, target, source));
     }
     case "Pods":
       return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods!, target, source));
     case "Object": {
       const aim = aimByType(metric.object!.target);
-      const more = aim?.averageValue === undefined ? "" : `failed to get ${metric.object!.metric.name} object metric: `;
+      const more = aim?.averageValue === undefined ? "" : `failed to get ${metric.object?.metric.name} object metric: `;
       return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object!, target, source));
     }
     case "External": {

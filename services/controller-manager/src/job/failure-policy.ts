@@ -32,7 +32,7 @@ function matches(rule: Rule, pod: Pod): string | undefined {
     const container =
       failedContainer(pod.status?.containerStatuses, rule.onExitCodes) ??
       failedContainer(pod.status?.initContainerStatuses, rule.onExitCodes);
-    return container && `Container ${container.name} for pod ${name} failed with exit code ${container.state!.terminated!.exitCode}`;
+    return container && `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`;
   }
   const patterns = rule.onPodConditions ?? [];
   const condition = pod.status?.conditions?.find(({ type, status }) =>

@@ -54,5 +54,7 @@ function containersFinishedAt_ms({ spec, status }: Pod): number | undefined {
   const sidecars = new Set((spec?.initContainers ?? []).filter(isSidecar).map(({ name }) => name));
   const lasting = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name))];
   const ends = lasting.map(({ state }) => state?.terminated?.finishedAt);
-  return ends.length === 0 || ends.some((end) => !end) ? undefined : Math.max(...ends.map((end) => Date.parse(end!)));
+  return ends.length === 0 || !ends.every((end): end is string => Boolean(end))
+    ? undefined
+    : Math.max(...ends.map((end) => Date.parse(end!)));
 }

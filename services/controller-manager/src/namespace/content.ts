@@ -24,7 +24,7 @@ export async function empty(client: ApiClient, namespace: string, added: Resourc
   return { remaining, failures };
 }
 
-async function emptyOne(client: ApiClient, type: ResourceType<any>, namespace: string, failures: string[]): Promise<Remaining> {
+async function emptyOne(client: ApiClient, type: ResourceType, namespace: string, failures: string[]): Promise<Remaining> {
   const resource = `${type.resource}.${type.group}`;
   try {
     const before = await client.list(type, { namespace });
@@ -41,7 +41,7 @@ async function emptyOne(client: ApiClient, type: ResourceType<any>, namespace: s
 }
 
 /** Deletes all objects of a resource. If an extension server can't delete collections, the objects are deleted one by one. */
-async function deleteAll(client: ApiClient, type: ResourceType<any>, namespace: string, items: Stored[]): Promise<void> {
+async function deleteAll(client: ApiClient, type: ResourceType, namespace: string, items: Stored[]): Promise<void> {
   const options = { namespace, propagationPolicy: "Background" } as const;
   try {
     await client.deleteCollection(type, options);

@@ -10,7 +10,7 @@ import {
   storageClassOf,
   undefinedIfGone,
 } from "@flotilla/api";
-import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
+import { type ApiClient, type Informer, type InformerSync, objectKey, splitKey } from "@flotilla/client";
 import { OwnWrites } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
 import { claimsOf } from "../storage-protection/protection.ts";
@@ -44,7 +44,7 @@ export class BindingSources {
     this.ownClaims = new OwnWrites(this.claims);
   }
 
-  get informers(): Informer<any>[] {
+  get informers(): InformerSync[] {
     return [this.volumes, this.claims, this.classes, this.pods];
   }
 

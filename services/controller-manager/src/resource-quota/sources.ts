@@ -9,7 +9,7 @@ import {
   ResourceClaims,
   type ResourceType,
 } from "@flotilla/api";
-import type { Informer } from "@flotilla/client";
+import type { Informer, InformerSync } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
 import { ExtensionKinds } from "../shared/extension-kinds.ts";
@@ -54,7 +54,7 @@ export class QuotaSources {
     this.extensions = new ExtensionKinds(context, "resource_quota_controller");
   }
 
-  get informers(): Informer<any>[] {
+  get informers(): InformerSync[] {
     return [this.custom.informer, this.classes, ...this.builtIn.map(({ informer }) => informer)];
   }
 

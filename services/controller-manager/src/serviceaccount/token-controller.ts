@@ -27,7 +27,8 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const secret = secrets.lister.get(name, namespace);
-      if (!secret && deleted.has(key)) await unlist(deleted.get(key)!);
+      const last = deleted.get(key);
+      if (!secret && last) await unlist(last);
       deleted.delete(key);
       if (!secret || secret.type !== TYPE || secret.metadata.deletionTimestamp) return;
       const account = await accountOf(secret);

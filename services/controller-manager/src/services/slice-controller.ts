@@ -1,4 +1,5 @@
 import { EndpointSlices, isConflict, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
+import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { Expectations, isNamespaceTerminating } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -74,7 +75,7 @@ function strandedMessage(service: string, pods: Pod[]): string {
   const all = pods.map(
     ({ metadata, spec }) => `skipping Pod ${metadata.name} for Service ${service}: Node ${spec?.nodeName ?? ""} Not Found`,
   );
-  return failureMessage(service, all.length > 1 ? `[${all.join(", ")}]` : all[0]!);
+  return failureMessage(service, hasLength(all, 1) ? all[0] : `[${all.join(", ")}]`);
 }
 
 function refusalMessage(service: string, { kind, slice }: SliceWrite, { message }: Error): string {

@@ -27,7 +27,7 @@ export async function discoverExtensionTypes(
     const key = `${type.resource}.${type.group}`;
     if (!types.has(key)) types.set(key, type);
   }
-  const stale = remote.filter((_, index) => !answers[index]).map(({ spec }) => `${spec!.group}/${spec!.version}`);
+  const stale = remote.filter((_, index) => !answers[index]).map(({ spec }) => `${spec?.group}/${spec?.version}`);
   return { types: [...types.values()], stale: stale.sort() };
 }
 

@@ -145,5 +145,5 @@ export async function forEachPod(
     ),
   );
   const error = results.find((result) => result.status === "rejected")?.reason;
-  return { done: pods.filter((_, at) => results[at]!.status === "fulfilled"), error };
+  return { done: pods.filter((_, at) => results[at]?.status === "fulfilled"), error };
 }

@@ -59,7 +59,7 @@ export function revisionHash(data: RevisionData, collisionCount: number): string
  * labels.
  */
 export function newRevision(
-  type: ResourceType<any>,
+  type: ResourceType,
   owner: Owner,
   what: { data: RevisionData; revision: Int64; hash: string; hashLabel: string },
 ): ControllerRevision {

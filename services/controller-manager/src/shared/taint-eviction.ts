@@ -1,5 +1,5 @@
 import { isNotFound, type Pod, Pods, type Stored, type Taint, type Toleration, toleratesTaint } from "@flotilla/api";
-import type { Informer } from "@flotilla/client";
+import type { InformerSync } from "@flotilla/client";
 import { splitKey } from "@flotilla/client";
 import type { Reconciler } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -28,7 +28,7 @@ export function toleratedUntil(taints: readonly Taint[], tolerations: readonly T
 export interface EvictionOptions {
   name: string;
   /** Informers that `plan` reads, besides that of the pods. */
-  reads: Informer<any>[];
+  reads: InformerSync[];
   /**
    * Decides about a pod, or returns undefined if there is nothing to decide about.
    * @param since_ms when the pod began to wait for its eviction, or now

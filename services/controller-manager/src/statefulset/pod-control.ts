@@ -87,7 +87,7 @@ export class StatefulPodControl {
   }
 
   private async told(set: StatefulSet, verb: "create" | "delete" | "update", pod: Pod, act: () => Promise<unknown>): Promise<void> {
-    const reason = `${verb[0]!.toUpperCase()}${verb.slice(1)}`;
+    const reason = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}`;
     const what = `${reason} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
     try {
       await act();

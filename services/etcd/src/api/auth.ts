@@ -11,6 +11,7 @@ import { type AuthInfo, PERMISSIONS, type Permission, ROOT } from "../auth/types
 import { rpcError } from "../errors.ts";
 import { type ApiContext, answering, linearizable, proposed, reply } from "./context.ts";
 
+// biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
 type Response = MessageFns<any>;
 
 /** Serves etcdserverpb.Auth: changes are replicated through the log, and queries are linearizable reads. */

@@ -92,7 +92,7 @@ export class GatewayController {
   }
 
   private async follow(): Promise<void> {
-    const types: ResourceType<any>[] = [GatewayClasses, Gateways, HttpRoutes, GrpcRoutes, ReferenceGrants, Namespaces];
+    const types: ResourceType[] = [GatewayClasses, Gateways, HttpRoutes, GrpcRoutes, ReferenceGrants, Namespaces];
     const followed = types.map((type) => this.ports.informers.informer(type));
     await Promise.all(followed.map((informer) => informer.synced()));
     this.synced = true;

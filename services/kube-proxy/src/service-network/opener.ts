@@ -78,6 +78,7 @@ export function spawnOpener(prefix: readonly string[], namespace?: number): Chil
  */
 function serveSockets(): void {
   // process.binding exists at runtime, but not in Node's types.
+  // biome-ignore lint/suspicious/noExplicitAny: Node's internal bindings have no types
   const { binding } = process as unknown as { binding(name: string): any };
   const [{ TCP, constants }, { UDP }, { UV_EADDRINUSE }] = [binding("tcp_wrap"), binding("udp_wrap"), binding("uv")];
   process.on("message", (request: { id: number; protocol: string; address: string; port: number }) => {

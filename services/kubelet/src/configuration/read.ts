@@ -5,6 +5,7 @@ import { parse } from "yaml";
 import { FLAG_OF, ONLY } from "./fields.ts";
 
 /** Converts fields whose form differs from that of their flag. */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const FORMS: Readonly<Record<string, (value: any) => string>> = {
   evictionHard: thresholds,
   evictionSoft: thresholds,

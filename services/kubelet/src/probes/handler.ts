@@ -112,6 +112,7 @@ async function runOnce(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeo
   const type = (Object.keys(HANDLERS) as (keyof typeof HANDLERS)[]).find((each) => spec[each]);
   if (!type) return { ...failure("missing probe handler"), unknown: true };
   try {
+    // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
     return await (HANDLERS[type] as Handler<any>)(spec[type], reach, target, timeout_ms);
   } catch (error) {
     const code = (error as { code?: unknown }).code;

@@ -35,17 +35,20 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];
   checkNames(plugins, path, known, errors);
-  const [everywhere, filter, score, after] = ["multiPoint", "filter", "score", "postFilter"].map((point) => plugins[point] ?? {});
+  const everywhere = plugins["multiPoint"] ?? {};
+  const filter = plugins["filter"] ?? {};
+  const score = plugins["score"] ?? {};
+  const after = plugins["postFilter"] ?? {};
   const isOn = (set: PluginSet, name: string, before: boolean) => find(set, name) !== undefined || (before && !has(set.disabled, name));
   const configured = defaults.flatMap(({ plugin, weight }) => {
     const { name } = plugin;
-    const general = isOn(everywhere!, name, true);
-    const filters = isOn(filter!, name, general);
-    const scores = isOn(score!, name, general);
+    const general = isOn(everywhere, name, true);
+    const filters = isOn(filter, name, general);
+    const scores = isOn(score, name, general);
     if (!filters && !scores) return [];
-    const given = find(score!, name)?.weight || find(everywhere!, name)?.weight || weight;
+    const given = find(score, name)?.weight || find(everywhere, name)?.weight || weight;
     const whole = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
-    const filtering = isOn(after!, name, true) ? whole : withoutPostFilter(whole);
+    const filtering = isOn(after, name, true) ? whole : withoutPostFilter(whole);
     return [{ plugin: filters ? filtering : scoringOnly(whole), weight: scores ? given : 0 }];
   });
   for (const [i, { name }] of pluginConfig.entries()) {
@@ -57,7 +60,7 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
   return {
     schedulerName,
     plugins: configured,
-    preempts: isOn(after!, PREEMPTION, isOn(everywhere!, PREEMPTION, true)),
+    preempts: isOn(after, PREEMPTION, isOn(everywhere, PREEMPTION, true)),
     nodesToScore_percent: document.percentageOfNodesToScore ?? nodesToScore_percent,
   };
 }

@@ -1,4 +1,5 @@
 import type { ResourceClaim } from "@flotilla/api";
+import { beforeFirst } from "@flotilla/base";
 import type { PooledDevice } from "./pools.ts";
 
 export type Constraint = NonNullable<NonNullable<ResourceClaim["spec"]["devices"]>["constraints"]>[number];
@@ -15,7 +16,7 @@ export interface Chosen {
  */
 export function allows({ requests = [], matchAttribute, distinctAttribute }: Constraint, chosen: readonly Chosen[], next: Chosen): boolean {
   const concerns = ({ request }: Chosen) =>
-    requests.length === 0 || requests.includes(request) || requests.includes(request.split("/")[0]!);
+    requests.length === 0 || requests.includes(request) || requests.includes(beforeFirst(request, "/"));
   if (!concerns(next)) return true;
   const name = (matchAttribute ?? distinctAttribute)!;
   const value = attributeOf(next.pooled, name);

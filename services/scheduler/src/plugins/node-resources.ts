@@ -1,5 +1,6 @@
 import { isExtendedResourceName } from "@flotilla/api";
 import { filterResources, type NodeInfo } from "@flotilla/api/scheduling/index.ts";
+import { beforeFirst } from "@flotilla/base";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
@@ -15,7 +16,7 @@ export const nodeResourcesFit: Plugin = {
 };
 
 function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [] }: FitArgs): Plugin["begin"] {
-  const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(name.split("/")[0]!);
+  const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(beforeFirst(name, "/"));
   const counts = (name: string) => !isExtendedResourceName(name) || !isListed(name);
   return (cycle) => {
     const requested = [...cycle.amounts.requested].filter(([name]) => counts(name));

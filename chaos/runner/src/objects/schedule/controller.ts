@@ -1,5 +1,5 @@
 import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { isNonEmpty, rfc3339 } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { controllerKey, controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import { planSchedule, type SchedulePlan } from "../../flow/plan-schedule.ts";
@@ -95,8 +95,8 @@ export class ScheduleController {
       );
     }
     if (due_ms === undefined) return undefined;
-    if (schedule.spec.concurrencyPolicy === "Forbid" && active.length > 0) {
-      this.tell(schedule, due_ms, "Forbid", `${active[0]!.metadata.name} is still running, so this run is skipped`);
+    if (schedule.spec.concurrencyPolicy === "Forbid" && isNonEmpty(active)) {
+      this.tell(schedule, due_ms, "Forbid", `${active[0].metadata.name} is still running, so this run is skipped`);
       return undefined;
     }
     return this.create(schedule, due_ms);

@@ -27,7 +27,7 @@ export async function runFault(template: Template, ports: StepPorts): Promise<Ru
 }
 
 /** Repeats the search for a moment if it finds nothing, because there may be no leader just then. @throws NoTargetError */
-async function findTargets(kind: FaultKind<any>, spec: unknown, { clock, context, signal }: StepPorts): Promise<Strike[]> {
+async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepPorts): Promise<Strike[]> {
   for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_PAUSE_MS, signal)) {
     try {
       return kind.strikes(spec, await context());

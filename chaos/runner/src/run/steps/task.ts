@@ -1,5 +1,5 @@
 import { isNotFound, type Pod, Pods } from "@flotilla/api";
-import { errorMessage, sleep } from "@flotilla/base";
+import { assert, errorMessage, sleep } from "@flotilla/base";
 import { holds } from "../../flow/branches.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
 import type { Template } from "../../flow/types.ts";
@@ -25,6 +25,7 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
 export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
   const { requests, say, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
+  assert(task, "a validated step of type Task has a task");
   const metadata = { name: pod, namespace: NAMESPACE, ...(task!.labels ? { labels: task!.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task!) } as Pod);
   try {

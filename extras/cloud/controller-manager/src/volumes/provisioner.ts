@@ -79,7 +79,7 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       // This deletes data for good, and the cache may not show yet that somebody wants to keep the volume.
       const volume = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
       const removal = volume ? planRemoval(volume) : "none";
-      if (removal === "none") return;
+      if (removal === "none" || !volume) return;
       if (removal === "let-go") return letGo(volume!);
       try {
         await cloud.delete("volumes", volume!.spec.csi!.volumeHandle);

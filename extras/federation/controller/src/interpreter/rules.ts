@@ -3,13 +3,16 @@ import type { Health } from "@flotilla/federation-api";
 
 /** An object of any kind. The fields that the rules of its kind read are known to be there. */
 export interface AnyObject extends KubeObject {
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   spec?: any;
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   status?: any;
 }
 
 /** The status of an object in one cluster. */
 export interface MemberStatus {
   cluster: string;
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   status: Record<string, any>;
   /** Whether the cluster has noticed the newest generation of the object in the federation. */
   isCurrent: boolean;

@@ -1,6 +1,13 @@
 import { apiError, type KubeObject, type ResourceType, Secrets, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
-import { type ApiClient, type ClientConfig, createInformerFactory, type Informer, type InformerFactory } from "@flotilla/client";
+import {
+  type ApiClient,
+  type ClientConfig,
+  createInformerFactory,
+  type Informer,
+  type InformerFactory,
+  type InformerSync,
+} from "@flotilla/client";
 import type { Cluster } from "@flotilla/federation-api";
 import { MANAGED } from "../names.ts";
 import type { ApiAccess } from "./access.ts";
@@ -45,7 +52,7 @@ export class Member {
   }
 
   /** Waits until these caches are filled. @throws ApiError if this takes too long, such as when the cluster has just failed */
-  async filled(caches: readonly Informer<any>[]): Promise<void> {
+  async filled(caches: readonly InformerSync[]): Promise<void> {
     const ended = new AbortController();
     await Promise.race([
       Promise.all(caches.map((cache) => cache.synced())),

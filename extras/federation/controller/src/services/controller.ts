@@ -203,7 +203,9 @@ async function bring(
       });
       return "again";
     }
+    // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
     const derived = await put(services as Informer<any>, derivedService(name, namespace, imported.ports));
+    // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
     for (const slice of imported.slices) await put(slices as Informer<any>, slice);
     const made = await put(imports, serviceImport(name, namespace, imported.ports, derived));
     const members = { clusters: imported.clusters.map((cluster) => ({ cluster })) };

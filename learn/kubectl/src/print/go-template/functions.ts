@@ -36,6 +36,7 @@ interface GoFunction {
   readonly parameters: readonly Parameter[];
   /** The type of all further arguments. Without it there can't be any. */
   readonly more?: Parameter;
+  // biome-ignore lint/suspicious/noExplicitAny: the arguments are checked against a signature at run time
   run(...values: any[]): unknown;
 }
 

@@ -47,6 +47,7 @@ export function kubeletPort(process: SimProcess, parts: ServerParts): KubeletPor
       const { route, ...found } = read(url, routes);
       // These pages only use members that the pretended classes have.
       const asked = { ...found, signal: gone.signal } as unknown as PageRequest;
+      // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       await route.page!(asked, response as any);
     } catch (error) {
       const { code, text } = refusalOf(error);

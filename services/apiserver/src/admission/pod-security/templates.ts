@@ -22,6 +22,7 @@ export const templatePath = ({ group, resource }: Kind): string | undefined => T
 export function templateOf(kind: Kind, object: KubeObject): Subject | undefined {
   const template = templatePath(kind)
     ?.split(".")
+    // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
     .reduce<any>((part, name) => part?.[name], object) as { metadata?: Subject["metadata"]; spec?: PodSpec } | undefined;
   return template?.spec ? { metadata: template.metadata ?? {}, spec: template.spec } : undefined;
 }

@@ -13,6 +13,7 @@ import type { MatchCondition } from "../matching/match-conditions.ts";
 import type { Policy } from "./applications.ts";
 import { compilerFor, patchExpression } from "./compiled.ts";
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Check = (object: any, errors: FieldErrors) => void;
 
 const CHECKS: Record<string, Check> = {

@@ -12,6 +12,7 @@ import type { Behavior } from "./defaults.ts";
 import type { MetricStatus } from "./metric-cells.ts";
 import type { MetricSpec } from "./validation.ts";
 
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Json = Record<string, any>;
 
 export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutoscalerV1 {
@@ -81,6 +82,7 @@ function withAnnotations<M extends { annotations?: Record<string, string> }>(met
 /** Reads the annotations as fields of version v2. */
 function readAnnotations(annotations: Record<string, string> = {}) {
   /** An annotation is ignored if it holds no JSON, or JSON that doesn't fit its field in the spec or the status. */
+  // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   const read = <T>(part: "Spec" | "Status", name: keyof typeof ANNOTATIONS, convert: (value: any) => T): T | undefined => {
     const text = annotations[ANNOTATIONS[name]];
     if (text === undefined) return undefined;

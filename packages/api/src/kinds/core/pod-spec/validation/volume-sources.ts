@@ -5,6 +5,7 @@ import { byteLength, dns1123LabelErrors, dns1123SubdomainErrors } from "../../..
 import { ABSOLUTE, descendingPath, noBacksteps } from "./paths.ts";
 
 /** Each check knows the type of its own source, but the table of checks needs one type for all of them. */
+// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 type Source = any;
 export type SourceCheck = (source: Source, field: string, errors: FieldErrors) => void;
 
