@@ -94,7 +94,7 @@ export function planAttachments(
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments that other programs have created have names without this prefix.
     if (deletionTimestamp || wanted.has(name!) || !name?.startsWith("csi-")) continue;
-    if (!isHeld(attachment, view, unneeded_ms(name!))) actions.push({ kind: "detach", attachment });
+    if (!isHeld(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
   }
   const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
   for (const one of wanted.values()) {

@@ -12,10 +12,10 @@ export function fitNode(set: DaemonSet, node: Node): Fit {
   const { spec } = daemonTemplate(set, "");
   const none = { shouldRun: false, mayStay: false };
   if (!spec) return none;
-  if (spec!.nodeName && spec!.nodeName !== node.metadata.name) return none;
-  if (!matchesNodeAffinity(spec!, node)) return none;
+  if (spec.nodeName && spec.nodeName !== node.metadata.name) return none;
+  if (!matchesNodeAffinity(spec, node)) return none;
   const taints = (node.spec?.taints ?? []) as Taint[];
-  const tolerations = spec!.tolerations as Toleration[];
+  const tolerations = spec.tolerations as Toleration[];
   const shouldRun = findUntoleratedTaint(taints, tolerations, ["NoSchedule", "NoExecute"]) === undefined;
   return { shouldRun, mayStay: findUntoleratedTaint(taints, tolerations, ["NoExecute"]) === undefined };
 }

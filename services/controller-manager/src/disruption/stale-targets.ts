@@ -22,13 +22,13 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       const left_ms = since_ms + STALE_MS - clock.now();
       if (left_ms > 0) return { requeueAfter_ms: left_ms };
       assert(pod?.status?.conditions, "a pod with a DisruptionTarget condition has a status");
-      const observedGeneration = pod!.metadata.generation;
-      const conditions = pod!.status!.conditions!.map((each) =>
+      const observedGeneration = pod.metadata.generation;
+      const conditions = pod.status.conditions.map((each) =>
         each.type === "DisruptionTarget"
           ? { type: each.type, status: "False", observedGeneration, lastProbeTime: null, lastTransitionTime: rfc3339(clock.now()) }
           : each,
       );
-      await client.updateStatus(Pods, { ...pod!, status: { ...pod!.status!, conditions } } as Pod);
+      await client.updateStatus(Pods, { ...pod, status: { ...pod.status, conditions } } as Pod);
       return undefined;
     },
   });

@@ -56,5 +56,5 @@ function containersFinishedAt_ms({ spec, status }: Pod): number | undefined {
   const ends = lasting.map(({ state }) => state?.terminated?.finishedAt);
   return ends.length === 0 || !ends.every((end): end is string => Boolean(end))
     ? undefined
-    : Math.max(...ends.map((end) => Date.parse(end!)));
+    : Math.max(...ends.map((end) => Date.parse(end)));
 }

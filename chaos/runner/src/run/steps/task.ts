@@ -26,8 +26,8 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
   const { requests, say, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   assert(task, "a validated step of type Task has a task");
-  const metadata = { name: pod, namespace: NAMESPACE, ...(task!.labels ? { labels: task!.labels } : {}) };
-  await requests.api.create(Pods, { metadata, spec: taskPodSpec(task!) } as Pod);
+  const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
+  await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
     const end = await untilEnded(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
     if (end.state !== "exited") {
@@ -36,7 +36,7 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
       return [];
     }
     const { exitCode } = end;
-    const log = await readLog(pod, task!.container.name, ports);
+    const log = await readLog(pod, task.container.name, ports);
     if ("error" in log) {
       const reason = `task ${name} exited with code ${exitCode}, and its log can't be read: ${log.error}`;
       report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });

@@ -80,15 +80,15 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       const volume = await client.get(PersistentVolumes, name).catch(undefinedIfGone);
       const removal = volume ? planRemoval(volume) : "none";
       if (removal === "none" || !volume) return;
-      if (removal === "let-go") return letGo(volume!);
+      if (removal === "let-go") return letGo(volume);
       try {
-        await cloud.delete("volumes", volume!.spec.csi!.volumeHandle);
+        await cloud.delete("volumes", volume.spec.csi!.volumeHandle);
       } catch (error) {
-        recorder.event(volume!, "Warning", "VolumeFailedDelete", (error as Error).message);
+        recorder.event(volume, "Warning", "VolumeFailedDelete", (error as Error).message);
         throw error;
       }
-      await letGo(volume!);
-      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid: volume!.metadata.uid } }));
+      await letGo(volume);
+      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
     },
   });
   controller.watch(volumes, ownKey);
