@@ -2,6 +2,7 @@ import type { Component, MainPorts } from "@flotilla/process";
 import type { KubeletConfig } from "./config.ts";
 import type { ObservedPod } from "./cri/observed.ts";
 import { messageOf } from "./errors.ts";
+import { createLinuxHost, type LinuxDeps } from "./host/linux.ts";
 import { Kubelet } from "./kubelet.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { startHealthz } from "./server/healthz.ts";
@@ -14,13 +15,14 @@ import { KubeletMetrics } from "./server/stats/kubelet-metrics.ts";
 export type { KubeletConfig } from "./config.ts";
 export type { KubeletPorts } from "./ports.ts";
 
-/** Creates a kubelet and starts it, together with its servers. @throws Error if one of its ports is in use */
+/** Creates a kubelet on this Linux node and starts it, together with its servers. @throws Error if one of its ports is in use */
 export async function createKubelet(
-  given: KubeletPorts & Pick<MainPorts, "zPages">,
+  given: Omit<KubeletPorts, "host"> & LinuxDeps & Pick<MainPorts, "zPages">,
   config: KubeletConfig,
 ): Promise<Component & { kubelet: Kubelet; port: number }> {
   const metrics = new KubeletMetrics(given.clock, config.nodeName);
-  const ports = { ...given, metrics, runtime: metrics.timed(given.runtime) };
+  const runtime = metrics.timed(given.runtime);
+  const ports = { ...given, metrics, runtime, host: createLinuxHost({ ...given, runtime }, config) };
   const kubelet = new Kubelet(ports, config);
   metrics.observe(() => running(kubelet.parts.kit.podCache.known()));
   const { server } = config;

@@ -1,34 +1,27 @@
 import { join } from "node:path";
 import type { EventRecorder } from "@flotilla/client";
 import { RestartDelays } from "./actions/restart-delays.ts";
-import { Checkpoint } from "./checkpoint.ts";
 import type { KubeletConfig } from "./config.ts";
 import { PodCache } from "./cri/pod-cache.ts";
-import { DeviceManager } from "./devices/manager.ts";
 import { createPodEvents } from "./events/pod-events.ts";
 import { ImageManager } from "./images/manager.ts";
 import { PullRecords } from "./images/pull-records.ts";
 import { createNodeFacts } from "./node/facts.ts";
-import type { PodNetwork } from "./node/network.ts";
 import type { OwnNode } from "./node/own-node.ts";
 import type { RuntimeWatch } from "./node/runtime-watch.ts";
 import type { Notices } from "./notices.ts";
 import type { NodePlugins } from "./plugins/node-plugins.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { ProbeManager } from "./probes/manager.ts";
-import { reachBy } from "./probes/reach.ts";
-import { isStarved } from "./probes/starved.ts";
 import { createApiFacts, noApiFacts } from "./sources/api-facts.ts";
-import { createStartQueue } from "./starts/start-queue.ts";
+import { StartQueue } from "./starts/start-queue.ts";
 import type { StatusWriter } from "./status/writer.ts";
-import { canUseTmpfs } from "./volumes/in-memory.ts";
 import { VolumeManager } from "./volumes/manager.ts";
 import type { Kit } from "./worker/kit.ts";
 
 export interface KitParts {
   notices: Notices;
   node: OwnNode;
-  network: PodNetwork;
   runtimeWatch: RuntimeWatch;
   status: StatusWriter;
   /** Both are undefined if there is no API server. */
@@ -38,16 +31,16 @@ export interface KitParts {
 
 /** Creates what the workers of all pods share. */
 export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: KitParts): Kit {
-  const { clock, random, log, exec, runtime, bindMount, api, metrics } = ports;
-  const { notices, node, network, runtimeWatch, plugins } = parts;
+  const { clock, random, log, host, runtime, api, metrics } = ports;
+  const { notices, node, runtimeWatch, plugins } = parts;
   const { rootDirectory } = config;
-  const pulled = new Checkpoint<never>(join(rootDirectory, "image_manager/pulled"));
+  const pulled = host.files.checkpoint<never>(join(rootDirectory, "image_manager/pulled"));
   const events = createPodEvents(parts.recorder);
   const probes = new ProbeManager({
     clock,
     random,
-    reach: reachBy(runtime),
-    starved: isStarved,
+    reach: host.reach,
+    starved: host.isStarved,
     changed: (uid) => notices.pod.send(uid),
     probed: (result) => metrics?.probed(result),
     event: (pod, container, reason, message) => events.emit(pod, "Warning", reason, message, container),
@@ -56,9 +49,8 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
     clock,
     random,
     log,
-    exec,
+    host,
     runtime,
-    bindMount,
     events,
     probes,
     rootDirectory,
@@ -66,24 +58,12 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
     claims: plugins?.claims,
     podCache: new PodCache(runtime, clock),
     images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
-    volumes: new VolumeManager(
-      {
-        clock,
-        random,
-        exec,
-        csi: plugins?.volumes,
-        localExpansion: plugins?.localExpansion,
-        keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, node.machine.kernelVersion),
-        warn: (pod, reason, message) => events.emit(pod, "Warning", reason, message),
-      },
-      rootDirectory,
-      config.hostPathMounts,
-    ),
-    devices: new DeviceManager({ clock, log, changed: () => notices.node.send() }, join(rootDirectory, "device-plugins")),
-    node: createNodeFacts(config, { own: node, network, runtimeWatch }),
+    volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) => events.emit(pod, "Warning", reason, message)),
+    devices: host.createDevices(() => notices.node.send()),
+    node: createNodeFacts(config, { own: node, host, runtimeWatch }),
     api: api ? createApiFacts({ client: api.client, clock, informers: api.informers }) : noApiFacts,
-    restarts: new RestartDelays(clock, rootDirectory, config.maxContainerRestartPeriod_ms),
-    starts: createStartQueue(ports, config.starts),
+    restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriod_ms),
+    starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limit_ms),
     logDirectory: config.podLogsDirectory,
     cgroupRoot: config.cgroupRoot,
     defaultRuntimeHandler: config.defaultRuntimeHandler,

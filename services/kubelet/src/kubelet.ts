@@ -1,12 +1,10 @@
 import type { Pod } from "@flotilla/api";
 import type { KubeletConfig } from "./config.ts";
-import { runLogRotation } from "./containers/log-rotation.ts";
 import { runPleg } from "./cri/pleg.ts";
 import { messageOf } from "./errors.ts";
 import { createParts, type KubeletParts } from "./parts.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
-import { runStaticPods } from "./sources/static-pods.ts";
 import { startNode } from "./start-node.ts";
 
 /** The agent of one node. `createParts` makes its parts, and this class starts and stops what they do. */
@@ -28,7 +26,7 @@ export class Kubelet {
    * @param port the port of the node server, which is published in the node's status
    */
   start(port: number): void {
-    const { clock, log, api } = this.ports;
+    const { clock, log, host, api } = this.ports;
     const { signal } = this.shutdown;
     const { kit, network, runtimeWatch, sources, workers, notices } = this.parts;
     const { podCache, runtime, devices } = kit;
@@ -46,10 +44,10 @@ export class Kubelet {
       this.parts.nodeEvents.warn("InvalidStaticPodManifest", message);
     };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
-    void runStaticPods({ clock, log, podCache, refused }, this.config, deliver, signal);
+    void host.watchStaticPods({ clock, log, podCache, refused }, deliver, signal);
     if (api) startNode({ ...this.ports, api }, this.config, this.parts, port, signal);
     void this.parts.eviction.run(signal);
-    void runLogRotation({ clock, log, podCache, runtime }, this.config.logRotation, signal);
+    void host.rotateLogs(podCache, signal);
     void runHousekeeping(this.parts, signal);
   }
 

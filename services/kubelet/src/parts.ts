@@ -1,16 +1,13 @@
-import { join } from "node:path";
 import { Nodes, Pods } from "@flotilla/api";
 import { createEventRecorder } from "@flotilla/client";
 import type { KubeletConfig } from "./config.ts";
 import { createKit } from "./create-kit.ts";
 import { createNodeEvents } from "./events/node-events.ts";
 import { EvictionManager } from "./eviction/manager.ts";
-import { PodNetwork } from "./node/network.ts";
 import { OwnNode } from "./node/own-node.ts";
 import { RuntimeWatch } from "./node/runtime-watch.ts";
 import { NodeShutdown } from "./node/shutdown.ts";
 import { createNotices } from "./notices.ts";
-import { createNodePlugins } from "./plugins/node-plugins.ts";
 import { isStaticPod } from "./pods/pod.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { PodGate } from "./sources/gate.ts";
@@ -34,19 +31,20 @@ export function createParts(ports: KubeletPorts, config: KubeletConfig, shutdown
 }
 
 /** What the kubelet knows: about its machine, its runtime, and the pods that should run here. */
-function createSources({ clock, random, log, runtime, exec, api }: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
-  const { nodeName, rootDirectory } = config;
+function createSources(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
+  const { clock, random, log, runtime, host, api } = ports;
+  const { nodeName } = config;
   const notices = createNotices();
-  const node = new OwnNode(config);
-  const directories = { cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") };
-  const network = new PodNetwork({ log, exec }, { nodeName, ...directories });
+  const node = new OwnNode(host, config);
+  const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
   const known = new KnownPods(api?.informers.informer(Pods, { ...podsOf(nodeName), newest: config.newestPods }));
   const status = new StatusWriter({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
-  const recorder = api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName });
+  const recorder =
+    ports.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
   const nodeEvents = createNodeEvents(recorder, nodeName);
   const podChanged = (uid: string) => notices.pod.send(uid);
-  const plugins = api && createNodePlugins({ clock, log, client: api.client, recorder: recorder!, podChanged }, config);
+  const plugins = api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
   return { notices, node, network, runtimeWatch, known, status, recorder, nodeEvents, plugins };
 }
 
@@ -63,7 +61,11 @@ function createPodParts(ports: KubeletPorts, config: KubeletConfig, from: Return
   const workers = new PodWorkers(kit, life, shutdown);
   const changed = () => notices.nodeStatus.send();
   const switchingOff = new NodeShutdown({ clock, log, workers, event: nodeEvents.tell, changed }, config.shutdownSteps);
-  const eviction = new EvictionManager({ kit, workers, changed, event: nodeEvents.warn }, config.eviction, config.imageCollection);
+  const eviction = new EvictionManager(
+    { kit, stats: ports.host.stats, workers, changed, event: nodeEvents.warn },
+    config.eviction,
+    config.imageCollection,
+  );
   const host = () => ({
     node: node.objectOrNew(),
     allocatable: node.allocatable(),

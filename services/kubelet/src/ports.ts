@@ -1,36 +1,16 @@
-import type { ApiClient, InformerFactory } from "@flotilla/client";
+import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client";
 import type { BasePorts } from "@flotilla/process";
 import type { Runtime } from "./cri/runtime.ts";
-import type { Exec } from "./exec.ts";
-import type { Probed } from "./probes/manager.ts";
-import type { BindMount } from "./volumes/sub-path-mount.ts";
-
-/** Counts the kubelet's work for its metrics. */
-export interface WorkCounter {
-  /** Called after each list of all pods and containers of the runtime. */
-  relisted(took_ms: number): void;
-  probed(result: Probed): void;
-  /** Called when the pod with this uid has been removed. */
-  forget(uid: string): void;
-  /** Called when a pod runs. `took_ms` is the time since the kubelet first saw it. */
-  podStarted(took_ms: number): void;
-  /** Called after each attempt to create a pod's sandbox. */
-  sandboxMade(hasOwnUsers: boolean, failed: boolean): void;
-  /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
-  containerStarted(type: ContainerType, failure?: string, hasOwnUsers?: boolean): void;
-  containerEnded(type: ContainerType, exitCode: number, reason: string): void;
-}
-
-/** Upstream's names in metrics. */
-export type ContainerType = "init_container" | "container" | "ephemeral_container";
+import type { Host } from "./host/host.ts";
+import type { WorkCounter } from "./worker/work-counter.ts";
 
 /** The services that a kubelet uses. */
 export interface KubeletPorts extends BasePorts {
   runtime: Runtime;
-  exec: Exec;
-  /** Mounts subPaths for a runtime that doesn't check them. Undefined if the runtime does. */
-  bindMount?: BindMount | undefined;
+  host: Host;
   metrics?: WorkCounter;
+  /** By default, events are written to the API server. */
+  recorder?: EventRecorder | undefined;
   /** Undefined if there is no API server. The kubelet runs only static pods then. */
   api?: { client: ApiClient; informers: InformerFactory };
 }

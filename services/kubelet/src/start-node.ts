@@ -35,14 +35,17 @@ export function startNode(
   };
   // Without nodes, the routes that an earlier kubelet has set are removed.
   const routes = (nodes: Node[]) => void network.update({ nodes: config.podRoutes ? nodes : [] });
-  watchNodes(clock, informers.informer(Nodes), config.nodeName, { own, routes }, signal);
+  // The Node authorizer only lets a kubelet watch its own Node. The others are only needed for routes, and take an extra permission.
+  const nodes = informers.informer(Nodes, config.podRoutes ? {} : { fieldSelector: `metadata.name=${config.nodeName}` });
+  if (!config.podRoutes) routes([]);
+  watchNodes(clock, nodes, config.nodeName, { own, routes }, signal);
   informers.start(signal);
   void parts.known.api!.synced().then(() => {
     workers.wakeAll();
     parts.status.resync();
   });
   nodeEvents.tell("Starting", "Starting kubelet.");
-  void parts.plugins!.run(signal);
+  void parts.plugins?.run(signal);
   void agent.run(config.nodeStatusFrequency_ms, signal);
   void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDuration_s, signal);
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { KeyedBackoff } from "./backoff.ts";
+import { restartFaultsIn } from "./container-holds.ts";
 import { RestartDelays } from "./restart-delays.ts";
 
 test("the first restart has no delay, later ones wait 10 s, doubling up to 5 min", () => {
@@ -33,7 +34,7 @@ test("an experiment can suspend the delays for a while, and its restarts don't c
   const directory = mkdtempSync(join(tmpdir(), "kubelet-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
-  const delays = new RestartDelays(clock, directory, 300_000);
+  const delays = new RestartDelays(clock, restartFaultsIn(directory), 300_000);
   const left_ms = () => delays.remaining_ms("k", clock.now(), clock.now());
   delays.next("k", clock.now());
   assert.equal(left_ms(), 10_000);
@@ -48,7 +49,7 @@ test("a fault keeps the containers of one pod stopped until it expires", (t) => 
   const directory = mkdtempSync(join(tmpdir(), "kubelet-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
-  const delays = new RestartDelays(clock, directory, 300_000);
+  const delays = new RestartDelays(clock, restartFaultsIn(directory), 300_000);
   const held = (uid: string) => ["a", "b"].filter((container) => delays.isHeld(uid, container));
   writeFileSync(join(directory, "keep-stopped.u1.first"), `${clock.now() + 1000}`);
   writeFileSync(join(directory, "keep-stopped.u1.second"), `${clock.now() + 2000} b`);

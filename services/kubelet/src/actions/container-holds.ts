@@ -1,16 +1,43 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
+import type { RestartFaults } from "./restart-delays.ts";
 
 /**
  * The fault `pod-failure` keeps containers stopped by a file in the kubelet's root directory, which is named
  * `keep-stopped.POD_UID.FAULT_ID` (cluster/flotillad/src/faults/stopped-containers.ts writes it). It contains the Unix time in
  * milliseconds at which it expires, followed by the names of the containers. Without names it applies to all of them.
  */
-export const HOLD_PREFIX = "keep-stopped.";
+const HOLD_PREFIX = "keep-stopped.";
+
+/** Contains the Unix time in milliseconds until which containers restart without backoff. */
+const NO_BACKOFF_FILE = "restart-at-once";
+
+/** Reads the faults from files in the kubelet's root directory. */
+export const restartFaultsIn = (directory: string): RestartFaults => ({
+  holds: (podUid, container, now_ms) => isHeld(directory, podUid, container, now_ms),
+
+  suspendsBackoff(now_ms) {
+    try {
+      return now_ms < Number(readFileSync(join(directory, NO_BACKOFF_FILE), "utf8"));
+    } catch {
+      return false; // usually there is no such file, and the normal backoff is the safe choice in any case
+    }
+  },
+
+  watch(changed, signal) {
+    try {
+      watch(directory, { signal, persistent: false }, (_, name) => {
+        if (name === NO_BACKOFF_FILE || (name?.startsWith(HOLD_PREFIX) && !existsSync(join(directory, name)))) changed();
+      }).on("error", () => {});
+    } catch {
+      // Without a watch, waiting containers start at the end of their backoff.
+    }
+  },
+});
 
 /** Whether a fault forbids starting this container now. */
-export function isHeld(directory: string, podUid: string, container: string, now_ms: number): boolean {
+function isHeld(directory: string, podUid: string, container: string, now_ms: number): boolean {
   const files = unlessErrorCode(["ENOENT"], () => readdirSync(directory)) ?? [];
   return files.some((file) => {
     if (!file.startsWith(`${HOLD_PREFIX}${podUid}.`)) return false;

@@ -1,24 +1,28 @@
-import { existsSync, readFileSync, watch } from "node:fs";
-import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { KeyedBackoff } from "./backoff.ts";
-import { HOLD_PREFIX, isHeld } from "./container-holds.ts";
 
-/** Holds the Unix time in milliseconds until which containers start again at once. */
-const FILE = "restart-at-once";
+/** What injected faults and experiments tell the kubelet about restarting containers. */
+export interface RestartFaults {
+  /** Whether containers restart without backoff at this Unix time. */
+  suspendsBackoff(now_ms: number): boolean;
+  /** Whether a fault keeps this container stopped. */
+  holds(podUid: string, container: string, now_ms: number): boolean;
+  /** Calls `changed` when the backoff is suspended or containers are released. */
+  watch(changed: () => void, signal: AbortSignal): void;
+}
 
 /**
  * The delays before containers are started again. Experiments kill the same component many times, and five minutes of back-off
- * would follow. So a file in the kubelet's root directory can suspend the delays for a while. Restarts during that time don't count.
+ * would follow. So they can suspend the delays for a while. Restarts during that time don't count.
  */
 export class RestartDelays extends KeyedBackoff {
   private readonly clock: Clock;
-  private readonly directory: string;
+  private readonly faults: RestartFaults;
 
-  constructor(clock: Clock, directory: string, max_ms: number) {
+  constructor(clock: Clock, faults: RestartFaults, max_ms: number) {
     super(undefined, max_ms);
     this.clock = clock;
-    this.directory = directory;
+    this.faults = faults;
   }
 
   override remaining_ms(key: string, event_ms: number, now_ms: number): number {
@@ -32,25 +36,15 @@ export class RestartDelays extends KeyedBackoff {
 
   /** Whether a fault keeps this container stopped. */
   isHeld(podUid: string, container: string): boolean {
-    return isHeld(this.directory, podUid, container, this.clock.now());
+    return this.faults.holds(podUid, container, this.clock.now());
   }
 
   /** Calls `changed` when the delays are suspended or a fault has released containers, because containers may be waiting. */
   follow(changed: () => void, signal: AbortSignal): void {
-    try {
-      watch(this.directory, { signal, persistent: false }, (_, name) => {
-        if (name === FILE || (name?.startsWith(HOLD_PREFIX) && !existsSync(join(this.directory, name)))) changed();
-      }).on("error", () => {});
-    } catch {
-      // Without the notice, waiting containers start at the end of their back-off.
-    }
+    this.faults.watch(changed, signal);
   }
 
   private areSuspended(): boolean {
-    try {
-      return this.clock.now() < Number(readFileSync(join(this.directory, FILE), "utf8"));
-    } catch {
-      return false; // usually there is no such file, and the normal backoff is the safe choice in any case
-    }
+    return this.faults.suspendsBackoff(this.clock.now());
   }
 }

@@ -27,6 +27,9 @@ interface Resource {
   gone_ms?: number;
 }
 
+/** The public methods of the device manager. */
+export type Devices = Pick<DeviceManager, keyof DeviceManager>;
+
 /**
  * Manages the devices of this node. Plug-ins register through `<folder>/kubelet.sock` and list their devices, which are then
  * given to pods. Invariants:

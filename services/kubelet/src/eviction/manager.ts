@@ -7,7 +7,8 @@ import { describePod, isCritical } from "../pods/pod.ts";
 import type { Kit } from "../worker/kit.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
-import { type Observations, observe } from "./observe.ts";
+import type { HostStats } from "./host-stats.ts";
+import type { Observations } from "./observe.ts";
 import { look, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
 import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processUsage } from "./usage.ts";
@@ -28,7 +29,8 @@ export interface EvictionSettings {
 }
 
 export interface EvictionPorts {
-  kit: Pick<Kit, "clock" | "events" | "exec" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
+  kit: Pick<Kit, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
+  stats: HostStats;
   workers: PodWorkers;
   /** Called when a pressure condition begins or ends, so that the node's status is updated. */
   changed(): void;
@@ -55,14 +57,15 @@ export class EvictionManager {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    void this.images.run(signal);
     const { clock, log, runtime, rootDirectory } = this.ports.kit;
+    const { stats } = this.ports;
+    void this.images.run(stats.disk, signal);
     let images: string | undefined;
     while (!signal.aborted) {
       try {
         // The other signals must be watched even while the runtime is down. The next round asks again.
         images ??= await runtime.imageFolder().catch(() => undefined);
-        const evicted = await this.round(await observe({ node: rootDirectory, images }));
+        const evicted = await this.round(await stats.observe({ node: rootDirectory, images }));
         if (evicted.length > 0) await this.cleanedUp(evicted, signal);
       } catch (error) {
         log.warn("could not look for pods to evict", { error: messageOf(error) });
@@ -90,7 +93,7 @@ export class EvictionManager {
   private async endGreedy(pods: readonly Pod[]): Promise<Pod[]> {
     const evicted: Pod[] = [];
     for (const pod of pods.filter((p) => hasDiskLimits(p) && !isCritical(p))) {
-      const why = overLimit(await diskUsage(this.ports.kit, pod));
+      const why = overLimit(await diskUsage(this.ports.kit, this.ports.stats, pod));
       if (why) evicted.push(this.evict(pod, why, HARD_GRACE_S, false));
     }
     return evicted;
@@ -112,10 +115,10 @@ export class EvictionManager {
   }
 
   private measure(resource: string, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
-    const { kit } = this.ports;
+    const { kit, stats } = this.ports;
     if (resource === "memory") return memoryUsage(kit, pods);
-    if (resource === "pids") return processUsage(kit, pods);
-    return Promise.all(pods.map((pod) => diskUsage(kit, pod, resource === "inodes" ? "inodes" : "bytes")));
+    if (resource === "pids") return processUsage(kit, pods, stats.cgroup);
+    return Promise.all(pods.map((pod) => diskUsage(kit, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
   }
 
   private evict(pod: Pod, message: string, grace_s: number, forTheNode: boolean): Pod {

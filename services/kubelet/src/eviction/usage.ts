@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { type Pod, podLimits } from "@flotilla/api";
-import { readCgroup } from "../cgroups/cgroup.ts";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import { latest } from "../cri/observed.ts";
 import { allContainers } from "../pods/pod.ts";
 import { planVolume } from "../volumes/plan.ts";
 import type { Kit } from "../worker/kit.ts";
+import type { DiskUnit, HostStats } from "./host-stats.ts";
 
 /** The resources that a pod uses on its node, in bytes. If inodes are short, `disk` and `volumes` are numbers of inodes. */
 export interface EvictionCandidate {
@@ -19,8 +19,6 @@ export interface EvictionCandidate {
   /** The number of its processes and threads, if they were counted. */
   processes?: number;
 }
-
-type DiskUnit = "bytes" | "inodes";
 
 export const sum = (amounts: ReadonlyMap<string, number>): number => [...amounts.values()].reduce((a, b) => a + b, 0);
 
@@ -43,7 +41,7 @@ export async function memoryUsage(kit: Pick<Kit, "podCache" | "runtime">, pods: 
 export async function processUsage(
   kit: Pick<Kit, "podCache" | "runtime">,
   pods: readonly Pod[],
-  cgroupOf: (pid: number, id: string) => Promise<{ processes?: number } | undefined> = readCgroup,
+  cgroupOf: HostStats["cgroup"],
 ): Promise<EvictionCandidate[]> {
   const usages = await memoryUsage(kit, pods);
   for (const usage of usages) {
@@ -58,7 +56,8 @@ export async function processUsage(
 
 /** Measures all files of the pod. This is slow, so it is only done for pods with limits, or if disk space is short. */
 export async function diskUsage(
-  kit: Pick<Kit, "exec" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
+  kit: Pick<Kit, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
+  { directorySizes }: HostStats,
   pod: Pod,
   unit: DiskUnit = "bytes",
 ): Promise<EvictionCandidate> {
@@ -70,18 +69,11 @@ export async function diskUsage(
     const plan = planVolume(kit.rootDirectory, pod, volume);
     return plan.kind === "emptyDir" && !plan.memory ? [{ name: volume.name, path: plan.path }] : [];
   });
-  const sizes = await folderSizes(
-    kit,
-    volumes.map((v) => v.path),
-    false,
-    unit,
-  );
-  const logSizes = await folderSizes(
-    kit,
-    containers.map((name) => join(logs, name)),
-    true,
-    unit,
-  );
+  const volumePaths = volumes.map((v) => v.path);
+  const sizes = await directorySizes(volumePaths, false, unit);
+  const logPaths = containers.map((name) => join(logs, name));
+  // The logs of Docker's containers are behind symlinks.
+  const logSizes = await directorySizes(logPaths, true, unit);
   for (const name of containers) {
     const container = observed && latest(observed, name);
     // A container that can't be measured counts as empty, so that an eviction never waits for it.
@@ -90,16 +82,4 @@ export async function diskUsage(
     disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));
   }
   return { pod, memory: new Map(), disk, volumes: new Map(volumes.map((v) => [v.name, sizes.get(v.path) ?? 0])) };
-}
-
-/**
- * Measures folders with a single du(1). Files may disappear meanwhile, so its errors are ignored.
- * @param links whether to follow links, which lead to Docker's logs
- */
-async function folderSizes(kit: Pick<Kit, "exec">, folders: string[], links: boolean, unit: DiskUnit): Promise<Map<string, number>> {
-  if (folders.length === 0) return new Map();
-  const [flag, factor] = unit === "bytes" ? ["-k", 1024] : ["--inodes", 1];
-  const output = await kit.exec("sh", ["-c", 'du -s "$@" 2>/dev/null; :', "sh", flag, ...(links ? ["-L"] : []), ...folders]);
-  const lines = output.split("\n").filter(Boolean);
-  return new Map(lines.map((line) => [line.slice(line.indexOf("\t") + 1), Number.parseInt(line, 10) * factor]));
 }

@@ -1,4 +1,3 @@
-import { statfs } from "node:fs/promises";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Image } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
@@ -51,12 +50,12 @@ export class ImageCollector {
     return this.settings.high_percent < 100;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** @param measure returns the size of the file system that contains a path */
+  async run(measure: (path: string) => Promise<Disk>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted && (this.enabled || this.settings.maxAge_ms > 0)) {
       try {
         const folder = await this.ports.runtime.imageFolder();
-        const { blocks, bavail, bsize } = await statfs(folder ?? "/");
-        await this.collect({ capacity_bytes: blocks * bsize, available_bytes: bavail * bsize });
+        await this.collect(await measure(folder ?? "/"));
       } catch (error) {
         this.ports.log.warn("image garbage collection failed", { error: messageOf(error) });
       }

@@ -2,13 +2,13 @@ import type { Node } from "@flotilla/api";
 import type { Notices } from "../notices.ts";
 import type { NodePlugins } from "../plugins/node-plugins.ts";
 import type { PodWorkers } from "../worker/workers.ts";
-import type { PodNetwork } from "./network.ts";
+import type { NodeNetwork } from "./network.ts";
 import type { OwnNode } from "./own-node.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
 
 export interface FollowPorts {
   own: OwnNode;
-  network: PodNetwork;
+  network: NodeNetwork;
   runtimeWatch: RuntimeWatch;
   workers: PodWorkers;
   notices: Notices;

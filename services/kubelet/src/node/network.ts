@@ -16,6 +16,9 @@ import {
   wantedRoutes,
 } from "./routes.ts";
 
+/** The node's CNI configuration and its routes to other nodes' pods. */
+export type NodeNetwork = Pick<PodNetwork, "problem" | "serves" | "update">;
+
 /**
  * Manages this machine's pod network, which consists of the CNI configuration and the routes to the pods of other nodes. Only one
  * change runs at a time. Changes that are requested meanwhile are made together after it.

@@ -2,10 +2,10 @@ import type { Node, ResourceList } from "@flotilla/api";
 import { addressAt, parseCidr } from "@flotilla/base";
 import type { KubeletConfig } from "../config.ts";
 import { evictionReserve } from "../eviction/thresholds.ts";
-import { allocatableOf, machineCapacity } from "./capacity.ts";
-import { readMachine, readResources } from "./machine.ts";
+import { allocatableOf, type HostResources, machineCapacity } from "./capacity.ts";
 import { type NodeIdentity, newNode } from "./registration.ts";
 import { podCIDRsOf } from "./routes.ts";
+import type { MachineInfo } from "./status.ts";
 
 type Settings = Pick<
   KubeletConfig,
@@ -22,6 +22,11 @@ type Settings = Pick<
   | "eviction"
 >;
 
+export interface NodeHardware {
+  readonly machine: MachineInfo & { appArmor: boolean };
+  readonly resources: HostResources;
+}
+
 /** The node on which this kubelet runs: its machine, its resources, and its object in the API. */
 export class OwnNode {
   readonly machine;
@@ -33,11 +38,10 @@ export class OwnNode {
   /** The newest version of the Node object. Undefined until the API server has shown it. */
   object: Node | undefined;
 
-  constructor(settings: Settings) {
+  constructor({ machine, resources }: NodeHardware, settings: Settings) {
     this.settings = settings;
     const { nodeName, maxPods, nodeCapacity } = settings;
-    const resources = readResources("/");
-    this.machine = readMachine(nodeName);
+    this.machine = machine;
     this.memory_bytes = resources.memory_bytes;
     this.capacity = machineCapacity(resources, { maxPods, override: nodeCapacity });
     this.reserved = [settings.systemReserved, settings.kubeReserved, evictionReserve(settings.eviction.thresholds, this.capacity)];

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { Runtime } from "../cri/runtime.ts";
-import type { PodNetwork } from "./network.ts";
+import type { NodeNetwork } from "./network.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
 import type { NodeReport } from "./status.ts";
 
@@ -20,7 +20,7 @@ const IMAGES_FRESH_MS = 10_000;
 
 /** Returns a function that collects the current facts for the node's status. */
 export function createNodeReport(
-  ports: { clock: Clock; runtime: Runtime; network: PodNetwork; watch: RuntimeWatch },
+  ports: { clock: Clock; runtime: Runtime; network: NodeNetwork; watch: RuntimeWatch },
   fixed: () => Fixed,
 ): () => Promise<NodeReport> {
   let images: NodeReport["images"] = [];

@@ -8,6 +8,8 @@ import type { ProbeSpec } from "./thresholds.ts";
 
 const [CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE] = [1, 4, 14];
 
+export const NOT_HTTPS = "http: server gave HTTP response to HTTPS client";
+
 export interface HttpAnswer {
   status: number;
   /** The beginning of the body. */
@@ -18,8 +20,8 @@ export interface HttpAnswer {
 /** How probes reach containers. Each call rejects with upstream's message if the container doesn't answer in time. */
 export interface Reach {
   execSync: Runtime["execSync"];
-  /** Sends a GET request, and follows redirects to the same host. */
-  httpGet(target: HttpTarget, timeout_ms: number): Promise<HttpAnswer>;
+  /** Sends a GET request, and follows redirects to the same host. @param limit a timeout in milliseconds, or a signal that aborts it */
+  httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpAnswer>;
   tcpConnect(host: string, port: number, timeout_ms: number): Promise<void>;
   /** Returns the status of a gRPC service, such as "SERVING". */
   checkHealth(address: string, service: string, timeout_ms: number): Promise<string>;

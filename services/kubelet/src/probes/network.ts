@@ -3,11 +3,10 @@ import https from "node:https";
 import { connect } from "node:net";
 import { createSecureContext } from "node:tls";
 import { joinHostPort } from "@flotilla/base";
-import type { HttpAnswer } from "./handler.ts";
+import { type HttpAnswer, NOT_HTTPS } from "./handler.ts";
 import type { HttpTarget } from "./targets.ts";
 
 const BODY_BYTES_MAX = 10 * 1024;
-export const NOT_HTTPS = "http: server gave HTTP response to HTTPS client";
 
 /**
  * Opens a new connection for each probe, as upstream does. On a control plane, TLS handshakes for probes are more than half of what an

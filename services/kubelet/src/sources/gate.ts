@@ -4,7 +4,7 @@ import { admit, beside, type Host, shortagesOf } from "../admission/admission.ts
 import { wantsHostPorts } from "../admission/host-ports.ts";
 import { choosePreempted } from "../admission/preemption.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
-import type { PodNetwork } from "../node/network.ts";
+import type { NodeNetwork } from "../node/network.ts";
 import { gracePeriodOf, isCritical, podKey } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
 import type { EventSink } from "../worker/kit.ts";
@@ -18,7 +18,7 @@ export interface GatePorts {
   clock: Clock;
   podCache: PodCache;
   workers: PodWorkers;
-  network: PodNetwork;
+  network: NodeNetwork;
   events: EventSink;
   host(): Host;
   /** Asks the API server for this node's object, which may be newer than that of `host`. */

@@ -3,9 +3,9 @@ import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { wantsHostPorts } from "../admission/host-ports.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
-import type { DeviceManager } from "../devices/manager.ts";
+import type { Devices } from "../devices/manager.ts";
 import { messageOf } from "../errors.ts";
-import type { PodNetwork } from "../node/network.ts";
+import type { NodeNetwork } from "../node/network.ts";
 import { describePod } from "../pods/pod.ts";
 import type { StatusWriter } from "../status/writer.ts";
 import type { EventSink } from "../worker/kit.ts";
@@ -22,9 +22,9 @@ export interface PodLifePorts {
   mirrors: MirrorPods | undefined;
   known: KnownPods;
   podCache: PodCache;
-  devices: DeviceManager;
+  devices: Devices;
   events: EventSink;
-  network: PodNetwork;
+  network: NodeNetwork;
   status: StatusWriter;
   /** Called when the pod with this uid has been removed. */
   forget(uid: string): void;

@@ -1,7 +1,7 @@
 import type { Pod } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Random } from "@flotilla/base";
 import { isCritical } from "../pods/pod.ts";
-import { type Slots, sharedSlots } from "./slots.ts";
+import type { Slots } from "./slots.ts";
 
 /**
  * The steps that keep a processor busy, the most urgent one first. "remove" takes a pod's network and containers away, which makes room
@@ -123,13 +123,6 @@ export class StartQueue {
     for (const urgency of ORDER) for (const each of this.waiting) if (each.urgency === urgency) return each;
     return undefined;
   }
-}
-
-export function createStartQueue(
-  { clock, random, log }: { clock: Clock; random: Random; log: Logger },
-  { folder, count, limit_ms }: StartSettings,
-): StartQueue {
-  return new StartQueue({ clock, random, slots: sharedSlots(log, folder, count) }, limit_ms);
 }
 
 function once(run: () => void): () => void {

@@ -9,6 +9,7 @@ import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
 import { canUseTmpfs, tmpfsMounter } from "./in-memory.ts";
+import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 import { isMountPoint } from "./mount-table.ts";
 
@@ -29,8 +30,8 @@ function machine(t: TestContext) {
   mkdirSync(join(dir, "real"));
   symlinkSync("real", join(dir, "link"));
   const kubelet = (exec: Exec, inMemory = true) => {
-    const ports = { clock: new FakeClock(), random: seededRandom(1), exec, warn() {}, keepsSecretsInMemory: () => inMemory };
-    return new VolumeManager(ports, join(dir, "link"));
+    const ports = { clock: new FakeClock(), random: seededRandom(1), exec, keepsSecretsInMemory: () => inMemory };
+    return new VolumeManager(new LinuxMounter(ports, join(dir, "link")), () => {});
   };
   t.after(async () => {
     await kubelet(systemExec).remove("u");

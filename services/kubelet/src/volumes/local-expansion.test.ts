@@ -8,6 +8,7 @@ import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { VolumeExpansion } from "../csi/expansion.ts";
 import type { Exec } from "../exec.ts";
+import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 
 /** Any block device will do, since the programs that would touch it are only pretended. */
@@ -33,7 +34,8 @@ function podWith(t: TestContext, path: string, { block = false, readOnly = false
     progressed: async (_claim, step, error) => void done.push(error ?? step),
     event: (object, _type, reason) => void (object === pod && done.push(reason)),
   });
-  const manager = new VolumeManager({ clock: new FakeClock(), random: seededRandom(1), exec, warn() {}, localExpansion }, root);
+  const mounter = new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec, localExpansion }, root);
+  const manager = new VolumeManager(mounter, () => {});
   const use = block ? { volumeDevices: [{ name: "d", devicePath: "/d" }] } : { volumeMounts: [{ name: "d", mountPath: "/d" }] };
   const pod: Pod = {
     metadata: { name: "p", namespace: "n", uid: "u" },

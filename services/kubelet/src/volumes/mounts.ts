@@ -1,16 +1,13 @@
-import { chmod, mkdir, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { Container, Pod } from "@flotilla/api";
 import { type Random, randomInt } from "@flotilla/base";
 import * as cri from "@flotilla/rpc/cri";
+import { expand } from "../env/expand.ts";
 import { StartError } from "../errors.ts";
+import type { HostFiles, VolumeMount } from "../files/host-files.ts";
 import { absoluteMountPath } from "../pods/pod.ts";
 import type { MountedVolume } from "./manager.ts";
 import { podDirectory } from "./plan.ts";
-import { notPrepared, openSubPath, prepareSubPath, subPathOf } from "./sub-path.ts";
-import { type BindMount, mountSubPath } from "./sub-path-mount.ts";
-
-type VolumeMount = NonNullable<Container["volumeMounts"]>[number];
 
 const PROPAGATION: Record<string, cri.MountPropagation> = {
   None: cri.MountPropagation.PROPAGATION_PRIVATE,
@@ -23,8 +20,7 @@ export interface MountInput {
   volumes: ReadonlyMap<string, MountedVolume>;
   env: ReadonlyMap<string, string>;
   hostsFile: string;
-  /** Mounts subPaths for runtimes that don't check them again. Undefined if this runtime does. */
-  bindMount?: BindMount | undefined;
+  files: Pick<HostFiles, "subPath" | "write">;
   /** Whether the runtime can make the mounts below a read-only volume read-only, too. */
   hasRecursiveReadOnly?: boolean;
 }
@@ -53,9 +49,9 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     }
     let path = volume.path;
     if (subPath) {
-      path = await prepareSubPath(container, mount, volume.path, subPath);
-      if (input.bindMount) path = await bound(pod, container, mount, { volume: volume.path, path, ...input, bindMount: input.bindMount });
-      else checkedPaths.push(path);
+      const prepared = await input.files.subPath(pod, container, mount, volume.path, subPath);
+      path = prepared.path;
+      if (prepared.mustCheck) checkedPaths.push(path);
     }
     mounts.push({
       ...plainMount(containerPath, path),
@@ -66,7 +62,7 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
   }
   if (!mounts.some((m) => m.containerPath === "/etc/hosts")) {
     const path = join(podDirectory(input.root, pod.metadata.uid!), "etc-hosts");
-    await writeFile(path, input.hostsFile, { mode: 0o644 });
+    await input.files.write(path, input.hostsFile, 0o644);
     mounts.push(plainMount("/etc/hosts", path));
   }
   return { mounts, checkedPaths };
@@ -81,24 +77,21 @@ function isRecursivelyReadOnly({ name, recursiveReadOnly = "Disabled" }: VolumeM
   return supported && recursiveReadOnly !== "Disabled";
 }
 
-/** Mounts a subPath in the pod's own folder, and returns where. It is unmounted with the pod's volumes. */
-async function bound(
-  pod: Pod,
-  container: Container,
-  mount: VolumeMount,
-  { root, volume, path, bindMount }: { root: string; volume: string; path: string; bindMount: BindMount },
-): Promise<string> {
-  const index = container.volumeMounts!.indexOf(mount);
-  const to = join(podDirectory(root, pod.metadata.uid!), "volume-subpaths", mount.name, container.name, String(index));
-  const target = await openSubPath(container, mount, volume, path);
-  try {
-    await mountSubPath(bindMount, target, to);
-  } catch (error) {
-    throw notPrepared(container, mount, error);
-  } finally {
-    await target.close();
-  }
-  return to;
+/**
+ * Returns the path of the mount's subPath or subPathExpr, or undefined if it has none. @throws StartError if a variable in
+ * subPathExpr has no value
+ */
+export function subPathOf(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+  if (!mount.subPathExpr) return mount.subPath || undefined;
+  const missing = new Set<string>();
+  const get = (name: string) => {
+    const value = env.get(name);
+    if (!value) missing.add(name);
+    return value;
+  };
+  const path = expand(mount.subPathExpr, { get });
+  if (missing.size > 0) throw new StartError("CreateContainerConfigError", `missing value for ${[...missing].sort().join(", ")}`);
+  return path || undefined;
 }
 
 /** Returns the devices of a container's raw block volumes. @throws StartError if such a volume doesn't exist */
@@ -117,11 +110,15 @@ export function plainMount(containerPath: string, hostPath: string): cri.Mount {
 }
 
 /** Creates a new file for the container's termination message. Returns the mount for its terminationMessagePath. */
-export async function terminationLog(root: string, pod: Pod, container: Container, random: Random): Promise<cri.Mount> {
+export async function terminationLog(
+  files: Pick<HostFiles, "write">,
+  root: string,
+  pod: Pod,
+  container: Container,
+  random: Random,
+): Promise<cri.Mount> {
   const name = Array.from({ length: 8 }, () => randomInt(random, 16).toString(16)).join("");
   const path = join(podDirectory(root, pod.metadata.uid!), "containers", container.name, name);
-  await mkdir(dirname(path), { recursive: true, mode: 0o750 });
-  await writeFile(path, "");
-  await chmod(path, 0o666); // the umask doesn't apply to chmod, and the container may run as any user
+  await files.write(path, "", 0o666); // the container may run as any user
   return plainMount(container.terminationMessagePath ?? "/dev/termination-log", path);
 }

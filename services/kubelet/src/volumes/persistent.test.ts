@@ -18,12 +18,14 @@ import { afterEach, beforeEach, test } from "node:test";
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
+import { linuxFiles } from "../host/linux-files.ts";
+import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 import { isMountPoint } from "./mount-table.ts";
-import { containerDevices, containerMounts } from "./mounts.ts";
+import { containerDevices, containerMounts, subPathOf } from "./mounts.ts";
 import { mountNfs } from "./nfs.ts";
 import { setOwnership } from "./ownership.ts";
-import { openSubPath, prepareSubPath, subPathOf } from "./sub-path.ts";
+import { openSubPath, prepareSubPath } from "./sub-path.ts";
 import { mountSubPath } from "./sub-path-mount.ts";
 
 let dir = "";
@@ -53,7 +55,7 @@ function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolu
   };
   const warnings: string[] = [];
   const warn = (_: Pod, reason: string, message: string) => void warnings.push(`${reason} ${message}`);
-  const manager = new VolumeManager({ clock: new FakeClock(), random: seededRandom(1), exec, warn }, join(dir, "root"));
+  const manager = new VolumeManager(new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec }, join(dir, "root")), warn);
   const volume = { metadata: { name: "v", annotations }, spec: { ...spec, claimRef: { uid: "c" } } };
   const none = async () => undefined;
   const objects = {
@@ -190,7 +192,13 @@ test("an emptyDir in memory is mounted again after a reboot, but not at each syn
 test("the mounts below a volume become read-only if the pod asks for it and the runtime can do it", async () => {
   const recursiveWith = async (recursiveReadOnly: string, hasRecursiveReadOnly: boolean) => {
     const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/etc/hosts", readOnly: true, recursiveReadOnly }] };
-    const input = { root: dir, volumes: new Map([["d", { path: dir, readOnly: false }]]), env: new Map(), hostsFile: "" };
+    const input = {
+      root: dir,
+      files: linuxFiles(dir),
+      volumes: new Map([["d", { path: dir, readOnly: false }]]),
+      env: new Map(),
+      hostsFile: "",
+    };
     const { mounts } = await containerMounts(usesClaim(), container as Container, { ...input, hasRecursiveReadOnly });
     return mounts[0]!.recursiveReadOnly;
   };
@@ -202,7 +210,13 @@ test("the mounts below a volume become read-only if the pod asks for it and the 
 
 test("a mount that must be recursively read-only is refused if the runtime can't do it", async () => {
   const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", readOnly: true, recursiveReadOnly: "Enabled" }] };
-  const input = { root: dir, volumes: new Map([["d", { path: dir, readOnly: false }]]), env: new Map(), hostsFile: "" };
+  const input = {
+    root: dir,
+    files: linuxFiles(dir),
+    volumes: new Map([["d", { path: dir, readOnly: false }]]),
+    env: new Map(),
+    hostsFile: "",
+  };
   const message = /^failed to resolve recursive read-only mode: volume "d" requested .* not supported by the runtime$/;
   await assert.rejects(containerMounts(usesClaim(), container as Container, input), { message });
 });

@@ -1,4 +1,5 @@
 // Tests that need real mounts, and therefore root.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -10,7 +11,9 @@ import { seededRandom } from "@flotilla/base";
 import { mountsIn } from "@flotilla/process/mount-table.ts";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
+import { linuxFiles } from "../host/linux-files.ts";
 import { writeAtomically } from "./atomic-writer.ts";
+import { LinuxMounter } from "./linux-mounter.ts";
 import { mountLocal } from "./local.ts";
 import { VolumeManager } from "./manager.ts";
 import { containerMounts } from "./mounts.ts";
@@ -31,7 +34,8 @@ function setUp(t: TestContext) {
   for (const path of [real, disk]) mkdirSync(path);
   symlinkSync(real, root);
   writeFileSync(join(disk, "data"), "precious");
-  const manager = (exec: Exec) => new VolumeManager({ clock: new FakeClock(), random: seededRandom(1), exec, warn() {} }, root);
+  const manager = (exec: Exec) =>
+    new VolumeManager(new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec }, root), () => {});
   const mountDisk = () =>
     mountLocal(systemExec, { path: disk, fsType: undefined, readOnly: false, mountOptions: ["noatime"] }, join(root, "pods/u/volumes/v"));
   return { directory, root, disk, manager, mountDisk };
@@ -58,7 +62,7 @@ test("a restarted container gets the current version of a subPath, even if a fil
   const volume = join(root, "pods/u/volumes/v");
   const container = { name: "c", volumeMounts: [{ name: "v", mountPath: "/conf", subPath: "conf" }] };
   const volumes = new Map([["v", { path: volume, readOnly: true }]]);
-  const input = { root, volumes, env: new Map(), hostsFile: "", bindMount: systemBindMount };
+  const input = { root, volumes, env: new Map(), hostsFile: "", files: linuxFiles(root, systemBindMount) };
   for (const [version, inner] of [
     ["1", ""],
     ["2", ""],

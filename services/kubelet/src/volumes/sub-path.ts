@@ -3,27 +3,8 @@ import { type FileHandle, lstat, mkdir, open, realpath, stat } from "node:fs/pro
 import { basename, dirname, relative } from "node:path";
 import type { Container } from "@flotilla/api";
 import { undefinedIfMissing } from "@flotilla/base";
-import { expand } from "../env/expand.ts";
 import { StartError } from "../errors.ts";
-
-type VolumeMount = NonNullable<Container["volumeMounts"]>[number];
-
-/**
- * Returns the path of the mount's subPath or subPathExpr, or undefined if it has none. @throws StartError if a variable in
- * subPathExpr has no value
- */
-export function subPathOf(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
-  if (!mount.subPathExpr) return mount.subPath || undefined;
-  const missing = new Set<string>();
-  const get = (name: string) => {
-    const value = env.get(name);
-    if (!value) missing.add(name);
-    return value;
-  };
-  const path = expand(mount.subPathExpr, { get });
-  if (missing.size > 0) throw refused(`missing value for ${[...missing].sort().join(", ")}`);
-  return path || undefined;
-}
+import type { VolumeMount } from "../files/host-files.ts";
 
 /** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the machine. */
 export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import type { Pod, Stored } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
+import { httpGet } from "../probes/network.ts";
 import { type Hook, runHook } from "./hooks.ts";
 
 /** A container whose server only has HTTP. */
@@ -16,7 +17,7 @@ async function world(t: TestContext) {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const reasons: string[] = [];
-  const kit = { events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
+  const kit = { host: { reach: { httpGet } }, events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
   const target = { pod: { metadata: {} } as Stored<Pod>, container: { name: "c" }, containerId: "id", podIP: "127.0.0.1" };
   const run = (hook: Hook) => runHook(kit as never, hook, target, 60_000);
   return { port: (server.address() as AddressInfo).port, requests, reasons, run };

@@ -2,8 +2,7 @@ import type { Container, Pod } from "@flotilla/api";
 import { joinHostPort, sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
 import { describePod } from "../pods/pod.ts";
-import type { ProbeTarget } from "../probes/handler.ts";
-import { httpGet, NOT_HTTPS } from "../probes/network.ts";
+import { NOT_HTTPS, type ProbeTarget } from "../probes/handler.ts";
 import { type HttpTarget, httpTarget, unknownPortMessage } from "../probes/targets.ts";
 import type { Kit } from "./kit.ts";
 
@@ -17,7 +16,7 @@ type Limit = number | AbortSignal;
 
 /** Runs a lifecycle hook and waits for its end. @throws Error with upstream's message if it fails */
 export async function runHook(
-  kit: Pick<Kit, "clock" | "events" | "runtime">,
+  kit: Pick<Kit, "clock" | "events" | "host" | "runtime">,
   hook: Hook,
   { pod, container, containerId, podIP }: ProbeTarget & { pod: Pod },
   limit: Limit,
@@ -55,14 +54,14 @@ async function execute(kit: Pick<Kit, "runtime">, id: string, command: string[],
 }
 
 /** Old kubelets ignored the scheme of hooks, so manifests may name HTTPS for a server that only has HTTP. It is asked again then. */
-async function request(kit: Pick<Kit, "events">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
+async function request(kit: Pick<Kit, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
-    await httpGet(target, limit);
+    await kit.host.reach.httpGet(target, limit);
   } catch (error) {
     if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
     // Credentials must not travel without encryption.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
-    await httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
+    await kit.host.reach.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
     const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;
     kit.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
   }

@@ -5,17 +5,17 @@ import type { RestartDelays } from "../actions/restart-delays.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Runtime } from "../cri/runtime.ts";
 import type { CsiSource } from "../csi/volumes.ts";
-import type { DeviceManager } from "../devices/manager.ts";
+import type { Devices } from "../devices/manager.ts";
 import type { ObjectSource } from "../env/resolve.ts";
-import type { Exec } from "../exec.ts";
+import type { HostFiles } from "../files/host-files.ts";
 import type { ImageManager } from "../images/manager.ts";
-import type { WorkCounter } from "../ports.ts";
+import type { Reach } from "../probes/handler.ts";
 import type { ProbeManager } from "../probes/manager.ts";
 import type { ClaimManager } from "../resource-claims/manager.ts";
 import type { StartQueue } from "../starts/start-queue.ts";
 import type { ClaimSource } from "../volumes/claims.ts";
 import type { VolumeManager } from "../volumes/manager.ts";
-import type { BindMount } from "../volumes/sub-path-mount.ts";
+import type { WorkCounter } from "./work-counter.ts";
 
 /** Facts about the node that its pods need. */
 export interface NodeFacts {
@@ -58,20 +58,20 @@ export interface EventSink {
 }
 
 /** What it takes to stop a container. */
-export type StopKit = Pick<Kit, "clock" | "events" | "log" | "node" | "podCache" | "runtime">;
+export type StopKit = Pick<Kit, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
 
 /** Everything that pod workers use. All of them share one set. */
 export interface Kit {
   clock: Clock;
   random: Random;
   log: Logger;
-  exec: Exec;
+  host: { files: HostFiles; reach: Reach };
   runtime: Runtime;
   podCache: PodCache;
   images: ImageManager;
   volumes: VolumeManager;
-  devices: DeviceManager;
-  /** Prepares the devices of ResourceClaims. Undefined without an API server, since there are no claims then. */
+  devices: Devices;
+  /** Prepares the devices of ResourceClaims. Undefined without an API server, or if the host can't run DRA plugins. */
   claims: ClaimManager | undefined;
   probes: ProbeManager;
   node: NodeFacts;
@@ -80,8 +80,6 @@ export interface Kit {
   events: EventSink;
   restarts: RestartDelays;
   starts: StartQueue;
-  /** Mounts subPaths for runtimes that don't check them again. Undefined if the runtime does. */
-  bindMount: BindMount | undefined;
   rootDirectory: string;
   logDirectory: string;
   /** The cgroup for containers. "" means the runtime's default. */

@@ -7,6 +7,7 @@ import type { Pod } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
 import { ANNOTATION } from "../cri/labels.ts";
 import type { ObservedContainer } from "../cri/observed.ts";
+import { linuxFiles } from "../host/linux-files.ts";
 import { lastWords } from "./last-words.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "last-words-"));
@@ -23,7 +24,7 @@ async function words(file: string, log: string, exitCode = 1, policy = "Fallback
   const containers = [{ name: "c", terminationMessagePolicy: policy }, ...Array(others).fill({ name: "other" })];
   const pod = { spec: { containers } } as Pod;
   const container = { name: "c", exitCode, logPath, annotations: { [ANNOTATION.terminationLog]: message } } as unknown as ObservedContainer;
-  return lastWords(new FakeClock(), pod, container);
+  return lastWords({ clock: new FakeClock(), files: linuxFiles(folder) }, pod, container);
 }
 
 test("the message is the end of the file, even if there is a log", async () => {

@@ -1,9 +1,8 @@
-import { open } from "node:fs/promises";
 import type { Pod } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { streamLog } from "../containers/log-file.ts";
 import { ANNOTATION } from "../cri/labels.ts";
 import type { ObservedContainer } from "../cri/observed.ts";
+import type { HostFiles } from "../files/host-files.ts";
 import { allContainers } from "../pods/pod.ts";
 
 /** Upstream's limits for the length of a termination message, from the container's file or from its log. */
@@ -13,39 +12,37 @@ const LOG_LINES_MAX = 80;
 /** Upstream's limit for all messages of a pod together. Each container has an equal part of it. */
 const POD_BYTES_MAX = 12 * 1024;
 
+interface Deps {
+  clock: Clock;
+  files: Pick<HostFiles, "readTail" | "streamLog">;
+}
+
 /**
  * Returns the termination message of a container that has ended. It is the end of the file at its terminationMessagePath. If this
  * is empty, the container has failed and its policy allows it, the end of its log is used. It is cut off if the pod has so many
  * containers that their messages would make its status too large.
  */
-export async function lastWords(clock: Clock, pod: Pod, container: ObservedContainer): Promise<string> {
+export async function lastWords(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
   const part_bytes = Math.floor(POD_BYTES_MAX / Math.max(1, allContainers(pod).length));
-  return Buffer.from(await wordsOf(clock, pod, container)).toString("utf8", 0, part_bytes);
+  return Buffer.from(await wordsOf(deps, pod, container)).toString("utf8", 0, part_bytes);
 }
 
-async function wordsOf(clock: Clock, pod: Pod, container: ObservedContainer): Promise<string> {
+async function wordsOf(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
   const path = container.annotations[ANNOTATION.terminationLog];
   // The container controls this file, and its status must be published whatever it has done to it or to its log.
-  const text = path ? await fileEnd(path).catch(() => "") : "";
+  const text = path ? await deps.files.readTail(path, FILE_BYTES_MAX).catch(() => "") : "";
   const policy = allContainers(pod).find((c) => c.name === container.name)?.terminationMessagePolicy;
   if (text !== "" || policy !== "FallbackToLogsOnError" || container.exitCode === 0) return text;
-  return logEnd(clock, container.logPath).catch(() => "");
-}
-
-async function fileEnd(path: string): Promise<string> {
-  await using file = await open(path);
-  const position = Math.max(0, (await file.stat()).size - FILE_BYTES_MAX);
-  const { buffer, bytesRead } = await file.read({ position, buffer: Buffer.alloc(FILE_BYTES_MAX) });
-  return buffer.toString("utf8", 0, bytesRead);
+  return logEnd(deps, container.logPath).catch(() => "");
 }
 
 /** Returns the last lines as `kubectl logs` shows them, whatever the format of the log is. */
-async function logEnd(clock: Clock, path: string): Promise<string> {
+async function logEnd({ clock, files }: Deps, path: string): Promise<string> {
   let end: Buffer = Buffer.alloc(0);
   const write = async (data: Buffer) => {
     end = Buffer.concat([end, data]).subarray(-LOG_BYTES_MAX);
   };
   const ports = { clock, running: async () => false, write };
-  await streamLog(path, { follow: false, timestamps: false, tailLines: LOG_LINES_MAX }, ports, new AbortController().signal);
+  await files.streamLog(path, { follow: false, timestamps: false, tailLines: LOG_LINES_MAX }, ports, new AbortController().signal);
   return end.toString("utf8");
 }

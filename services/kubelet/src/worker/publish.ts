@@ -1,6 +1,5 @@
 import type { Container, Pod, PodStatus } from "@flotilla/api";
 import type { ObservedPod } from "../cri/observed.ts";
-import type { ContainerType, WorkCounter } from "../ports.ts";
 import { PodStarts } from "../starts/pod-starts.ts";
 import type { StartFailure } from "../status/containers.ts";
 import { generatePodStatus, type PodFailure } from "../status/generate.ts";
@@ -8,6 +7,7 @@ import { attachProbes } from "./attach-probes.ts";
 import type { Kit } from "./kit.ts";
 import { lastWords } from "./last-words.ts";
 import { PodResources } from "./resize/resize.ts";
+import type { ContainerType, WorkCounter } from "./work-counter.ts";
 
 /** What a worker remembers about its pod between two syncs. */
 export interface PodMemory {
@@ -50,7 +50,7 @@ export function rememberFailure({ failures }: PodMemory, name: string, { reason,
 
 /** Starts and ends probes for the containers that run now, and then publishes the pod's status. */
 export async function publish(
-  kit: Pick<Kit, "claims" | "clock" | "devices" | "node" | "probes" | "status" | "work">,
+  kit: Pick<Kit, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "work">,
   pod: Pod,
   observed: ObservedPod,
   memory: PodMemory,
@@ -101,11 +101,11 @@ function facts(kit: Pick<Kit, "claims" | "devices" | "probes">, pod: Pod, memory
   };
 }
 
-async function readLastWords(kit: Pick<Kit, "clock">, pod: Pod, observed: ObservedPod, memory: PodMemory): Promise<void> {
+async function readLastWords(kit: Pick<Kit, "clock" | "host">, pod: Pod, observed: ObservedPod, memory: PodMemory): Promise<void> {
   const ids = new Set(observed.containers.map((c) => c.id));
   for (const id of memory.messages.keys()) if (!ids.has(id)) memory.messages.delete(id);
   for (const c of observed.containers) {
     if (c.state !== "exited" || memory.messages.has(c.id)) continue;
-    memory.messages.set(c.id, await lastWords(kit.clock, pod, c));
+    memory.messages.set(c.id, await lastWords({ clock: kit.clock, files: kit.host.files }, pod, c));
   }
 }

@@ -1,8 +1,5 @@
-import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Pod } from "@flotilla/api";
-import { undefinedIfMissing } from "@flotilla/base";
-import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound } from "../errors.ts";
@@ -27,24 +24,31 @@ export function oldRecords(observed: ObservedPod): { containers: ObservedContain
   return { containers, sandboxes };
 }
 
-export async function removeOldRecords(kit: Pick<Kit, "logDirectory" | "runtime">, pod: Pod, observed: ObservedPod): Promise<void> {
+export async function removeOldRecords(
+  kit: Pick<Kit, "host" | "logDirectory" | "runtime">,
+  pod: Pod,
+  observed: ObservedPod,
+): Promise<void> {
   const old = oldRecords(observed);
   for (const c of old.containers) await removeRecord(kit, pod, c);
   for (const id of old.sandboxes) await kit.runtime.removePodSandbox(id);
 }
 
 /** Removes a container and its log. */
-export async function removeRecord(kit: Pick<Kit, "logDirectory" | "runtime">, pod: Pod, container: ObservedContainer): Promise<void> {
+export async function removeRecord(
+  kit: Pick<Kit, "host" | "logDirectory" | "runtime">,
+  pod: Pod,
+  container: ObservedContainer,
+): Promise<void> {
   await kit.runtime.removeContainer(container.id);
-  const folder = join(podLogDirectory(kit.logDirectory, pod), container.name);
-  const log = `${container.restartCount}.log`;
-  for (const name of (await readdir(folder).catch(undefinedIfMissing)) ?? []) {
-    if (name === log || name.startsWith(`${log}.`)) await rm(join(folder, name), { force: true }); // with those that were rotated
-  }
+  await kit.host.files.removeLog(join(podLogDirectory(kit.logDirectory, pod), container.name, `${container.restartCount}.log`));
 }
 
 /** Removes everything of a deleted pod from the runtime and the log folder. */
-export async function removeAllRecords(kit: Pick<Kit, "logDirectory" | "podCache" | "runtime" | "starts">, pod: Pod): Promise<void> {
+export async function removeAllRecords(
+  kit: Pick<Kit, "host" | "logDirectory" | "podCache" | "runtime" | "starts">,
+  pod: Pod,
+): Promise<void> {
   const observed = await kit.podCache.observe(pod.metadata.uid!);
   const gone = (error: unknown) => {
     if (!isRpcNotFound(error)) throw error;
@@ -53,8 +57,6 @@ export async function removeAllRecords(kit: Pick<Kit, "logDirectory" | "podCache
     await Promise.all(observed.containers.map((c) => kit.runtime.removeContainer(c.id).catch(gone)));
     await Promise.all(observed.sandboxes.map((s) => kit.runtime.removePodSandbox(s.id).catch(gone)));
   });
-  const logs = podLogDirectory(kit.logDirectory, pod);
-  assertNoMountsIn(logs);
-  await rm(logs, { recursive: true, force: true });
+  await kit.host.files.removeLogDirectory(podLogDirectory(kit.logDirectory, pod));
   await kit.podCache.observe(pod.metadata.uid!);
 }

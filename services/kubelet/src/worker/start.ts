@@ -6,7 +6,6 @@ import { containerConfig } from "../containers/container-config.ts";
 import { hostnameOf, hostsFile } from "../containers/hosts.ts";
 import { ANNOTATION } from "../cri/labels.ts";
 import { latest, type ObservedPod } from "../cri/observed.ts";
-import { variableInFile } from "../env/file.ts";
 import { resolveEnv } from "../env/resolve.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
 import { allStatuses, isCritical, usesHostNetwork } from "../pods/pod.ts";
@@ -112,7 +111,7 @@ async function buildConfig(
     addresses,
     allocatable: kit.node.allocatable(),
     volumes: context.volumes,
-    variableInFile,
+    variableInFile: kit.host.files.variableInFile,
   });
   const { hostname, domain } = hostnameOf(pod, kit.node.name, kit.node.clusterDomain);
   const hosts = hostsFile(pod, context.podIPs, hostname, domain, kit.node.hostsFile());
@@ -121,10 +120,10 @@ async function buildConfig(
     volumes: context.volumes,
     env,
     hostsFile: hosts,
-    bindMount: kit.bindMount,
+    files: kit.host.files,
     hasRecursiveReadOnly: kit.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
   });
-  const log = await terminationLog(kit.rootDirectory, pod, container, kit.random);
+  const log = await terminationLog(kit.host.files, kit.rootDirectory, pod, container, kit.random);
   const last = latest(observed, container.name);
   const before = allStatuses(kit.status.current(pod)).find((s) => s.name === container.name);
   const hasRun = before?.containerID ?? before?.lastState?.terminated;

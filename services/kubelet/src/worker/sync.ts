@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import type { Container, Pod, Secret } from "@flotilla/api";
 import type { PodSandboxConfig } from "@flotilla/rpc/cri";
 import { computePodActions, type PodActions } from "../actions/compute.ts";
@@ -8,7 +7,6 @@ import { hasRunning, type ObservedPod } from "../cri/observed.ts";
 import { messageOf, StartError, SyncError } from "../errors.ts";
 import type { PullReason } from "../images/failures.ts";
 import { describePod, gracePeriodOf, initContainers, isCritical, isStaticPod, mainContainers, usesHostNetwork } from "../pods/pod.ts";
-import { userNamespaceOf } from "../pods/user-ids.ts";
 import { isFinished } from "../status/phase.ts";
 import { volumeGroups } from "../volumes/manager.ts";
 import { backoffKey, endedAt_ms } from "./crash-back-off.ts";
@@ -115,7 +113,7 @@ async function act(
     hostname,
     dns: kit.node.podDns(pod, (message) => kit.events.emit(pod, "Warning", "DNSConfigForming", message)),
     cgroupRoot: kit.cgroupRoot,
-    users: userNamespaceOf(pod, join(kit.rootDirectory, "pods")),
+    users: kit.host.files.userNamespace(pod),
     volumeGroups: volumeGroups(prepared.volumes),
   });
   if (actions.kind === "recreate") {

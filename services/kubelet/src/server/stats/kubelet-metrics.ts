@@ -2,8 +2,8 @@ import { BUILD, type Clock, GIT_VERSION, KUBERNETES_MAJOR, KUBERNETES_MINOR } fr
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Runtime } from "../../cri/runtime.ts";
-import type { ContainerType } from "../../ports.ts";
 import type { Probed } from "../../probes/manager.ts";
+import type { ContainerType } from "../../worker/work-counter.ts";
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Upstream's buckets for the duration of runtime operations, from 5 milliseconds to about 12 minutes. */

@@ -1,0 +1,19 @@
+// The kubelet without its servers and without Linux. Whoever embeds it provides the `Host` and the container `Runtime`.
+export type { KubeletConfig } from "./config.ts";
+export { parseLogLine } from "./containers/log-format.ts";
+export { type LogFile, type LogSource, streamFrom } from "./containers/log-stream.ts";
+export type { Runtime } from "./cri/runtime.ts";
+export type { Devices } from "./devices/manager.ts";
+export { parseEnvFile } from "./env/parse-file.ts";
+export type { HostStats } from "./eviction/host-stats.ts";
+export type { HostFiles } from "./files/host-files.ts";
+export type { Host } from "./host/host.ts";
+export { Kubelet } from "./kubelet.ts";
+export type { Volume } from "./pods/pod.ts";
+export { findRunning } from "./server/find.ts";
+export { answer, answerJson, type PageRequest, refusalOf, TEXT } from "./server/http.ts";
+export { logsPage } from "./server/pages/logs.ts";
+export { findRoute, type Route } from "./server/routes.ts";
+export { volumeFiles } from "./volumes/files.ts";
+export type { VolumeMounter } from "./volumes/manager.ts";
+export { planVolume, podDirectory } from "./volumes/plan.ts";

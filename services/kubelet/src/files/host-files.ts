@@ -1,0 +1,36 @@
+import type { Container, Pod } from "@flotilla/api";
+import type { UserNamespace } from "@flotilla/rpc/cri";
+import type { Checkpoint } from "../checkpoint.ts";
+import type { streamLog } from "../containers/log-file.ts";
+
+export type VolumeMount = NonNullable<Container["volumeMounts"]>[number];
+
+/** The files that the kubelet shares with containers and the container runtime. All paths are absolute paths on the node. */
+export interface HostFiles {
+  /** Returns a file's text, or "" if it doesn't exist. */
+  read(path: string): string;
+  /** Returns the last bytes of a file as text. */
+  readTail(path: string, max_bytes: number): Promise<string>;
+  /** Writes a file with exactly this mode, and creates its parent directories. */
+  write(path: string, text: string, mode: number): Promise<void>;
+  checkpoint<T>(path: string): Pick<Checkpoint<T>, "load" | "save">;
+  /** Returns a variable from an environment file in a volume. @throws Error if the file is missing or malformed */
+  variableInFile(volume: string, path: string, key: string): Promise<string | undefined>;
+  /**
+   * Returns the path from which the runtime mounts a volume's subPath, and creates the directory if it is missing. With `mustCheck`, the
+   * runtime has to verify that the path still contains no symlink. @throws StartError
+   */
+  subPath(pod: Pod, container: Container, mount: VolumeMount, volume: string, subPath: string): Promise<SubPath>;
+  /** Returns the ID mappings of a pod with `hostUsers: false`, and undefined for other pods. */
+  userNamespace(pod: Pod): UserNamespace | undefined;
+  readonly streamLog: typeof streamLog;
+  /** Removes a container's log and its rotated files. */
+  removeLog(path: string): Promise<void>;
+  /** Removes a pod's log directory. @throws Error if something is mounted in it */
+  removeLogDirectory(path: string): Promise<void>;
+}
+
+export interface SubPath {
+  readonly path: string;
+  readonly mustCheck: boolean;
+}

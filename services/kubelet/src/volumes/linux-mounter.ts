@@ -1,0 +1,172 @@
+import { existsSync, readdirSync } from "node:fs";
+import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
+import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
+import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
+import type { VolumeExpansion } from "../csi/expansion.ts";
+import { useOf } from "../csi/requests.ts";
+import type { CsiVolumes } from "../csi/volumes.ts";
+import { messageOf } from "../errors.ts";
+import type { Exec } from "../exec.ts";
+import { writeAtomically } from "./atomic-writer.ts";
+import type { ResolvedVolume } from "./claims.ts";
+import { volumeFiles } from "./files.ts";
+import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
+import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
+import { expandLocal, mountLocal } from "./local.ts";
+import type { VolumeMounter, VolumeSources } from "./manager.ts";
+import { memoryDir_bytes } from "./memory-size.ts";
+import { isMountPoint } from "./mount-table.ts";
+import { mountNfs } from "./nfs.ts";
+import { setOwnership } from "./ownership.ts";
+import { nestedMountPaths, planVolume, podDirectory, type VolumePlan } from "./plan.ts";
+
+interface MounterDeps {
+  clock: Clock;
+  random: Random;
+  exec: Exec;
+  csi?: CsiVolumes;
+  localExpansion?: VolumeExpansion;
+  /** Whether the pod's secret, downwardAPI and projected volumes get a tmpfs. */
+  keepsSecretsInMemory?(pod: Pod): boolean;
+}
+
+export class LinuxMounter implements VolumeMounter {
+  /** Volumes whose files already have the pod's fsGroup, as "uid/name". */
+  private readonly owned = new Set<string>();
+  private readonly ports: MounterDeps;
+  private readonly mountTmpfs: MountTmpfs;
+  private readonly root: string;
+  private readonly hostPathMounts: Record<string, string>;
+
+  constructor(ports: MounterDeps, root: string, hostPathMounts: Record<string, string> = {}) {
+    this.ports = ports;
+    this.mountTmpfs = tmpfsMounter(ports.exec);
+    this.root = root;
+    this.hostPathMounts = hostPathMounts;
+  }
+
+  async addPod(uid: string): Promise<void> {
+    await mkdir(podDirectory(this.root, uid), { recursive: true, mode: 0o750 });
+  }
+
+  async setUp(pod: Pod, resolved: ResolvedVolume, sources: VolumeSources, isMounted: boolean): Promise<string> {
+    const { volume, persistent, readOnly, block } = resolved;
+    const plan = planVolume(this.root, pod, volume);
+    const fsGroup = pod.spec?.securityContext?.fsGroup;
+    const mountOptions = persistent?.spec?.mountOptions ?? [];
+    switch (plan.kind) {
+      case "emptyDir":
+        // "memory" or "HugePages" would otherwise be a folder on the disk, and nobody would notice.
+        if (volume.emptyDir?.medium && !plan.memory) throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
+        // A tmpfs can only be missing after a restart. If this machine allows none, it isn't tried again at each sync.
+        if (plan.memory && isMounted && existsSync(plan.path)) return plan.path;
+        await this.emptyDir(plan, fsGroup, plan.memory ? memoryDir_bytes(pod, plan.sizeLimit, sources.allocatable) : 0);
+        return plan.path;
+      case "hostPath": {
+        const path = onHost(this.hostPathMounts, plan.path);
+        if (block) return blockDevice(path);
+        await prepareHostPath(path, plan.type, persistent?.metadata.annotations?.[PROVISIONED_BY] !== undefined);
+        return path;
+      }
+      case "local":
+        return this.local(pod, plan, resolved, isMounted);
+      case "nfs": {
+        if (block) throw new Error("a share has no block device: volumeMode Block cannot be had");
+        await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
+        return plan.path;
+      }
+      case "files":
+        await this.files(pod, plan, sources);
+        return plan.path;
+      case "csi": {
+        if (!this.ports.csi) throw new Error("no API server to ask for storage drivers");
+        const { path, takesGroup } = await this.ports.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);
+        if (takesGroup) await this.own(pod, volume.name, path);
+        return path;
+      }
+      case "image":
+        return "";
+      case "unsupported":
+        throw new Error(`no volume plugin matched: this node cannot mount volumes of the type ${plan.plugin}`);
+    }
+  }
+
+  private async local(pod: Pod, plan: Extract<VolumePlan, { kind: "local" }>, resolved: ResolvedVolume, mounted: boolean): Promise<string> {
+    const { exec, localExpansion } = this.ports;
+    const { volume, claim, readOnly, block } = resolved;
+    const persistent = resolved.persistent!;
+    const mountOptions = persistent.spec?.mountOptions ?? [];
+    const local = { path: onHost(this.hostPathMounts, plan.source), fsType: plan.fsType, readOnly, mountOptions };
+    const path = await (block ? blockDevice(local.path) : mountLocal(exec, local, plan.path));
+    // A pod that only reads mustn't take the files away from the group that writes them.
+    if (!block && !readOnly) await this.own(pod, volume.name, path);
+    const { name = "", uid = "" } = persistent.metadata;
+    const use = { name, driver: "local", handle: uid, size: storageCapacity(persistent), readOnly };
+    // If the pod gets the device itself, its content is the pod's business. Only the claim's status is changed then.
+    const expand = async () => block || expandLocal(exec, local, path);
+    await localExpansion?.expand({ expands: async () => true, expand, isFinal: () => true }, { pod, use, claim, mounted });
+    return path;
+  }
+
+  private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
+    const files = await volumeFiles(pod, volume, sources);
+    if (!volume.configMap && this.ports.keepsSecretsInMemory?.(pod)) {
+      await moveToMemory(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
+    }
+    // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
+    const mode = volume.configMap ? 0o777 : 0o1777;
+    await writeAtomically(path, files, version(this.ports), pod.spec?.securityContext?.fsGroup, mode);
+    // A runtime can't create the mount points of other volumes in that read-only mount.
+    for (const nested of nestedMountPaths(pod, volume.name)) {
+      if (!existsSync(join(path, nested))) await mkdir(join(path, nested), { recursive: true, mode: 0o755 });
+    }
+  }
+
+  private async own(pod: Pod, volume: string, path: string): Promise<void> {
+    const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
+    const key = `${pod.metadata.uid}/${volume}`;
+    if (fsGroup === undefined || this.owned.has(key)) return;
+    await setOwnership(path, fsGroup, fsGroupChangePolicy);
+    this.owned.add(key);
+  }
+
+  private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, size_bytes: number): Promise<void> {
+    const exists = await lstat(plan.path).catch(undefinedIfMissing);
+    // After a reboot, only the folder is left on which the tmpfs was mounted.
+    if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
+    await mkdir(plan.path, { recursive: true });
+    if (plan.memory && !(await this.mountTmpfs(plan.path, size_bytes)) && exists) return;
+    // A tmpfs begins with the sticky bit, as /tmp has it: users can't delete each other's files. Upstream leaves it there.
+    await chmod(plan.path, 0o777 + (plan.memory ? 0o1000 : 0) + (fsGroup === undefined ? 0 : 0o2000));
+    if (fsGroup !== undefined) await chown(plan.path, 0, fsGroup);
+  }
+
+  async removePod(uid: string): Promise<void> {
+    const directory = podDirectory(this.root, uid);
+    for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
+    await this.ports.csi?.unmount(uid);
+    const mounts = mountsIn(directory);
+    for (const path of mountsThatPropagate(mounts)) await this.ports.exec("mount", ["--make-rslave", path]);
+    // A failure only matters if the mount is still there. It may have gone with the one above it.
+    const failures: string[] = [];
+    for (const path of mounts.toReversed()) {
+      await this.ports.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
+    }
+    // If a network volume were still mounted, its files would be deleted together with the folder.
+    const left = mountsIn(directory);
+    if (left.length > 0) throw new Error([`still mounted: ${left.join(", ")}`, ...failures].join("; "));
+    await rm(directory, { recursive: true, force: true });
+  }
+
+  /** This is called every two seconds, so it reads synchronously, which wakes up no thread of Node's pool. */
+  pods(): string[] {
+    const folder = join(this.root, "pods");
+    return unlessErrorCode(["ENOENT"], () => readdirSync(folder)) ?? [];
+  }
+}
+
+/** Returns a folder name that no earlier write has used. */
+const version = (ports: { clock: Clock; random: Random }): string =>
+  `${new Date(ports.clock.now()).toISOString().slice(0, 19).replace(/[-:T]/g, "_")}.${randomInt(ports.random, 1e9)}`;

@@ -1,0 +1,20 @@
+import type { Probed } from "../probes/manager.ts";
+
+/** Counts the kubelet's work for its metrics. */
+export interface WorkCounter {
+  /** Called after each list of all pods and containers of the runtime. */
+  relisted(took_ms: number): void;
+  probed(result: Probed): void;
+  /** Called when the pod with this uid has been removed. */
+  forget(uid: string): void;
+  /** Called when a pod runs. `took_ms` is the time since the kubelet first saw it. */
+  podStarted(took_ms: number): void;
+  /** Called after each attempt to create a pod's sandbox. */
+  sandboxMade(hasOwnUsers: boolean, failed: boolean): void;
+  /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
+  containerStarted(type: ContainerType, failure?: string, hasOwnUsers?: boolean): void;
+  containerEnded(type: ContainerType, exitCode: number, reason: string): void;
+}
+
+/** Upstream's names in metrics. */
+export type ContainerType = "init_container" | "container" | "ephemeral_container";
