@@ -4,15 +4,15 @@ import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
 import { apiServer } from "@flotilla/playground/parts/api-server.ts";
 import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
-import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
 import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
-import { HollowRuntime, type Witness } from "@flotilla/playground/parts/kubelet/runtime.ts";
 import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
+import { type ContainerObserver, SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
 import { Machine } from "@flotilla/playground/world/machine.ts";
 import type { PlantedBug } from "./plants.ts";
 
 export interface ClusterOptions {
-  readonly witness: Witness;
+  readonly observer: ContainerObserver;
   /** Called when a component has done something that no fault explains. */
   readonly onWrong: (what: string) => void;
   readonly bug: PlantedBug | undefined;
@@ -27,9 +27,9 @@ export class Cluster {
   readonly members: readonly SimMember[];
   readonly apiServers: readonly Machine[];
   readonly machines: readonly Machine[];
-  readonly runtimes = new Map<string, HollowRuntime>();
+  readonly runtimes = new Map<string, SimulatedRuntime>();
 
-  constructor(simulator: Simulator, { witness, onWrong, bug }: ClusterOptions) {
+  constructor(simulator: Simulator, { observer, onWrong, bug }: ClusterOptions) {
     const network = new SimNetwork(simulator);
     this.network = network;
     const names = numbered("m", simulator.pick([1, 3, 3]));
@@ -48,7 +48,7 @@ export class Cluster {
     const twice = (name: string, program: typeof scheduler) =>
       numbered(name, 2).map((one, at) => new Machine(simulator, network, one, program(rotated(servers, at), one)));
     const workers = nodes.map((node, at) => {
-      const runtime = new HollowRuntime(simulator, node, `10.244.${at}`, witness, hollowContents(simulator));
+      const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator), observer });
       this.runtimes.set(node, runtime);
       const program = kubelet({ node: bug?.nodeName ?? node, address: `10.0.1.${at + 1}`, servers: rotated(servers, at), runtime });
       return new Machine(simulator, network, node, program);

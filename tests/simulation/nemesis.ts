@@ -1,7 +1,7 @@
 import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { QUIET, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import type { HollowRuntime } from "@flotilla/playground/parts/kubelet/runtime.ts";
+import type { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
 import type { Machine } from "@flotilla/playground/world/machine.ts";
 
 /** What can be broken. */
@@ -11,7 +11,7 @@ export interface Targets {
   readonly members: readonly SimMember[];
   /** API servers, schedulers, controller managers and kubelets. */
   readonly machines: readonly Machine[];
-  readonly runtimes: ReadonlyMap<string, HollowRuntime>;
+  readonly runtimes: ReadonlyMap<string, SimulatedRuntime>;
 }
 
 interface Fault {
@@ -50,7 +50,7 @@ const FAULTS: readonly Fault[] = [
     strike({ simulator, machines, runtimes }) {
       const [name, runtime] = simulator.pick([...runtimes]);
       machines.find((machine) => machine.name === name)!.running?.end("power failure", true);
-      runtime.powerFails();
+      runtime.powerOff();
     },
   },
   {

@@ -61,7 +61,7 @@ class ClusterSimulation {
   readonly simulator: Simulator;
   private readonly cluster: Cluster;
   private readonly written: ObjectHistory;
-  private readonly running = new Running();
+  private readonly running: Running;
   private readonly users: readonly User[];
   private readonly watcher: Watcher;
   private readonly nemesis: Nemesis;
@@ -72,7 +72,8 @@ class ClusterSimulation {
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
     const onWrong = (what: string) => (this.wrong ??= what);
-    this.cluster = new Cluster(simulator, { witness: this.running, onWrong, bug: plant && PLANTS[plant] });
+    this.running = new Running(onWrong);
+    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: plant && PLANTS[plant] });
     const { network, members, machines, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(

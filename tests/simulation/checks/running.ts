@@ -1,6 +1,4 @@
-import type { Pod } from "@flotilla/api";
-import type { Witness } from "@flotilla/playground/parts/kubelet/runtime.ts";
-import { Violation } from "@flotilla/raft/testing/checker.ts";
+import type { ContainerObserver, PodIdentity } from "@flotilla/playground/runtime/runtime.ts";
 
 interface Place {
   readonly node: string;
@@ -11,24 +9,29 @@ interface Place {
  * Watches which pods really run, and where. No pod may run on two nodes. No two pods with the same name may run at once: for a
  * StatefulSet, that would be two members with the same identity and the same data.
  */
-export class Running implements Witness {
+export class Running implements ContainerObserver {
   /** Where the pod of each name runs. */
   private readonly places = new Map<string, Place>();
   /** How many containers have started in all. */
   count = 0;
+  private readonly onWrong: (what: string) => void;
 
-  started(node: string, { metadata }: Pod): void {
-    this.count++;
-    const name = `${metadata.namespace}/${metadata.name}`;
-    const other = this.places.get(name);
-    if (other) {
-      const what = other.uid === metadata.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
-      throw new Violation(`${what}: on ${other.node} and on ${node}`);
-    }
-    this.places.set(name, { node, uid: metadata.uid! });
+  constructor(onWrong: (what: string) => void) {
+    this.onWrong = onWrong;
   }
 
-  ended(_node: string, { metadata }: Pod): void {
-    this.places.delete(`${metadata.namespace}/${metadata.name}`);
+  started(node: string, pod: PodIdentity): void {
+    this.count++;
+    const name = `${pod.namespace}/${pod.name}`;
+    const other = this.places.get(name);
+    if (other) {
+      const what = other.uid === pod.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
+      this.onWrong(`${what}: on ${other.node} and on ${node}`);
+    }
+    this.places.set(name, { node, uid: pod.uid });
+  }
+
+  exited(_node: string, pod: PodIdentity): void {
+    this.places.delete(`${pod.namespace}/${pod.name}`);
   }
 }

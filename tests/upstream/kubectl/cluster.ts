@@ -5,10 +5,10 @@ import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import { allTurns, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
 import { apiServer } from "@flotilla/playground/parts/api-server.ts";
 import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
-import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
 import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
-import { HollowRuntime } from "@flotilla/playground/parts/kubelet/runtime.ts";
 import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
+import { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
 import { Machine, type Program } from "@flotilla/playground/world/machine.ts";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
@@ -48,9 +48,8 @@ export class MemoryCluster {
     });
     const machine = (name: string, program: Program) => new Machine(simulator, network, name, program);
     const api = machine("api", server);
-    const witness = { started() {}, ended() {} };
     const kubelets = nodes.map((node, at) => {
-      const runtime = new HollowRuntime(simulator, node, `10.244.${at}`, witness, hollowContents(simulator));
+      const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator) });
       return machine(node, kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }));
     });
     member.start();

@@ -1,9 +1,9 @@
 import type { Clock, Random } from "@flotilla/base";
 import { type HttpAnswer, type HttpRequest, NetworkError, type Place, type PodNetwork, type Server } from "../network/pod-network.ts";
+import type { Exit } from "../runtime/backend.ts";
 import { absolute, File, FileTree, type Mount } from "../shell/files.ts";
 import { Process, Processes, type Program, type Streams, type System } from "../shell/process.ts";
 import { PROGRAMS } from "../shell/programs/index.ts";
-import type { End } from "./contents.ts";
 import type { Image, Inside } from "./image.ts";
 import { ContainerLog } from "./log.ts";
 import { CONTAINER_PROGRAMS } from "./programs/index.ts";
@@ -39,19 +39,21 @@ export class Container {
   private readonly inside: Inside;
   private readonly memory = new Map<Process, number>();
   private readonly computing = new Map<Process, number>();
+  memoryLimit_bytes: number;
   private first: Process | undefined;
   private isOutOfMemory = false;
 
   constructor(options: ContainerOptions) {
     const { clock, random, hostname } = options;
     this.options = options;
+    this.memoryLimit_bytes = options.memoryLimit_bytes;
     this.log = new ContainerLog(clock);
     this.inside = this.makeInside();
     this.system = { clock, random, hostname, files: this.makeFiles(), processes: new Processes(), program: (name) => this.program(name) };
   }
 
   /** Runs the first program. Resolves when it has ended, and everything else in the container with it. */
-  async run(): Promise<End> {
+  async run(): Promise<Exit> {
     const exitCode = await this.options.first(this, (process) => {
       this.first = process;
     });
@@ -87,13 +89,6 @@ export class Container {
 
   kill(): void {
     this.first?.end(KILLED);
-  }
-
-  /** Returns why it has ended: what it has written into a file for that, or else the end of its log, if the pod wants that. */
-  lastWords(path: string, orLog: boolean): string {
-    const file = this.system.files.find(path);
-    const text = file instanceof File ? file.text : "";
-    return text !== "" || !orLog ? text : this.log.recent.map((line) => `${line}\n`).join("");
   }
 
   get memory_bytes(): number {
@@ -173,7 +168,7 @@ export class Container {
       },
       needs: (process, memory_bytes) => {
         this.memory.set(process, memory_bytes);
-        if (this.memory_bytes <= this.options.memoryLimit_bytes) return;
+        if (this.memory_bytes <= this.memoryLimit_bytes) return;
         this.isOutOfMemory = true;
         this.kill();
       },

@@ -1,12 +1,9 @@
 import type { Clock } from "@flotilla/base";
-import type { LogFile, LogSource } from "@flotilla/kubelet/containers/log-stream.ts";
+import type { LogFile, LogSource } from "@flotilla/kubelet/core.ts";
 import type { Output } from "../shell/streams.ts";
 
 /** A new file begins when the log has become so large, as in a real cluster. There the limit is 10 MiB. */
 const BYTES_MAX = 512 * 1024;
-
-/** As many lines as the kubelet puts into a termination message. */
-const RECENT_MAX = 80;
 
 /** A file that only grows. */
 class Text implements LogFile {
@@ -54,8 +51,6 @@ export class ContainerLog implements LogSource {
   private readonly begun = { stdout: "", stderr: "" };
   private readonly readers = new Set<() => void>();
   private readonly listeners = new Set<Listener>();
-  /** The last lines, for the container's termination message. */
-  readonly recent: string[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -113,7 +108,6 @@ export class ContainerLog implements LogSource {
 
   private add(stream: string, tag: string, line: string): void {
     if (this.file.length > BYTES_MAX) this.file = new Text();
-    if (this.recent.push(line) > RECENT_MAX) this.recent.shift();
     const time = new Date(this.clock.now()).toISOString().replace("Z", "000000Z");
     this.file.add(`${time} ${stream} ${tag} ${line}\n`);
     this.tell();

@@ -1,58 +1,58 @@
-import { type Clock, Queue, type Random } from "@flotilla/base";
+import { type Clock, Queue, type Random, raceAbort, withTimeout } from "@flotilla/base";
 import { Gate } from "@flotilla/etcd/virtual/gate.ts";
 import { type Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
-import { bytes } from "@flotilla/kubelet/pods/quantity.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import { type ContainerConfig, ExecSyncResponse, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { Place, PodNetwork } from "../network/pod-network.ts";
-import { Folder } from "../shell/files.ts";
-import { loadFolder, type SavedFolder, saveFolder } from "../shell/saved-folder.ts";
+import type { ContainerBackend, ContainerSpec, Exit, Task } from "../runtime/backend.ts";
+import type { FileTree, Mount } from "../shell/files.ts";
+import type { Process } from "../shell/process.ts";
+import { Input } from "../shell/streams.ts";
 import { Container } from "./container.ts";
-import type { Contents, End, Running, Started } from "./contents.ts";
 import { plainly, withTerminal } from "./first-program.ts";
+import { imageOf } from "./images/index.ts";
 import { ImageStore } from "./registry.ts";
 
 export interface NodePorts {
   readonly simulator: Simulator;
   readonly node: string;
+  /** The node's IP address, which pods on the host network share. */
+  readonly address: string;
+  readonly disk: FileTree;
   readonly network: PodNetwork;
   /** Returns the addresses of a full name. */
   lookUp(name: string): readonly string[];
 }
 
 const NDOTS = 5;
+const KILLED = 137;
 
-/** All containers of a machine, with what they have written, its images and the folders of its volumes. */
-export class NodeContainers implements Contents {
+/** In CRI, a limit of 0 means none. */
+const limitOf = (limit_bytes: number): number => limit_bytes || Number.POSITIVE_INFINITY;
+
+function resolvConf({ dnsConfig }: PodSandboxConfig): string {
+  const { searches = [], servers = [], options = [] } = dnsConfig ?? {};
+  return `search ${searches.join(" ")}\n${servers.map((server) => `nameserver ${server}\n`).join("")}options ${options.join(" ")}\n`;
+}
+
+/** Runs the containers of a node with the programs of their images. */
+export class NodeContainers implements ContainerBackend {
+  readonly disk: FileTree;
   readonly images: ImageStore;
   readonly clock: Clock;
   private readonly ports: NodePorts;
   private readonly random: Random;
   private readonly gate: Gate;
   private readonly places = new Map<string, Place>();
-  private readonly all = new Map<string, { readonly uid: string; readonly container: Container; readonly typed: Queue<string> }>();
-  private readonly folders = new Map<string, Folder>();
+  private readonly all = new Map<string, { readonly container: Container; readonly typed: Queue<string> }>();
 
   constructor(ports: NodePorts) {
     this.ports = ports;
+    this.disk = ports.disk;
     this.gate = new Gate(ports.simulator);
     this.clock = new SimulatorClock(this.gate.timeline);
     this.random = ports.simulator.random;
     this.images = new ImageStore(this.clock);
-  }
-
-  /** Returns a folder of this machine that stays as long as its owner: a pod's uid, or "" for the machine itself. */
-  folder(owner: string, name: string): Folder {
-    const key = `${owner} ${name}`;
-    const folder = this.folders.get(key) ?? new Folder();
-    this.folders.set(key, folder);
-    return folder;
-  }
-
-  saveVolumes(): SavedFolder {
-    return saveFolder(new Folder(this.folders));
-  }
-
-  loadVolumes(saved: SavedFolder): void {
-    for (const [key, folder] of loadFolder(saved).entries) if (folder instanceof Folder) this.folders.set(key, folder);
   }
 
   find(id: string): Container | undefined {
@@ -72,35 +72,92 @@ export class NodeContainers implements Contents {
     this.gate.resume();
   }
 
-  run({ id, pod, container: spec, address, prepared }: Started, ended: (end: End) => void): Running {
-    const { image, variables, volumes, files, hostname, searches } = prepared!;
+  run({ id, sandbox, config, address }: ContainerSpec, exited: (exit: Exit) => void): Task {
+    const name = config.image?.image ?? "";
+    const image = imageOf(name);
+    if (!image) throw new RpcError(Code.NOT_FOUND, `image "${name}" not found`);
     const typed = new Queue<string>();
-    if (!spec.stdin) typed.end();
+    if (!config.stdin) typed.end();
+    const { command, args, envs, tty } = config;
     // A command of the pod also replaces the arguments of the image.
-    const words = [...(spec.command ?? image.command ?? []), ...(spec.args ?? (spec.command ? [] : (image.args ?? [])))];
-    const limit = spec.resources?.limits?.["memory"];
+    const words = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
+    const hostname = sandbox.hostname || this.ports.node;
     const container = new Container({
-      ...{ clock: this.clock, random: this.random, image, variables, volumes, files, hostname, network: this.ports.network },
-      folder: spec.workingDir ?? "/",
-      place: this.placeOf(address),
-      lookUp: (name) => this.lookUp(name, searches),
-      memoryLimit_bytes: limit === undefined ? Number.POSITIVE_INFINITY : bytes(limit),
-      first: (one, started) => (spec.tty ? withTerminal(one, words, typed, started) : plainly(one, words, typed, started)),
+      clock: this.clock,
+      random: this.random,
+      image,
+      hostname,
+      variables: new Map([
+        ["PATH", "/usr/local/bin:/usr/bin:/bin"],
+        ["HOME", "/root"],
+        ["HOSTNAME", hostname],
+        ...Object.entries(image.variables ?? {}),
+        ...envs.map(({ key, value }) => [key, value] as const),
+      ]),
+      volumes: this.mountsOf(config),
+      files: { "/etc/hostname": `${hostname}\n`, "/etc/resolv.conf": resolvConf(sandbox) },
+      folder: config.workingDir || "/",
+      network: this.ports.network,
+      place: this.placeOf(address ?? this.ports.address),
+      lookUp: (host) => this.lookUp(host, sandbox.dnsConfig?.searches ?? []),
+      memoryLimit_bytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
+      first: (one, started) => (tty ? withTerminal : plainly)(one, words, typed, started),
     });
-    this.all.set(id, { uid: pod.metadata.uid!, container, typed });
-    void container.run().then(ended);
-    return { stop: () => container.stop(), kill: () => container.kill() };
+    this.all.set(id, { container, typed });
+    void container.run().then(exited);
+    return {
+      log: container.log,
+      terminate: () => container.stop(),
+      kill: () => container.kill(),
+      exec: (probe, timeout_s) => this.exec(container, probe, timeout_s),
+      limitMemory(limit_bytes) {
+        container.memoryLimit_bytes = limitOf(limit_bytes);
+      },
+      usage: () => ({ cores: container.cores, memory_bytes: container.memory_bytes }),
+    };
   }
 
-  freed(address: string): void {
+  released(address: string): void {
     const place = this.places.get(address);
     if (place) this.ports.network.leave(place);
     this.places.delete(address);
   }
 
-  removed(uid: string): void {
-    for (const [id, one] of this.all) if (one.uid === uid) this.all.delete(id);
-    for (const key of this.folders.keys()) if (key.startsWith(`${uid} `)) this.folders.delete(key);
+  removed(id: string): void {
+    this.all.delete(id);
+  }
+
+  /** Outer mount points come first, so that they don't cover inner ones. @throws RpcError if a source is missing */
+  private mountsOf({ mounts }: ContainerConfig): Map<string, Mount> {
+    const sorted = mounts.toSorted((a, b) => a.containerPath.length - b.containerPath.length);
+    return new Map(
+      sorted.map(({ containerPath, hostPath, readonly }) => {
+        const entry = this.disk.find(hostPath);
+        if (!entry) throw new RpcError(Code.UNKNOWN, `failed to stat "${hostPath}": no such file or directory`);
+        return [containerPath, { entry, readOnly: readonly }];
+      }),
+    );
+  }
+
+  private async exec(container: Container, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
+    const why = container.whyNot(command[0]);
+    if (why) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${why}`);
+    let text = "";
+    let process: Process | undefined;
+    const output = { write: (more: string) => void (text += more) };
+    const exited = container.start(command, { input: Input.of(""), output, errors: output }, (started) => {
+      process = started;
+    });
+    try {
+      const exitCode = await (timeout_s > 0
+        ? withTimeout(this.clock, timeout_s * 1000, (signal) => raceAbort(signal, exited))
+        : exited);
+      return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
+    } catch (error) {
+      if ((error as Error).name !== "TimeoutError") throw error;
+      process?.end(KILLED);
+      throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out", {}, { cause: error });
+    }
   }
 
   private placeOf(address: string): Place {

@@ -27,6 +27,10 @@ export class ImageStore {
     return [...this.present.values()];
   }
 
+  async removeImage(id: string): Promise<void> {
+    this.present.delete(withDefaultTag(id));
+  }
+
   /** @throws RpcError in the words of containerd */
   async pullImage({ image }: PullImageRequest): Promise<string> {
     const name = image!.image;

@@ -8,9 +8,11 @@ import { controllerManager } from "../parts/controller-manager.ts";
 import { type NameCandidate, newCandidate } from "../parts/election.ts";
 import { type KubeletOptions, kubelet } from "../parts/kubelet/kubelet.ts";
 import type { KubeletPort } from "../parts/kubelet/port.ts";
-import { HollowRuntime } from "../parts/kubelet/runtime.ts";
 import { scheduler } from "../parts/scheduler.ts";
 import { ServiceNetwork } from "../parts/services.ts";
+import { SimulatedRuntime } from "../runtime/runtime.ts";
+import { FileTree } from "../shell/files.ts";
+import { loadFolder } from "../shell/saved-folder.ts";
 import { type Program, Machine as Supervised } from "../world/machine.ts";
 import { type Part, processPart, storePart } from "./part.ts";
 import type { SavedMachines } from "./saved.ts";
@@ -34,15 +36,17 @@ export class PretendedMachine {
   readonly parts: Part[] = [];
   /** The addresses of its processes, by which the network knows them. */
   readonly urls: string[] = [];
-  readonly runtime: HollowRuntime;
+  readonly runtime: SimulatedRuntime;
+  /** The files of the kubelet, of pods' volumes and of hostPaths. */
+  readonly disk = new FileTree();
   readonly containers: NodeContainers;
   private isOn = true;
   private isPaused = false;
 
   constructor(facts: MachineFacts, simulator: Simulator, network: PodNetwork, subnet: string, lookUp: (name: string) => string[]) {
     this.facts = facts;
-    this.containers = new NodeContainers({ simulator, node: facts.name, network, lookUp });
-    this.runtime = new HollowRuntime(simulator, facts.name, subnet, { started() {}, ended() {} }, this.containers);
+    this.containers = new NodeContainers({ simulator, node: facts.name, address: facts.address, disk: this.disk, network, lookUp });
+    this.runtime = new SimulatedRuntime(simulator, { node: facts.name, subnet, backend: this.containers });
     this.urls.push(podsUrl(facts.name));
   }
 
@@ -54,7 +58,7 @@ export class PretendedMachine {
   switchOff(): void {
     this.isOn = this.isPaused = false;
     for (const part of this.parts) part.switchOff();
-    this.runtime.powerFails();
+    this.runtime.powerOff();
   }
 
   switchOn(): void {
@@ -140,10 +144,10 @@ export class BrowserCluster {
 
   start(): void {
     this.services.start();
-    const { off = [], paused = [], volumes = {} } = this.saved ?? {};
+    const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
     for (const machine of this.machines) {
       const { name } = machine.facts;
-      machine.containers.loadVolumes(volumes[name] ?? {});
+      for (const [path, entry] of loadFolder(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
       if (off.includes(name)) machine.switchOff();
       else for (const part of machine.parts) this.switchOn(part);
       if (paused.includes(name)) machine.pause();
@@ -221,13 +225,13 @@ export class BrowserCluster {
   private addKubelet(machine: PretendedMachine, at: number): void {
     const { facts, runtime, containers } = machine;
     const { name, address, role } = facts;
-    const registration: KubeletOptions["registration"] =
+    const config: KubeletOptions["config"] =
       role === "worker"
-        ? { labels: { [WORKER]: "" } }
-        : { labels: { [CONTROL_PLANE]: "" }, taints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
+        ? { nodeLabels: { [WORKER]: "" } }
+        : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
     const listens = (port: KubeletPort) => void this.kubelets.set(address, port);
-    const inside = { containers, network: this.pods, listens };
-    this.add(machine, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, registration, inside }));
+    const programs = { containers, network: this.pods, listens };
+    this.add(machine, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));
   }
 
   private add(machine: PretendedMachine, component: string, program: Program): void {

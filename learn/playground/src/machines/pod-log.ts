@@ -1,4 +1,4 @@
-import { parseLogLine } from "@flotilla/kubelet/containers/log-format.ts";
+import { parseLogLine } from "@flotilla/kubelet/core.ts";
 import type { LogLine } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 
@@ -7,8 +7,8 @@ const LINES_MAX = 500;
 /** Returns the last lines of a pod's newest container, or undefined if it hasn't begun yet. @param container "" means any */
 export function podLines({ machines }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
   for (const { runtime, containers } of machines) {
-    const pod = runtime.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
-    const newest = pod && runtime.observe(pod.metadata.uid!).containers.find((one) => container === "" || one.name === container);
+    const all = runtime.containersOf((pod) => pod.namespace === namespace && pod.name === name);
+    const newest = all.findLast((one) => container === "" || one.name === container);
     const log = newest && containers.find(newest.id)?.log;
     if (!log) continue;
     const lines = log.text.split("\n").slice(-LINES_MAX - 1, -1);

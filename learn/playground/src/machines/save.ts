@@ -1,3 +1,4 @@
+import { saveFolder } from "../shell/saved-folder.ts";
 import type { BrowserCluster } from "./cluster.ts";
 import type { SavedMachines } from "./saved.ts";
 
@@ -10,6 +11,6 @@ export function saveMachines({ machines, members, candidates }: BrowserCluster):
       if (state === "paused") return facts.name;
       return parts.filter((part) => part.state === "paused").map(({ component }) => `${component}-${facts.name}`);
     }),
-    volumes: Object.fromEntries(machines.map(({ facts, containers }) => [facts.name, containers.saveVolumes()])),
+    nodeDisks: Object.fromEntries(machines.map(({ facts, disk }) => [facts.name, saveFolder(disk.root)])),
   };
 }

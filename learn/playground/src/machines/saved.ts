@@ -10,6 +10,6 @@ export interface SavedMachines {
   readonly off: readonly string[];
   /** What was paused: whole machines by their names, and components as `component-machine`. */
   readonly paused: readonly string[];
-  /** The folders of volumes, by machine and then by owner and name. */
-  readonly volumes: Readonly<Record<string, SavedFolder>>;
+  /** The kubelet's files and the volumes of pods, by node. */
+  readonly nodeDisks: Readonly<Record<string, SavedFolder>>;
 }

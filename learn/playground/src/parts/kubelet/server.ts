@@ -1,39 +1,33 @@
 import { apiError } from "@flotilla/api";
-import { streamFrom } from "@flotilla/kubelet/containers/log-stream.ts";
-import { findRunning, type Served } from "@flotilla/kubelet/server/find.ts";
-import { answer, answerJson, type PageRequest, refusalOf, TEXT } from "@flotilla/kubelet/server/http.ts";
-import { logsPage } from "@flotilla/kubelet/server/pages/logs.ts";
-import { findRoute, type Route } from "@flotilla/kubelet/server/routes.ts";
-import type { StatusWriter } from "@flotilla/kubelet/status/writer.ts";
+import {
+  answer,
+  answerJson,
+  findRoute,
+  findRunning,
+  type Kubelet,
+  logsPage,
+  type PageRequest,
+  type Route,
+  refusalOf,
+  TEXT,
+} from "@flotilla/kubelet/core.ts";
 import { type CommandClient, exitStatus } from "@flotilla/streaming";
-
 import type { NodeContainers } from "../../containers/node-containers.ts";
 import { attachTo, runFor } from "../../containers/remote-programs.ts";
+import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { PretendedResponse } from "../../world/http.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { KubeletPort } from "./port.ts";
-import type { HollowRuntime } from "./runtime.ts";
-
-export interface ServerParts extends Served {
-  readonly status: Pick<StatusWriter, "current">;
-  readonly runtime: HollowRuntime;
-  readonly containers: NodeContainers;
-}
 
 const GET = ["GET"];
 const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
 
 /** What the API server asks a kubelet: logs, programs in containers, and how much they use. */
-export function kubeletPort(process: SimProcess, parts: ServerParts): KubeletPort {
-  const { containers } = parts;
-  const logs = logsPage(parts, (id, options, ports, signal) => {
-    const log = containers.find(id)?.log;
-    if (!log) return Promise.reject(Object.assign(new Error("the log is gone"), { code: "ENOENT" }));
-    return streamFrom(log, options, ports, signal);
-  });
+export function kubeletPort(process: SimProcess, { parts }: Kubelet, runtime: SimulatedRuntime, containers: NodeContainers): KubeletPort {
+  const logs = logsPage(parts, parts.kit.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", page: logs },
-    { methods: GET, path: "/stats/summary", page: async (_, response) => answerJson(response, summaryOf(parts)) },
+    { methods: GET, path: "/stats/summary", page: async (_, response) => answerJson(response, summaryOf(runtime)) },
     { methods: GET, path: "/healthz", page: async (_, response) => answer(response, TEXT, "ok") },
   ];
   const read = (url: string, routes: readonly Route[]) => {
@@ -79,21 +73,19 @@ export function kubeletPort(process: SimProcess, parts: ServerParts): KubeletPor
 const SYSTEM = { cores: 0.05, memory_bytes: 300 << 20 };
 const NANO = 1e9;
 
-function summaryOf({ runtime, containers }: ServerParts): object {
+function summaryOf(runtime: SimulatedRuntime): object {
   const usage = (cores: number, memory_bytes: number) => ({
     cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },
     memory: { workingSetBytes: memory_bytes },
   });
-  const pods = runtime.pods.map(({ metadata: { name, namespace, uid } }) => ({
-    podRef: { name, namespace },
-    containers: runtime
-      .observe(uid!)
-      .containers.filter(({ state }) => state === "running")
-      .flatMap(({ id, name }) => {
-        const container = containers.find(id);
-        return container ? [{ name, cores: container.cores, memory_bytes: container.memory_bytes }] : [];
-      }),
-  }));
+  const pods = [...runtime.sandboxes.values()]
+    .filter(({ isReady }) => isReady)
+    .map(({ pod: { name, namespace, uid } }) => ({
+      podRef: { name, namespace },
+      containers: runtime
+        .containersOf((pod) => pod.uid === uid)
+        .flatMap(({ name, state }) => (state.kind === "running" ? [{ name, ...state.task.usage() }] : [])),
+    }));
   const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];
   const sum = (of: "cores" | "memory_bytes") => all.reduce((sum, each) => sum + each[of], 0);
   return {

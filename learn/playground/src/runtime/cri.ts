@@ -1,0 +1,139 @@
+import type { Runtime } from "@flotilla/kubelet/core.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import * as cri from "@flotilla/rpc/cri";
+import type { SimProcess } from "../world/process.ts";
+import type { Sandbox, SimulatedContainer, SimulatedRuntime } from "./runtime.ts";
+
+/** How long a response or an event takes to reach the kubelet. It may be out of date by then. */
+const LATENCY_MS = [1, 3] as const;
+
+const STATES = {
+  created: cri.ContainerState.CONTAINER_CREATED,
+  running: cri.ContainerState.CONTAINER_RUNNING,
+  exited: cri.ContainerState.CONTAINER_EXITED,
+};
+
+const STATUS = cri.StatusResponse.create({
+  status: { conditions: ["RuntimeReady", "NetworkReady"].map((type) => ({ type, status: true })) },
+  features: { supplementalGroupsPolicy: true },
+});
+
+/**
+ * Connects a kubelet's process to the runtime of its node. Requests and responses pass through the process, so a kubelet that has been
+ * killed makes no more calls, and a paused one gets its responses late.
+ */
+export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): Runtime {
+  const [min_ms, max_ms] = LATENCY_MS;
+  const deliver = (code: () => void) => void process.clock.setTimeout(code, min_ms + process.random.next() * (max_ms - min_ms));
+  const call =
+    <Args extends unknown[], Result>(handle: (...args: Args) => Result | Promise<Result>) =>
+    (...args: Args) =>
+      new Promise<Result>((resolve, reject) =>
+        process.enter(async () => {
+          try {
+            const result = await handle(...args);
+            deliver(() => resolve(result));
+          } catch (error) {
+            deliver(() => reject(error));
+          }
+        }),
+      );
+  const unimplemented = (what: string) =>
+    call((): never => {
+      throw new RpcError(Code.UNIMPLEMENTED, `the simulated runtime does not support ${what}`);
+    });
+  const { images } = runtime;
+  const running = () => [...runtime.containers.values()].filter(({ state }) => state.kind === "running");
+  return {
+    version: call(() => cri.VersionResponse.create({ runtimeName: "simulated", runtimeVersion: "1.0" })),
+    status: call(() => STATUS),
+    runPodSandbox: call((config) => runtime.runSandbox(config)),
+    stopPodSandbox: call((id) => runtime.stopSandbox(id)),
+    removePodSandbox: call((id) => runtime.removeSandbox(id)),
+    podSandboxStatus: call((id) => sandboxStatus(runtime.sandbox(id))),
+    listPodSandboxes: call((labels) => withLabels(runtime.sandboxes, labels).map(listedSandbox)),
+    createContainer: call((sandboxId, config) => runtime.createContainer(sandboxId, config)),
+    startContainer: call((id) => runtime.startContainer(id)),
+    stopContainer: call((id, timeout_s) => runtime.stopContainer(id, timeout_s)),
+    removeContainer: call((id) => runtime.removeContainer(id)),
+    listContainers: call((labels) => withLabels(runtime.containers, labels).map(listedContainer)),
+    containerStatus: call((id) => containerStatus(runtime.container(id))),
+    listContainerStats: call(() => running().map(containerStats)),
+    containerStats: call((id) => containerStats(runtime.container(id))),
+    updateContainerResources: call((id, resources) => runtime.updateResources(id, resources)),
+    execSync: call((id, command, timeout_s) => runtime.task(id).exec(command, timeout_s)),
+    imageStatus: call((image, handler) => images.imageStatus(image, handler)),
+    listImages: call(() => images.listImages()),
+    pullImage: call((request, signal) => images.pullImage(request, signal)),
+    removeImage: call((id) => images.removeImage(id)),
+    watchContainers: (happened) => watchExits(process, runtime, (event) => deliver(() => happened(event))),
+    // There are no processes, cgroups or image files that the kubelet could look at.
+    ownProcess: async () => undefined,
+    mainProcess: async () => undefined,
+    imageFolder: async () => undefined,
+    updatePodSandboxResources: unimplemented("pod cgroups"),
+    reopenContainerLog: unimplemented("log rotation by the kubelet"),
+    exec: unimplemented("streaming URLs"),
+    attach: unimplemented("streaming URLs"),
+    portForward: unimplemented("streaming URLs"),
+    close() {},
+  };
+}
+
+/** The stream lasts as long as the kubelet's process. */
+function watchExits(process: SimProcess, runtime: SimulatedRuntime, send: (event: cri.ContainerEventResponse) => void): Promise<never> {
+  const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
+  const listener = (containerId: string) => send(cri.ContainerEventResponse.create({ containerId, containerEventType }));
+  runtime.exitListeners.add(listener);
+  process.ended.addEventListener("abort", () => runtime.exitListeners.delete(listener), { once: true });
+  return new Promise(() => {});
+}
+
+function withLabels<T extends Sandbox | SimulatedContainer>(all: ReadonlyMap<string, T>, labels: Record<string, string> = {}): T[] {
+  const wanted = Object.entries(labels);
+  return [...all.values()].filter(({ config }) => wanted.every(([key, value]) => config.labels[key] === value));
+}
+
+/** CRI's times are nanoseconds as decimal text. */
+const nanoseconds = (time_ms: number): string => `${time_ms}000000`;
+
+const listedSandbox = ({ id, config, isReady, createdAt_ms }: Sandbox): cri.PodSandbox =>
+  cri.PodSandbox.create({
+    id,
+    metadata: config.metadata,
+    labels: config.labels,
+    state: isReady ? cri.PodSandboxState.SANDBOX_READY : cri.PodSandboxState.SANDBOX_NOTREADY,
+    createdAt: nanoseconds(createdAt_ms),
+  });
+
+const sandboxStatus = (sandbox: Sandbox): cri.PodSandboxStatus =>
+  cri.PodSandboxStatus.create({ ...listedSandbox(sandbox), network: { ip: sandbox.isReady ? sandbox.address : undefined } });
+
+const listedContainer = ({ id, sandbox, config, state, createdAt_ms }: SimulatedContainer): cri.Container =>
+  cri.Container.create({
+    id,
+    podSandboxId: sandbox.id,
+    metadata: config.metadata,
+    image: { image: config.image?.userSpecifiedImage },
+    imageRef: config.image?.image,
+    state: STATES[state.kind],
+    createdAt: nanoseconds(createdAt_ms),
+    labels: config.labels,
+    annotations: config.annotations,
+  });
+
+function containerStatus(container: SimulatedContainer): cri.ContainerStatus {
+  const { state, logPath } = container;
+  return cri.ContainerStatus.create({
+    ...listedContainer(container),
+    logPath,
+    ...(state.kind !== "created" && { startedAt: nanoseconds(state.startedAt_ms) }),
+    ...(state.kind === "exited" && { finishedAt: nanoseconds(state.finishedAt_ms), ...state.exit }),
+  });
+}
+
+const containerStats = ({ id, config, state }: SimulatedContainer): cri.ContainerStats =>
+  cri.ContainerStats.create({
+    attributes: { id, metadata: config.metadata, labels: config.labels },
+    memory: { workingSetBytes: { value: state.kind === "running" ? state.task.usage().memory_bytes : 0 } },
+  });

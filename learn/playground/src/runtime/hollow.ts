@@ -1,0 +1,35 @@
+import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { Code, RpcError } from "@flotilla/rpc";
+import { Image } from "@flotilla/rpc/cri";
+import type { ContainerBackend } from "./backend.ts";
+
+/** How long the containers of a Job work. */
+const WORK_MS = [500, 8000] as const;
+const JOB_LABEL = "batch.kubernetes.io/job-name";
+
+/**
+ * Containers without programs, as on kubemark's hollow nodes, for tests that only need their states. Every image is present. Containers
+ * run until they are stopped, and take a random part of the grace period to exit. Those of Jobs exit by themselves.
+ * @param failing the share of the containers of Jobs that fail
+ */
+export const hollowContainers = (simulator: Simulator, failing = 0.15): ContainerBackend => ({
+  images: {
+    imageStatus: async (id) => Image.create({ id }),
+    listImages: async () => [],
+    pullImage: async ({ image }) => image?.image ?? "",
+    async removeImage() {},
+  },
+  run({ sandbox }, exited) {
+    if (JOB_LABEL in sandbox.labels) {
+      const exitCode = simulator.chance(failing) ? 1 : 0;
+      simulator.after(simulator.between(...WORK_MS), () => exited({ exitCode, reason: exitCode === 0 ? "Completed" : "Error" }));
+    }
+    return {
+      terminate: (grace_ms) => void simulator.after(simulator.between(0, grace_ms), () => exited({ exitCode: 143, reason: "Error" })),
+      kill() {},
+      limitMemory() {},
+      exec: () => Promise.reject(new RpcError(Code.UNIMPLEMENTED, "hollow containers run no processes")),
+      usage: () => ({ cores: 0, memory_bytes: 0 }),
+    };
+  },
+});
