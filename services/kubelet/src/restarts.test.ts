@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { type Container, Events, Nodes, Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
+import { FakeRuntime } from "./testing/fake-runtime.ts";
 import { makePod, NODE, startHarness } from "./testing/harness.ts";
 
 const PODS = 50;
@@ -37,4 +38,19 @@ test("ten restarts of a kubelet change nothing while 50 pods run", async () => {
   await new Promise((resolve) => setTimeout(resolve, 2_500));
   const now = { versions: versions(), events: events(), calls: h.runtime.calls.length, readySince: readySince(), notReady: notReady() };
   assert.deepEqual(now, before);
+});
+
+test("a kubelet that restarts while the runtime starts a container doesn't create a second one", async (t) => {
+  const runtime = new FakeRuntime();
+  const hanging = t.mock.method(runtime, "startContainer", () => new Promise(() => {}));
+  const first = await startHarness({ runtime, config: { podCIDRs: ["10.244.3.0/24"] } });
+  await first.api.create(Pods, makePod("p"));
+  await eventually("the container is starting", () => hanging.mock.callCount() === 1);
+  await first.stop(true);
+  hanging.mock.restore();
+
+  const second = await startHarness({ root: first.root, runtime, api: first.api, config: { podCIDRs: ["10.244.3.0/24"] } });
+  t.after(() => second.stop());
+  await eventually("the pod runs", () => second.pod("p")?.status?.phase === "Running");
+  assert.equal(runtime.containers.size, 1);
 });

@@ -1,11 +1,12 @@
 import { join } from "node:path";
 import type { Container, EphemeralContainer, Pod, Secret, Service } from "@flotilla/api";
 import { raceAbort } from "@flotilla/base";
+import { Code, RpcError } from "@flotilla/rpc";
 import type * as cri from "@flotilla/rpc/cri";
 import { containerConfig } from "../containers/container-config.ts";
 import { hostnameOf, hostsFile } from "../containers/hosts.ts";
 import { ANNOTATION } from "../cri/labels.ts";
-import { latest, type ObservedPod } from "../cri/observed.ts";
+import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
 import { resolveEnv } from "../env/resolve.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
 import { allStatuses, isCritical, usesHostNetwork } from "../pods/pod.ts";
@@ -48,6 +49,12 @@ export async function startContainer(
   made: (id: string) => void,
 ): Promise<void> {
   const emit = (type: "Normal" | "Warning", reason: string, message: string) => kit.events.emit(pod, type, reason, message, container);
+  const resumed = await resumeStart(kit, container, observed, context);
+  if (resumed) {
+    made(resumed.id);
+    if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(kit, pod, container, resumed.id, context, emit);
+    return;
+  }
   checkBackoff(kit, pod, container, backoffSince_ms(context.beforeKills, container, context.startedOver_ms), emit);
   const images = { ...context, pod, emit };
   const ensured = kit.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
@@ -71,6 +78,29 @@ export async function startContainer(
     return id;
   });
   if (container.lifecycle?.postStart) await postStart(kit, pod, container, containerId, context, emit);
+}
+
+/**
+ * Finishes the start of a container that has only been created. The previous kubelet may have exited while the runtime was starting it, and
+ * a replacement would then run next to it. Returns undefined if there is no such container, or if it can't be started.
+ */
+async function resumeStart(
+  kit: Kit,
+  { name }: Container,
+  observed: ObservedPod,
+  context: StartContext,
+): Promise<ObservedContainer | undefined> {
+  const last = latest(observed, name);
+  if (last?.state !== "created" || last.sandboxId !== context.sandboxId) return undefined;
+  try {
+    await context.starts.wait(kit.clock, kit.starts.limit_ms, kit.runtime.startContainer(last.id));
+  } catch (error) {
+    // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
+    const isRefusal = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
+    if (!isRefusal) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
+  }
+  const { containers } = await kit.podCache.look(observed.uid);
+  return containers.find(({ id, state }) => id === last.id && state !== "created");
 }
 
 type Emit = (type: "Normal" | "Warning", reason: string, message: string) => void;
