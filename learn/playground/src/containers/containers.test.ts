@@ -40,6 +40,8 @@ after(() => {});
 test("a web server answers by its address and its Service, and writes a log", async () => {
   await run("kubectl create deployment web --image=nginx --replicas=2; kubectl expose deployment web --port=80");
   await run("kubectl run box --image=busybox --command -- sleep 100000; kubectl wait --for=condition=Ready pod --all --timeout=60s");
+  // Without a readiness probe, a pod is ready a moment before its server listens.
+  await run("sleep 1");
   assert.match(await run("kubectl exec box -- wget -qO- http://web | grep title"), /Welcome to nginx!/);
   assert.match(await run("kubectl exec box -- wget -qO- $(kubectl get pods -l app=web -o jsonpath='{.items[0].status.podIP}')"), /nginx/);
   assert.match(await run("kubectl logs -l app=web"), /"GET \/ HTTP\/1.1" 200/);
