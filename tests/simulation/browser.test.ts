@@ -12,7 +12,7 @@ const SEED = 7;
 const folder = mkdtempSync(join(tmpdir(), "flotilla-browser-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-// The components then get their hashes, buffers and checksums from learn/playground/src/node.
+// The components then get their hashes, buffers and checksums from learn/playground/src/shims.
 test("a cluster that is built for browsers does the same as in Node, to the last line of the trace", async () => {
   const file = join(folder, "simulate.mjs");
   buildForBrowser(join(import.meta.dirname, "simulate.ts"), file);

@@ -2,13 +2,13 @@ import type { Call } from "@flotilla/apiserver/request/call.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import { apiServer } from "@flotilla/playground/parts/api-server.ts";
-import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
-import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
-import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { apiServer } from "@flotilla/playground/components/api-server.ts";
+import { controllerManager } from "@flotilla/playground/components/controller-manager.ts";
+import { kubelet } from "@flotilla/playground/components/kubelet/kubelet.ts";
+import { scheduler } from "@flotilla/playground/components/scheduler.ts";
 import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
 import { type ContainerObserver, SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import { Machine } from "@flotilla/playground/world/machine.ts";
+import { Machine } from "@flotilla/playground/virtual/supervisor.ts";
 import type { PlantedBug } from "./plants.ts";
 
 export interface ClusterOptions {

@@ -2,7 +2,7 @@ import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { QUIET, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
 import type { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import type { Machine } from "@flotilla/playground/world/machine.ts";
+import type { Machine } from "@flotilla/playground/virtual/supervisor.ts";
 
 /** What can be broken. */
 export interface Targets {

@@ -1,6 +1,6 @@
 import { allTurns, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import { connect } from "@flotilla/playground/parts/access.ts";
-import { SimProcess } from "@flotilla/playground/world/process.ts";
+import { connect } from "@flotilla/playground/components/access.ts";
+import { SimProcess } from "@flotilla/playground/virtual/process.ts";
 import { Violation } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
 import { unfinished } from "./checks/converged.ts";

@@ -16,14 +16,14 @@ const SAVED: Page = { script: "learn/dashboard/src/saved.ts", html: "learn/dashb
 
 /** Browser implementations of what the components use from Node's built-in modules and from the library ws. */
 const SHIMS = {
-  crypto: "learn/playground/src/node/crypto.ts",
-  events: "learn/playground/src/node/events.ts",
-  https: "learn/playground/src/node/https.ts",
-  net: "learn/playground/src/node/net.ts",
-  path: "learn/playground/src/node/path.ts",
-  util: "learn/playground/src/node/util.ts",
-  ws: "learn/playground/src/node/ws.ts",
-  zlib: "learn/playground/src/node/zlib.ts",
+  crypto: "learn/playground/src/shims/crypto.ts",
+  events: "learn/playground/src/shims/events.ts",
+  https: "learn/playground/src/shims/https.ts",
+  net: "learn/playground/src/shims/net.ts",
+  path: "learn/playground/src/shims/path.ts",
+  util: "learn/playground/src/shims/util.ts",
+  ws: "learn/playground/src/shims/ws.ts",
+  zlib: "learn/playground/src/shims/zlib.ts",
 };
 const SHIM_PATHS = new Map(Object.entries(SHIMS).map(([name, path]) => [name, join(ROOT, path)]));
 
@@ -60,7 +60,7 @@ const nodeShims: Plugin = {
     build.onLoad({ filter: /.*/, namespace: "node" }, ({ path }) => ({ contents: browserModule(path), loader: "js", resolveDir: ROOT }));
     build.onResolve({ filter: /^ws$/ }, () => ({ path: join(ROOT, SHIMS.ws) }));
     build.onResolve({ filter: /^\.\/csr\.ts$/ }, ({ importer }) =>
-      importer.includes("/packages/pki/") ? { path: join(ROOT, "learn/playground/src/node/csr.ts") } : undefined,
+      importer.includes("/packages/pki/") ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") } : undefined,
     );
     // These files of prom-client are for process metrics.
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({ path, namespace: "empty" }));
@@ -83,7 +83,7 @@ function bundleWithShims(bundler: Bundler, entry: string, minify = true): Promis
     target: "es2022",
     minify,
     legalComments: "none",
-    inject: [join(ROOT, "learn/playground/src/node/globals.ts")],
+    inject: [join(ROOT, "learn/playground/src/shims/globals.ts")],
     plugins: [nodeShims],
   });
 }

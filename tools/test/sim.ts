@@ -75,7 +75,7 @@ async function raftSimulation(): Promise<Simulation> {
 /** Runs a playground scenario. With the same seed, a browser goes through the same states. */
 async function runScenario(link: string): Promise<void> {
   const { readScenario } = await import("../../learn/playground/src/scenario/scenario.ts");
-  const { openCluster } = await import("../../learn/playground/src/page/open.ts");
+  const { openCluster } = await import("../../learn/playground/src/dashboard/open.ts");
   const scenario = await readScenario(decodeURIComponent(link.replace(/^.*#scenario=/s, "")));
   const seed = values.seed === undefined ? (scenario.seed ?? 1) : integerFlag("seed");
   const { simulator, states, happened } = openCluster({ scenario: { ...scenario, seed }, seed, now_ms: 0, speed: () => 1 });

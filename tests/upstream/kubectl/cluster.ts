@@ -3,13 +3,13 @@ import { Front } from "@flotilla/apiserver/http/front.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
 import { allTurns, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
-import { apiServer } from "@flotilla/playground/parts/api-server.ts";
-import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
-import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
-import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
+import { apiServer } from "@flotilla/playground/components/api-server.ts";
+import { controllerManager } from "@flotilla/playground/components/controller-manager.ts";
+import { kubelet } from "@flotilla/playground/components/kubelet/kubelet.ts";
+import { scheduler } from "@flotilla/playground/components/scheduler.ts";
 import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
 import { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import { Machine, type Program } from "@flotilla/playground/world/machine.ts";
+import { Machine, type Program } from "@flotilla/playground/virtual/supervisor.ts";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
 /** How much virtual time passes between two looks at the commands. */

@@ -1,9 +1,9 @@
 import type { Clock, Random } from "@flotilla/base";
 import { type HttpAnswer, type HttpRequest, NetworkError, type Place, type PodNetwork, type Server } from "../network/pod-network.ts";
 import type { Exit } from "../runtime/backend.ts";
-import { absolute, File, FileTree, type Mount } from "../shell/files.ts";
-import { Process, Processes, type Program, type Streams, type System } from "../shell/process.ts";
-import { PROGRAMS } from "../shell/programs/index.ts";
+import { absolute, File, FileTree, type Mount } from "../../../shell/src/files.ts";
+import { Process, Processes, type Program, type Streams, type System } from "../../../shell/src/process.ts";
+import { PROGRAMS } from "../../../shell/src/programs/index.ts";
 import type { Image, Inside } from "./image.ts";
 import { ContainerLog } from "./log.ts";
 import { CONTAINER_PROGRAMS } from "./programs/index.ts";

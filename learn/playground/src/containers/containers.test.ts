@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
-import { LoggingSimulator } from "../machines/logs.ts";
-import { forwardFrom } from "../page/control/forward.ts";
-import { webPrograms } from "../page/control/inside-machine.ts";
-import { Site } from "../page/site.ts";
-import type { Process, System } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
-import { laptop, loginOn } from "../terminal/laptop.ts";
+import { LoggingSimulator } from "../nodes/logs.ts";
+import { forwardFrom } from "../dashboard/control/forward.ts";
+import { webPrograms } from "../dashboard/control/node-shell.ts";
+import { Site } from "../dashboard/site.ts";
+import type { Process, System } from "../../../shell/src/process.ts";
+import { shellOf } from "../../../shell/src/programs/index.ts";
+import { Input } from "../../../shell/src/streams.ts";
+import { laptop, loginOn } from "../terminal/host.ts";
 
 /** One cluster for all tests, whose time only passes while a command runs. */
 const simulator = new LoggingSimulator(1, undefined, allTurns, Date.UTC(2026, 0, 1));

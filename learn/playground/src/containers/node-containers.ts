@@ -5,11 +5,11 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, ExecSyncResponse, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { Place, PodNetwork } from "../network/pod-network.ts";
 import type { ContainerBackend, ContainerSpec, Exit, Task } from "../runtime/backend.ts";
-import type { FileTree, Mount } from "../shell/files.ts";
-import type { Process } from "../shell/process.ts";
-import { Input } from "../shell/streams.ts";
+import type { FileTree, Mount } from "../../../shell/src/files.ts";
+import type { Process } from "../../../shell/src/process.ts";
+import { Input } from "../../../shell/src/streams.ts";
 import { Container } from "./container.ts";
-import { plainly, withTerminal } from "./first-program.ts";
+import { plainly, withTerminal } from "./entrypoint.ts";
 import { imageOf } from "./images/index.ts";
 import { ImageStore } from "./registry.ts";
 

@@ -1,7 +1,7 @@
 import { Mutex } from "@flotilla/base";
 import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
-import type { Site } from "../page/site.ts";
-import type { Shelf } from "./shelf.ts";
+import type { Site } from "../dashboard/site.ts";
+import type { Shelf } from "./storage.ts";
 
 /** The texts of the folder `labs`, by path, such as "13-who-leads/lab.yaml". */
 export type LabFiles = Readonly<Record<string, string>>;

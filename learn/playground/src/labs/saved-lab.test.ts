@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Classroom, ClassroomNews, Wish } from "@flotilla/labs";
-import { type Opened, openCluster } from "../page/open.ts";
-import { saveSite } from "../page/save.ts";
-import type { SavedCluster } from "../page/saved.ts";
+import { type Opened, openCluster } from "../dashboard/open.ts";
+import { saveSite } from "../dashboard/save.ts";
+import type { SavedCluster } from "../dashboard/saved.ts";
 import { labFiles } from "../testing/lab-files.ts";
 import { labsOf } from "./open-labs.ts";
-import { FORGETFUL } from "./shelf.ts";
+import { FORGETFUL } from "./storage.ts";
 
 const STEP_MS = 100;
 const LIMIT_MS = 90_000;

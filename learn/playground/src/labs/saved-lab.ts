@@ -1,8 +1,8 @@
 import { uuid } from "@flotilla/base";
 import { journalAt } from "@flotilla/lab-runner/lab/prepare.ts";
 import type { Entry } from "@flotilla/labs";
-import type { SavedLab } from "../page/saved.ts";
-import type { TabDesk } from "./tab-desk.ts";
+import type { SavedLab } from "../dashboard/saved.ts";
+import type { TabDesk } from "./environment.ts";
 
 /** Returns the lab that is going on, with everything that the learner has reached in it. */
 export function saveLab(desk: TabDesk): SavedLab | undefined {

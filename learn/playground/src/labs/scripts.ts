@@ -1,13 +1,13 @@
 import type { Scripts } from "@flotilla/lab-runner/lab/scripts.ts";
-import { flotillaProgram } from "../page/control/flotilla.ts";
-import { webPrograms } from "../page/control/inside-machine.ts";
-import type { Site } from "../page/site.ts";
-import { Process } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
+import { flotillaProgram } from "../dashboard/control/flotilla.ts";
+import { webPrograms } from "../dashboard/control/node-shell.ts";
+import type { Site } from "../dashboard/site.ts";
+import { Process } from "../../../shell/src/process.ts";
+import { shellOf } from "../../../shell/src/programs/index.ts";
+import { Input } from "../../../shell/src/streams.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
-import { laptop } from "../terminal/laptop.ts";
+import { laptop } from "../terminal/host.ts";
 
 const TERMINATED = 143;
 const TEXT_MAX = 100_000;

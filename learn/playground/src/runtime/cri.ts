@@ -1,7 +1,7 @@
 import type { Runtime } from "@flotilla/kubelet/core.ts";
 import { Code, RpcError } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/cri";
-import type { SimProcess } from "../world/process.ts";
+import type { SimProcess } from "../virtual/process.ts";
 import type { Sandbox, SimulatedContainer, SimulatedRuntime } from "./runtime.ts";
 
 /** How long a response or an event takes to reach the kubelet. It may be out of date by then. */

@@ -1,5 +1,5 @@
 import { parse, stringify } from "yaml";
-import type { FileTree } from "../shell/files.ts";
+import type { FileTree } from "../../../shell/src/files.ts";
 import { KUBECONFIG } from "./kubectl.ts";
 
 interface Kubeconfig {

@@ -1,8 +1,8 @@
-import type { Program } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
-import { InteractiveShell } from "./interactive-shell.ts";
-import { type LaptopPorts, laptop, loginOn } from "./laptop.ts";
+import type { Program } from "../../../shell/src/process.ts";
+import { shellOf } from "../../../shell/src/programs/index.ts";
+import { Input } from "../../../shell/src/streams.ts";
+import { InteractiveShell } from "../../../shell/src/terminal/interactive-shell.ts";
+import { type LaptopPorts, laptop, loginOn } from "./host.ts";
 
 const WELCOME = `This terminal has kubectl. Try:
   kubectl get nodes

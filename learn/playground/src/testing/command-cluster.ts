@@ -1,8 +1,8 @@
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
+import { shellOf } from "../../../shell/src/programs/index.ts";
+import { Input } from "../../../shell/src/streams.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
-import { laptop, loginOn } from "../terminal/laptop.ts";
+import { laptop, loginOn } from "../terminal/host.ts";
 import { StartedSite } from "./started-site.ts";
 
 /** So much of the cluster's time a command may take. */

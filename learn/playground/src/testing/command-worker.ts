@@ -1,5 +1,5 @@
 // A Web Worker that is asked for a GivenCommand, and answers its CommandOutput, both as JSON. Each namespace is in a new cluster of its own.
-import { answerWith } from "./answer-with.ts";
+import { answerWith } from "./respond-with.ts";
 import { CommandCluster, type GivenCommand } from "./command-cluster.ts";
 
 let cluster: { readonly namespace: string; readonly started: Promise<CommandCluster> } | undefined;

@@ -1,8 +1,8 @@
 import { findFolder } from "@flotilla/lab-runner/lab/catalog.ts";
 import { play } from "@flotilla/lab-runner/run/play.ts";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
-import { FORGETFUL, Shelf } from "../labs/shelf.ts";
-import { TabDesk } from "../labs/tab-desk.ts";
+import { FORGETFUL, Shelf } from "../labs/storage.ts";
+import { TabDesk } from "../labs/environment.ts";
 import { StartedSite } from "./started-site.ts";
 
 /** So much of the cluster's time a lab may take, with everything that it waits for. */

@@ -1,6 +1,6 @@
 // A Web Worker that plays the solutions of labs in a cluster of its own. It is asked for a lab's folder, and answers what is wrong with it.
 import type { LabFiles } from "../labs/classroom.ts";
-import { answerWith } from "./answer-with.ts";
+import { answerWith } from "./respond-with.ts";
 import { LabCluster } from "./lab-cluster.ts";
 
 const files = async () => (await (await fetch("labs.json")).json()) as LabFiles;

@@ -5,10 +5,10 @@ import { httpApi } from "@flotilla/etcd/http.ts";
 import { SimMember } from "@flotilla/etcd/virtual/member.ts";
 import type { Dial } from "@flotilla/rpc";
 import type { HttpAnswer, HttpRequest } from "../../network/pod-network.ts";
-import { File, Folder } from "../../shell/files.ts";
-import type { Process } from "../../shell/process.ts";
-import { shellOf } from "../../shell/programs/index.ts";
-import { PretendedRequest, PretendedResponse } from "../../world/http.ts";
+import { File, Folder } from "../../../../shell/src/files.ts";
+import type { Process } from "../../../../shell/src/process.ts";
+import { shellOf } from "../../../../shell/src/programs/index.ts";
+import { PretendedRequest, PretendedResponse } from "../../virtual/http.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { untilStopped } from "./servers.ts";
 

@@ -1,5 +1,5 @@
-import { File, Folder } from "../../shell/files.ts";
-import { optionsOf, UsageError } from "../../shell/programs/options.ts";
+import { File, Folder } from "../../../../shell/src/files.ts";
+import { optionsOf, UsageError } from "../../../../shell/src/programs/options.ts";
 import type { ContainerProgram } from "../image.ts";
 import { curl, nc, nslookup, wget } from "./web-clients.ts";
 

@@ -1,0 +1,92 @@
+import { type ApiClient, type ClientConfig, createClient } from "@flotilla/client";
+import { Servers } from "@flotilla/client/grpc/servers.ts";
+import { CONTROLLERS } from "@flotilla/controller-manager/controllers.ts";
+import type { SimProcess } from "../virtual/process.ts";
+
+/** The users of the cluster and their groups. Each has its own name as its token. */
+const USERS: Readonly<Record<string, string>> = {
+  admin: "system:masters",
+  "system:kube-controller-manager": "",
+  "system:kube-scheduler": "",
+};
+
+const accountUser = (account: string) => `system:serviceaccount:kube-system:${account}`;
+const ACCOUNTS = [...new Set(CONTROLLERS.flatMap(({ account }) => account ?? []))];
+const ACCOUNT_GROUPS = "system:serviceaccounts,system:serviceaccounts:kube-system";
+
+const nodeUser = (node: string) => `system:node:${node}`;
+
+/** Returns the text of --token-auth-file. */
+export const tokensOf = (nodes: readonly string[]): string =>
+  [
+    ...Object.entries(USERS),
+    ...ACCOUNTS.map((account) => [accountUser(account), ACCOUNT_GROUPS]),
+    ...nodes.map((node) => [nodeUser(node), "system:nodes"]),
+  ]
+    .map(([name, groups]) => `${tokenOf(name!)},${name},${name},"${groups}"`)
+    .join("\n");
+
+export const tokenOf = (user: string) => user.replaceAll(":", "-");
+
+export interface Access {
+  readonly user: string;
+  /** The API servers, of which the first one is used until it fails. */
+  readonly servers: readonly string[];
+}
+
+export const accessOfNode = (node: string, servers: readonly string[]): Access => ({ user: nodeUser(node), servers });
+
+/** Connects a process to the API servers, in the same way as a component's kubeconfig does. */
+export function connect(process: SimProcess, { user, servers }: Access): ApiClient {
+  return createClient(portsOf(process), configOf(user, servers));
+}
+
+/**
+ * Connects somebody outside of the cluster to the API servers.
+ * @param isUsable tells of a server by its index whether new requests and watches may go to it
+ */
+export function connectFromOutside(process: SimProcess, { user, servers }: Access, isUsable: (index: number) => boolean): ApiClient {
+  const ports = portsOf(process);
+  const config = configOf(user, servers);
+  return createClient({ ...ports, servers: new CheckedServers(ports, config, isUsable) }, config);
+}
+
+/** Leaves out servers that aren't usable, unless none is. */
+class CheckedServers extends Servers {
+  private readonly isUsable: (index: number) => boolean;
+
+  constructor(ports: ReturnType<typeof portsOf>, config: ClientConfig, isUsable: (index: number) => boolean) {
+    super(ports, config);
+    this.isUsable = isUsable;
+  }
+
+  override ready(): ReturnType<Servers["ready"]> {
+    for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++) this.failed(this.index, "it can't read and write");
+    return super.ready();
+  }
+}
+
+/** Connects the controllers of a process. Each acts as its own service account, and all share one connection. */
+export function connectAccounts(process: SimProcess, servers: readonly string[]): (account: string) => ApiClient {
+  const ports = portsOf(process);
+  const shared = new Servers(ports, configOf("", servers));
+  return (account) => {
+    const config = { ...configOf(accountUser(account), servers), userAgent: `kube-controller-manager/${account}` };
+    return createClient({ ...ports, servers: shared }, config);
+  };
+}
+
+const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
+  server: "http://in-memory",
+  grpcServers: servers.map((url) => new URL(url).host),
+  tls: {},
+  credentials: { kind: "token", token: tokenOf(user) },
+  userAgent: user.split(":")[1] ?? user,
+});
+
+const portsOf = ({ clock, random, log, dial }: SimProcess) => ({
+  ...{ clock, random, log, dial },
+  readFile: (path: string): never => {
+    throw new Error(`the simulation has no file ${path}`);
+  },
+});

@@ -1,0 +1,123 @@
+import type { Config } from "@flotilla/apiserver";
+import { createCore } from "@flotilla/apiserver/core.ts";
+import { grpcApi } from "@flotilla/apiserver/grpc/server.ts";
+import type { RequestMetrics } from "@flotilla/apiserver/http/metrics.ts";
+import type { Call } from "@flotilla/apiserver/request/call.ts";
+import type { Reply } from "@flotilla/apiserver/request/reply.ts";
+import { parseCidr } from "@flotilla/base";
+import { ZPages } from "@flotilla/process";
+import type { Program } from "../virtual/supervisor.ts";
+import type { SimProcess } from "../virtual/process.ts";
+import { tokensOf } from "./access.ts";
+import type { KubeletPorts } from "./kubelet/port.ts";
+import { PretendedKubelets } from "./kubelet-client.ts";
+
+export interface KeptPast {
+  /** How many changes of each resource it keeps for watches that reconnect. */
+  readonly history_max: number;
+  /** Old versions of objects stay in the store for one or two times this long. */
+  readonly compaction_ms: number;
+  readonly eventTtl_seconds: number;
+}
+
+/** Upstream's defaults. */
+const KEPT = { compaction_ms: 300_000, eventTtl_seconds: 3600 };
+
+export interface ApiServerOptions {
+  /** The address under which the server registers itself in the cluster. */
+  readonly address: string;
+  /** The members of the store. */
+  readonly store: readonly string[];
+  readonly nodes: readonly string[];
+  /** How much of the past it keeps. By default as much as a real one. */
+  readonly kept?: KeptPast;
+  /** Sees each request before the server handles it. A planted bug changes it. */
+  readonly tamper: (call: Call) => void;
+  /** Called when a component has asked for something that its role doesn't allow. */
+  readonly onWrong: (what: string) => void;
+  /** Finds the kubelets, for logs and programs in containers. Without it, the server can't reach any. */
+  readonly kubelets?: KubeletPorts;
+  /** Called when the server starts, so that it also answers in other ways than by gRPC. */
+  readonly started?: (server: RunningServer) => void;
+}
+
+export interface RunningServer {
+  readonly process: SimProcess;
+  readonly metrics: RequestMetrics;
+  readonly handle: (call: Call) => Promise<Reply>;
+}
+
+/** The API server without TLS: it serves gRPC, and its callers have tokens. */
+export function apiServer(options: ApiServerOptions): Program {
+  const config = configOf(options);
+  return (process) => {
+    const { clock, random, log } = process;
+    const core = createCore(
+      {
+        clock,
+        random,
+        log,
+        zPages: new ZPages(clock, "kube-apiserver", {}),
+        dial: process.dial,
+        ...(options.kubelets && { kubelets: (store, config) => new PretendedKubelets(process, options.kubelets!, store, config) }),
+        certificates: { current: config.tls.texts, onRenewed() {} },
+      },
+      config,
+    );
+    const handle = (call: Call) => {
+      options.tamper(call);
+      return core.handle(call).finally(() => {
+        if (call.annotations["authorization.k8s.io/decision"] !== "forbid") return;
+        const { verb, group, resource, subresource } = call.info;
+        options.onWrong(`${call.user.name} may not ${verb} ${resource}${subresource && `/${subresource}`} of group "${group}"`);
+      });
+    };
+    options.started?.({ process, metrics: core.metrics, handle });
+    process.listen([grpcApi({ clock, random, log, metrics: core.metrics }, handle)]);
+    // A failure has been logged. As a real server, this one then answers with errors until it is restarted.
+    core.start().catch(() => {});
+  };
+}
+
+/** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
+function configOf({ address, store, nodes, kept }: ApiServerOptions): Config {
+  const { compaction_ms, eventTtl_seconds } = kept ?? KEPT;
+  const issuer = "https://kubernetes.default.svc.cluster.local";
+  return {
+    etcd: { servers: [...store], tls: {}, ...(kept && { history_max: kept.history_max }) },
+    compaction_ms,
+    tolerations: { notReady_seconds: 300, unreachable_seconds: 300 },
+    bindAddress: address,
+    securePort: 6443,
+    grpcPort: 6444,
+    advertiseAddress: address,
+    tls: { files: { cert: "", key: "", ca: undefined }, texts: { cert: "", key: "" } },
+    tokenFile: tokensOf(nodes),
+    authentication: { file: undefined, oidc: undefined, anonymous: true },
+    privileged: true,
+    bootstrapTokens: false,
+    serviceAccounts: { verify: [], sign: undefined, issuers: [issuer], audiences: [issuer] },
+    tokenLifetimes: { maxExpiration_seconds: 0, extendExpiration: true },
+    authorizationModes: ["Node", "RBAC"],
+    enableAdmission: [],
+    pluginSettings: undefined,
+    disableAdmission: [],
+    serviceCidrs: [parseCidr("10.96.0.0/12")!],
+    nodePorts: { first: 30_000, last: 32_767 },
+    eventTtl_seconds,
+    maxInflight: { reading: 400, mutating: 200 },
+    requestTimeout_ms: 60_000,
+    minRequestTimeout_seconds: 1800,
+    goawayChance: 0,
+    livezGracePeriod_ms: 0,
+    shutdownDelay_ms: 0,
+    fairness: true,
+    encryption: undefined,
+    audit: { policy: undefined, log: undefined, webhook: undefined },
+    aggregation: {
+      proxy: {},
+      requestHeader: { clientCa: undefined, allowedNames: [], usernameHeaders: [], uidHeaders: [], groupHeaders: [], extraPrefixes: [] },
+    },
+    kubelet: { addressTypes: ["InternalIP"] },
+  };
+}

@@ -1,0 +1,19 @@
+import { createControllerManager } from "@flotilla/controller-manager/assemble.ts";
+import { defaultConfig } from "@flotilla/controller-manager/config.ts";
+import type { Program } from "../virtual/supervisor.ts";
+import { connect, connectAccounts } from "./access.ts";
+import { electionOf, newCandidate } from "./election.ts";
+
+/** The controller manager with upstream's defaults and separate accounts for its controllers, as kubeadm configures it. */
+export function controllerManager(servers: readonly string[], machine: string, nameOf = newCandidate(machine)): Program {
+  return (process) => {
+    const { clock, random, log } = process;
+    const client = connect(process, { user: "system:kube-controller-manager", servers });
+    const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
+    const clientOf = connectAccounts(process, servers);
+    const accessOf = (account: string) => ({ client: clientOf(account), readPath });
+    const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, defaultConfig);
+    const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random)));
+    void running.then(() => process.end("leaderelection lost"));
+  };
+}

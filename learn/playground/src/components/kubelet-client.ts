@@ -1,0 +1,125 @@
+import { EventEmitter } from "node:events";
+import type { IncomingMessage } from "node:http";
+import type { Duplex } from "node:stream";
+import { apiError } from "@flotilla/api";
+import type { EtcdStore } from "@flotilla/apiserver/storage/etcd-store.ts";
+import type { RemoteCommand } from "@flotilla/apiserver/streams/command.ts";
+import { KubeletClient, type KubeletConfig, type KubeletRequest } from "@flotilla/apiserver/streams/kubelet-client.ts";
+import { Queue } from "@flotilla/base";
+import { type CommandClient, WebSocketCommand } from "@flotilla/streaming";
+import type { PretendedSocket } from "../virtual/channels.ts";
+import { PretendedResponse } from "../virtual/http.ts";
+import type { SimProcess } from "../virtual/process.ts";
+import type { KubeletPort, KubeletPorts } from "./kubelet/port.ts";
+
+/** Lets an API server reach kubelets over the pretended network. */
+export class PretendedKubelets extends KubeletClient {
+  private readonly process: SimProcess;
+  private readonly ports: KubeletPorts;
+
+  constructor(process: SimProcess, ports: KubeletPorts, store: EtcdStore, config: KubeletConfig) {
+    super(store, config);
+    this.process = process;
+    this.ports = ports;
+  }
+
+  override async ask(node: string, { path, signal }: KubeletRequest): Promise<IncomingMessage> {
+    const kubelet = this.find(node, "Get", path);
+    return new Promise((resolve, reject) => {
+      const answer = new Answer();
+      const lost = () => {
+        answer.end();
+        reject(apiError("InternalError", `Get "https://${node}:10250${path}": EOF`));
+      };
+      const wire = this.process.wireTo(kubelet.process, lost);
+      kubelet.process.ended.addEventListener("abort", lost, { once: true });
+      const response = new PretendedResponse(async ({ status, body }) => {
+        wire.back(() => {
+          answer.statusCode = status;
+          resolve(answer as unknown as IncomingMessage); // the API server only uses these members
+        });
+        for await (const chunk of body) wire.back(() => answer.chunks.push(Buffer.from(chunk)));
+        kubelet.process.ended.removeEventListener("abort", lost);
+        wire.back(() => answer.end());
+      });
+      const leave = () => wire.forth(() => response.destroy());
+      signal?.addEventListener("abort", leave, { once: true });
+      answer.once("destroy", leave);
+      wire.forth(() => kubelet.request(path, response));
+    });
+  }
+
+  override async command({ node, path }: RemoteCommand, _request: IncomingMessage, socket: Duplex): Promise<void> {
+    const kubelet = this.find(node, "Post", path);
+    // Only the page opens such connections, and its sockets are pretended.
+    const client = new WebSocketCommand((socket as unknown as PretendedSocket).accept());
+    const lost = () => client.finish({ status: "Failure", message: "error reading from error stream: unexpected EOF" });
+    const wire = this.process.wireTo(kubelet.process, lost);
+    kubelet.process.ended.addEventListener("abort", lost, { once: true });
+    const remote: CommandClient = {
+      stdout: (data) => {
+        wire.back(() => client.stdout(data));
+        return true;
+      },
+      stderr: (data) => {
+        wire.back(() => client.stderr(data));
+        return true;
+      },
+      finish: (status) => {
+        kubelet.process.ended.removeEventListener("abort", lost);
+        wire.back(() => client.finish(status));
+      },
+      onStdin: (listener) => client.onStdin((data) => wire.forth(() => listener(data))),
+      onStdinEnd: (listener) => client.onStdinEnd(() => wire.forth(listener)),
+      onResize: (listener) => client.onResize((size) => wire.forth(() => listener(size))),
+      onDrain() {},
+      onClose: (listener) => client.onClose(() => wire.forth(listener)),
+      pause: () => client.pause(),
+      resume: () => client.resume(),
+    };
+    wire.forth(() => kubelet.command(path, remote));
+  }
+
+  /** @throws ApiError if no kubelet runs there */
+  private find(node: string, verb: string, path: string): KubeletPort {
+    const { host, port } = this.addressOf(node);
+    const found = this.ports(host);
+    if (found && found.process.kind !== "ended") return found;
+    const url = `https://${host}:${port}${path}`;
+    throw apiError("InternalError", `${verb} "${url}": dial tcp ${host}:${port}: connect: connection refused`);
+  }
+}
+
+/** Stands for the IncomingMessage of a kubelet's answer. Its data wait until somebody reads them. */
+class Answer extends EventEmitter {
+  statusCode = 0;
+  readonly chunks = new Queue<Buffer>();
+
+  // biome-ignore lint/suspicious/noExplicitAny: matches EventEmitter's signature
+  override on(event: string, listener: (...values: any[]) => void): this {
+    super.on(event, listener);
+    if (event === "data") void this.pump();
+    return this;
+  }
+
+  end(): void {
+    this.chunks.end();
+  }
+
+  pause(): void {}
+  resume(): void {}
+
+  destroy(): void {
+    this.emit("destroy");
+    this.end();
+  }
+
+  [Symbol.asyncIterator](): AsyncIterator<Buffer> {
+    return this.chunks;
+  }
+
+  private async pump(): Promise<void> {
+    for await (const chunk of this.chunks) this.emit("data", chunk);
+    this.emit("close");
+  }
+}

@@ -1,0 +1,103 @@
+import { readJson } from "@flotilla/base";
+import { type Devices, type Host, type HostFiles, type HostStats, parseEnvFile, streamFrom } from "@flotilla/kubelet/core.ts";
+import type { SimulatedRuntime } from "../../runtime/runtime.ts";
+import { File, type FileTree, Folder } from "../../../../shell/src/files.ts";
+import type { SimulatedMounter } from "./volumes.ts";
+
+export interface HostParts {
+  readonly node: string;
+  readonly disk: FileTree;
+  readonly mounter: SimulatedMounter;
+  readonly reach: Host["reach"];
+  readonly runtime: SimulatedRuntime;
+}
+
+const GIB = 2 ** 30;
+const RESOURCES = { cpus: 4, memory_bytes: 8 * GIB, disk_bytes: 100 * GIB };
+
+/** A node whose disk is in memory. It has no static pods, devices, CSI or DRA plugins, and its pod network is always ready. */
+export const simulatedHost = ({ node, disk, mounter, reach, runtime }: HostParts): Host => ({
+  machine: {
+    hostname: node,
+    machineID: node,
+    systemUUID: node,
+    bootID: node,
+    kernelVersion: "6.1",
+    osImage: "simulated",
+    operatingSystem: "linux",
+    architecture: "amd64",
+    swap_bytes: 0,
+    appArmor: false,
+  },
+  resources: RESOURCES,
+  oomScoreAdjMin: -1000,
+  files: filesOn(disk, runtime),
+  stats: statsOf(disk),
+  reach,
+  network: { problem: () => undefined, serves: () => true, async update() {} },
+  restartFaults: { suspendsBackoff: () => false, holds: () => false, watch() {} },
+  // Starting a container takes no CPU here, so any number can start at once.
+  startSlots: { tryTake: () => () => {} },
+  isStarved: async () => false,
+  createDevices: () => NO_DEVICES,
+  createPlugins: () => undefined,
+  createMounter: () => mounter,
+  watchStaticPods: async (_deps, deliver) => deliver([]),
+  // The logs in memory rotate by themselves.
+  async rotateLogs() {},
+});
+
+const NO_DEVICES: Devices = {
+  async start() {},
+  async stop() {},
+  async allocate() {},
+  prepare: async () => [],
+  report: () => ({ capacity: {}, allocatable: {} }),
+  available: () => [],
+  assigned: () => [],
+  health: () => [],
+};
+
+function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
+  const read = (path: string) => (disk.find(path) ? disk.read(path) : "");
+  return {
+    read,
+    readTail: async (path, max_bytes) => Buffer.from(disk.read(path)).subarray(-max_bytes).toString(),
+    write: async (path, text) => disk.put(path, new File(text)),
+    checkpoint: <T>(path: string) => ({
+      load: () => (disk.find(path) ? readJson<T>(disk.read(path)) : undefined),
+      save: (state: T) => disk.put(path, new File(JSON.stringify(state))),
+    }),
+    variableInFile: async (volume, path, key) => parseEnvFile(disk.read(`${volume}/${path}`), key).get(key),
+    async subPath(_pod, _container, _mount, volume, subPath) {
+      if (subPath.split("/").includes("..")) throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
+      const path = `${volume}/${subPath}`;
+      if (!disk.find(path)) disk.folder(path);
+      return { path, mustCheck: false };
+    },
+    // The kubelet refuses pods with their own users before it asks, because the runtime doesn't report that feature.
+    userNamespace: () => undefined,
+    async streamLog(path, options, deps, signal) {
+      const state = [...runtime.containers.values()].findLast(({ logPath }) => logPath === path)?.state;
+      const log = state && state.kind !== "created" ? state.task.log : undefined;
+      if (!log) throw Object.assign(new Error(`open ${path}: no such file or directory`), { code: "ENOENT" });
+      await streamFrom(log, options, deps, signal);
+    },
+    // A log in memory is removed with its container.
+    async removeLog() {},
+    async removeLogDirectory() {},
+  };
+}
+
+const statsOf = (disk: FileTree): HostStats => ({
+  observe: async () => new Map(),
+  cgroup: async () => undefined,
+  disk: async () => ({ capacity_bytes: RESOURCES.disk_bytes, available_bytes: RESOURCES.disk_bytes - sizeOf(disk.root, "bytes") }),
+  directorySizes: async (paths, _followLinks, unit) => new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
+});
+
+function sizeOf(entry: File | Folder | undefined, unit: "bytes" | "inodes"): number {
+  if (entry instanceof Folder) return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
+  if (!entry) return 0;
+  return unit === "bytes" ? Buffer.byteLength(entry.text) : 1;
+}

@@ -1,0 +1,98 @@
+import { apiError } from "@flotilla/api";
+import {
+  answer,
+  answerJson,
+  findRoute,
+  findRunning,
+  type Kubelet,
+  logsPage,
+  type PageRequest,
+  type Route,
+  refusalOf,
+  TEXT,
+} from "@flotilla/kubelet/core.ts";
+import { type CommandClient, exitStatus } from "@flotilla/streaming";
+import type { NodeContainers } from "../../containers/node-containers.ts";
+import { attachTo, runFor } from "../../containers/exec.ts";
+import type { SimulatedRuntime } from "../../runtime/runtime.ts";
+import type { PretendedResponse } from "../../virtual/http.ts";
+import type { SimProcess } from "../../virtual/process.ts";
+import type { KubeletPort } from "./port.ts";
+
+const GET = ["GET"];
+const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
+
+/** What the API server asks a kubelet: logs, programs in containers, and how much they use. */
+export function kubeletPort(process: SimProcess, { parts }: Kubelet, runtime: SimulatedRuntime, containers: NodeContainers): KubeletPort {
+  const logs = logsPage(parts, parts.kit.host.files.streamLog);
+  const routes: Route[] = [
+    { methods: GET, path: "/containerLogs/:namespace/:pod/:container", page: logs },
+    { methods: GET, path: "/stats/summary", page: async (_, response) => answerJson(response, summaryOf(runtime)) },
+    { methods: GET, path: "/healthz", page: async (_, response) => answer(response, TEXT, "ok") },
+  ];
+  const read = (url: string, routes: readonly Route[]) => {
+    const [path = "", query] = url.split("?");
+    return { ...findRoute(routes, "GET", path), path, query: new URLSearchParams(query) };
+  };
+  const request = async (url: string, response: PretendedResponse) => {
+    const gone = new AbortController();
+    response.on("close", () => gone.abort());
+    try {
+      const { route, ...found } = read(url, routes);
+      // These pages only use members that the pretended classes have.
+      const asked = { ...found, signal: gone.signal } as unknown as PageRequest;
+      // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
+      await route.page!(asked, response as any);
+    } catch (error) {
+      const { code, text } = refusalOf(error);
+      response.writeHead(code, { "content-type": TEXT }).end(text);
+    }
+  };
+  const command = async (url: string, client: CommandClient) => {
+    try {
+      const { route, params, query } = read(url, COMMANDS);
+      const { id } = await findRunning(parts, params);
+      if (route === COMMANDS[1]) return attachTo(containers, id, client);
+      const container = containers.find(id)!;
+      const words = query.getAll("command");
+      const why = container.whyNot(words[0]);
+      if (why) return client.finish(apiError("InternalError", `failed to create task for container: ${why}`).status);
+      client.finish(exitStatus(await runFor(client, container, words, query.get("tty") === "1")));
+    } catch (error) {
+      client.finish(apiError("InternalError", `unable to upgrade connection: ${refusalOf(error).text}`).status);
+    }
+  };
+  return {
+    process,
+    request: (url, response) => void request(url, response),
+    command: (url, client) => void command(url, client),
+  };
+}
+
+/** What the system itself needs on a machine. */
+const SYSTEM = { cores: 0.05, memory_bytes: 300 << 20 };
+const NANO = 1e9;
+
+function summaryOf(runtime: SimulatedRuntime): object {
+  const usage = (cores: number, memory_bytes: number) => ({
+    cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },
+    memory: { workingSetBytes: memory_bytes },
+  });
+  const pods = [...runtime.sandboxes.values()]
+    .filter(({ isReady }) => isReady)
+    .map(({ pod: { name, namespace, uid } }) => ({
+      podRef: { name, namespace },
+      containers: runtime
+        .containersOf((pod) => pod.uid === uid)
+        .flatMap(({ name, state }) => (state.kind === "running" ? [{ name, ...state.task.usage() }] : [])),
+    }));
+  const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];
+  const sum = (of: "cores" | "memory_bytes") => all.reduce((sum, each) => sum + each[of], 0);
+  return {
+    node: usage(sum("cores"), sum("memory_bytes")),
+    pods: pods.map((pod) => ({
+      ...pod,
+      containers: pod.containers.map(({ name, cores, memory_bytes }) => ({ name, ...usage(cores, memory_bytes) })),
+    })),
+  };
+}

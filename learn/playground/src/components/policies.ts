@@ -1,0 +1,46 @@
+import { Namespaces, NetworkPolicies, Pods } from "@flotilla/api";
+import type { ApiClient } from "@flotilla/client";
+import { createInformerFactory } from "@flotilla/client";
+import { factsOf, namespaceLabels } from "@flotilla/kube-proxy/network-policy/inputs.ts";
+import { PolicyModel } from "@flotilla/kube-proxy/network-policy/model.ts";
+import { parsePolicy } from "@flotilla/kube-proxy/network-policy/policy.ts";
+import type { SimProcess } from "../virtual/process.ts";
+
+/** Judges connections between pods by the cluster's NetworkPolicies, as kube-proxy does. */
+export class PolicyJudge {
+  private model: (() => PolicyModel) | undefined;
+
+  /** Follows the policies. What they refer to is only followed when there is a first one. */
+  start({ clock, random, log }: SimProcess, client: ApiClient): void {
+    const ports = { clock, random, log, client };
+    const first = createInformerFactory(ports);
+    const policies = first.informer(NetworkPolicies);
+    const follow = () => {
+      if (this.model) return changed();
+      const factory = createInformerFactory(ports);
+      const [pods, namespaces] = [factory.informer(Pods), factory.informer(Namespaces)];
+      this.model = () => {
+        known ??= new PolicyModel({
+          policies: policies.lister.list().map(parsePolicy),
+          pods: pods.lister.list().flatMap((pod) => factsOf(pod) ?? []),
+          namespaces: namespaceLabels(namespaces.lister.list()),
+        });
+        return known;
+      };
+      for (const informer of [pods, namespaces]) informer.subscribe({ add: changed, update: changed, delete: changed });
+      factory.start(new AbortController().signal);
+    };
+    let known: PolicyModel | undefined;
+    const changed = () => {
+      known = undefined;
+    };
+    policies.subscribe({ add: follow, update: changed, delete: changed });
+    first.start(new AbortController().signal);
+  }
+
+  allows(client: string, server: string, port: number): boolean {
+    const model = this.model?.();
+    const connection = { client, server, protocol: "TCP", port } as const;
+    return !model || (model.allows("egress", connection) && model.allows("ingress", connection));
+  }
+}

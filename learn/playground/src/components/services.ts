@@ -1,0 +1,96 @@
+import type { EndpointSlice, Service } from "@flotilla/api";
+import { createInformerFactory } from "@flotilla/client";
+import { clusterInformers, createClusterFacts } from "@flotilla/dns/cluster-facts.ts";
+import type { ClusterFacts } from "@flotilla/dns/facts.ts";
+import { answerZone } from "@flotilla/dns/zone.ts";
+import { type NodeFacts, planRules } from "@flotilla/kube-proxy/rules.ts";
+import { DOMAIN } from "../network/names.ts";
+import type { Place, ServiceRoutes } from "../network/pod-network.ts";
+import type { Program } from "../virtual/supervisor.ts";
+import { connect } from "./access.ts";
+import { PolicyJudge } from "./policies.ts";
+
+const TTL_S = 30;
+const POD_RANGES = ["10.244.0.0/16"];
+
+type Rules = ReturnType<typeof planRules>;
+
+export interface Node {
+  readonly name: string;
+  readonly address: string;
+}
+
+/**
+ * What kube-proxy and DNS do in a real cluster: it leads connections to Services, and finds the addresses of names. The decisions are
+ * theirs. Only the packets are pretended.
+ */
+export class ServiceNetwork implements ServiceRoutes {
+  private readonly nodes: readonly Node[];
+  private readonly servers: readonly string[];
+  private read = (): [readonly Service[], readonly EndpointSlice[]] => [[], []];
+  private readonly policies = new PolicyJudge();
+  private facts: ClusterFacts | undefined;
+  private readonly rules = new Map<string, Rules>();
+  private readonly turns = new Map<string, number>();
+
+  constructor(nodes: readonly Node[], servers: readonly string[]) {
+    this.nodes = nodes;
+    this.servers = servers;
+  }
+
+  /** Follows the Services of the cluster. */
+  readonly program: Program = (process) => {
+    const { clock, random, log } = process;
+    const client = connect(process, { user: "admin", servers: this.servers });
+    const factory = createInformerFactory({ clock, random, log, client });
+    const informers = clusterInformers(factory);
+    const changed = () => this.rules.clear();
+    for (const informer of [informers.services, informers.slices]) informer.subscribe({ add: changed, update: changed, delete: changed });
+    this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
+    this.facts = createClusterFacts(informers);
+    factory.start(new AbortController().signal);
+    this.policies.start(process, client);
+  };
+
+  allows({ address }: Place, endpoint: string): boolean {
+    const [server = "", port] = endpoint.split(":");
+    // Nothing hinders a pod from reaching itself.
+    return address === server || this.policies.allows(address, server, Number(port));
+  }
+
+  endpointOf({ node }: Place, address: string, port: number): string | "none" | undefined {
+    // A node port is answered by the node that has the address.
+    const answering = this.nodes.find((each) => each.address === address)?.name ?? node;
+    const rule = this.rulesOf(answering).get(`TCP ${address}:${port}`);
+    if (!rule) return undefined;
+    const backends = rule.inside?.backends ?? rule.backends;
+    const turn = this.turns.get(rule.key) ?? 0;
+    this.turns.set(rule.key, turn + 1);
+    return backends[turn % backends.length] ?? "none";
+  }
+
+  /** Returns the addresses of a full name such as "web.default.svc.cluster.local". */
+  lookUp(name: string): string[] {
+    const config = { domain: DOMAIN, ttl_seconds: TTL_S, serial: () => 0, pods: true };
+    const answer = this.facts && answerZone({ name, type: "A" }, this.facts, config);
+    return (answer?.answers ?? []).flatMap((record) => (record.type === "A" ? [record.data] : []));
+  }
+
+  private rulesOf(node: string): Rules {
+    const known = this.rules.get(node);
+    if (known) return known;
+    const address = this.nodes.find(({ name }) => name === node)?.address;
+    // Only the cluster's nodes know the way to Services.
+    if (address === undefined) return new Map();
+    const facts: NodeFacts = {
+      nodeName: node,
+      nodePortAddresses: [address],
+      ownAddresses: [address],
+      sharesPorts: false,
+      podRanges: POD_RANGES,
+    };
+    const rules = planRules(...this.read(), facts);
+    this.rules.set(node, rules);
+    return rules;
+  }
+}

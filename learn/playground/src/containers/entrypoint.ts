@@ -1,0 +1,33 @@
+import type { Queue } from "@flotilla/base";
+import type { Process } from "../../../shell/src/process.ts";
+import { Input } from "../../../shell/src/streams.ts";
+import type { Container } from "./container.ts";
+import { inTerminal } from "./terminal-session.ts";
+
+type Start = (container: Container, words: readonly string[], typed: Queue<string>, started: (process: Process) => void) => Promise<number>;
+
+/** Starts a container's first program, whose output is the container's log. */
+export const plainly: Start = (container, words, typed, started) => {
+  const { log } = container;
+  const [output, errors] = [log.output("stdout"), log.output("stderr")];
+  const why = container.whyNot(words[0]);
+  if (why === undefined) return container.start(words, { input: new Input(typed), output, errors }, started);
+  errors.write(`${why}\n`);
+  return Promise.resolve(CANNOT_START);
+};
+
+/** The exit code of containers whose program doesn't exist. */
+const CANNOT_START = 128;
+
+/** Does the same for a container with `tty: true`. */
+export const withTerminal: Start = (container, words, typed, started) => {
+  const output = container.log.output("stdout");
+  return inTerminal(container, {
+    words,
+    started,
+    show: (text) => output.write(text),
+    async typed(take) {
+      for await (const text of typed) take(text);
+    },
+  });
+};

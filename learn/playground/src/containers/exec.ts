@@ -1,0 +1,40 @@
+import { Queue } from "@flotilla/base";
+import type { CommandClient } from "@flotilla/streaming";
+import type { Process } from "../../../shell/src/process.ts";
+import { Input } from "../../../shell/src/streams.ts";
+import type { Container } from "./container.ts";
+import type { NodeContainers } from "./node-containers.ts";
+import { inTerminal } from "./terminal-session.ts";
+
+/** Runs a program in a container for somebody else, as `kubectl exec` does. Returns its exit code. */
+export function runFor(client: CommandClient, container: Container, words: readonly string[], hasTerminal: boolean): Promise<number> {
+  const typed = typedBy(client);
+  const show = (text: string) => void client.stdout(Buffer.from(text));
+  const started = (process: Process) => client.onClose(() => process.send("HUP"));
+  if (hasTerminal) {
+    const pump = async (take: (text: string) => void) => {
+      for await (const text of typed) take(text);
+    };
+    return inTerminal(container, { words, show, started, typed: pump });
+  }
+  const errors = { write: (text: string) => void client.stderr(Buffer.from(text)) };
+  return container.start(words, { input: new Input(typed), output: { write: show }, errors }, started);
+}
+
+/** Connects a client with the first program of a container, as `kubectl attach` does. */
+export function attachTo(containers: NodeContainers, id: string, client: CommandClient): void {
+  const leave = containers.find(id)!.log.listen({
+    write: (stream, text) => void client[stream](Buffer.from(text)),
+    ended: () => client.finish({ status: "Success" }),
+  });
+  client.onClose(leave);
+  typedBy(client, containers.typed(id));
+}
+
+function typedBy(client: CommandClient, typed = new Queue<string>()): Queue<string> {
+  const decoder = new TextDecoder();
+  client.onStdin((data) => typed.push(decoder.decode(data, { stream: true })));
+  client.onStdinEnd(() => typed.end());
+  client.resume();
+  return typed;
+}

@@ -1,0 +1,115 @@
+import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
+import {
+  apiProbe,
+  COUNTED,
+  type Counter,
+  clusterState,
+  faultList,
+  leaders,
+  objects,
+  requestCounts,
+  writeProbe,
+} from "@flotilla/dashboard-server/core.ts";
+import type { Key, MachineEntry, MemberEntry } from "@flotilla/recording";
+import { partsOf, statusOf } from "../nodes/targets.ts";
+import type { RunningServer } from "../components/api-server.ts";
+import type { Site } from "./site.ts";
+
+/** Observes the cluster for the page. The machines are looked at directly, and everything else as in a cluster of real ones. */
+export const collectors = (sources: Sources, site: Site): Collector<Site>[] => [
+  clusterState(sources),
+  processes(sources),
+  members(sources),
+  leaders(sources),
+  faultList({ ...sources, faults: site.faults }),
+  apiProbe(sources),
+  objects(sources),
+  traffic(sources),
+  writeProbe(sources),
+];
+
+function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
+  const known = new Map<string, { pid: number; state: string; startedAt: number }>();
+  return {
+    name: "processes",
+    watched_ms: 50,
+    idle_ms: 50,
+    look({ cluster }) {
+      const now = clock.now();
+      for (const [at, part] of partsOf(cluster).entries()) {
+        const { pid, state, restarts, machine, component } = statusOf(part, at);
+        const key: Key<"process"> = `process/${machine}/${component}`;
+        const before = known.get(key);
+        const startedAt = before?.pid === pid ? before.startedAt : now;
+        if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid))
+          live.report({ type: "process-exited", at: now, process: key, pid: before.pid });
+        if (before && before.pid !== pid) live.report({ type: "process-started", at: now, process: key, pid });
+        known.set(key, { pid, state, startedAt });
+        live.set(key, { state, pid, startedAt: Math.max(startedAt, since_ms), restarts });
+      }
+      for (const { facts, state } of cluster.machines) {
+        const key: Key<"machine"> = `machine/${facts.name}`;
+        const { address: _, ...node } = nodes.get(facts.name) ?? { address: "" };
+        const entry: MachineEntry = { role: facts.role, address: facts.address, state, ...node };
+        const before = live.get(key);
+        live.set(key, entry);
+        if (before && before.state !== state) live.report({ type: "machine-changed", at: now, machine: key, state });
+      }
+    },
+  };
+}
+
+/** The members of the store. */
+function members({ clock, live, unknown }: Sources): Collector<Site> {
+  return {
+    name: "members",
+    watched_ms: 20,
+    idle_ms: 20,
+    look({ cluster }) {
+      for (const [machine, member] of cluster.members) {
+        const key: Key<"member"> = `member/${machine}`;
+        const before = live.get(key);
+        const { running, node } = member;
+        if (!running || !node || member.isPaused) {
+          if (before) live.set(key, { ...before, role: "unreachable" });
+          continue;
+        }
+        const { id, role: kind, term, lastIndex: last, committed, applied } = node.status();
+        const role: MemberEntry["role"] = kind === "pre-candidate" ? "follower" : kind;
+        const { revision } = running.replica.machine.store;
+        live.set(key, { role, id: id.toString(16), term, last, committed, applied, revision, dbBytes: 0 });
+        if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
+      }
+      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused)) unknown.delete("store");
+      else unknown.add("store");
+    },
+  };
+}
+
+/** How many requests each API server answers. */
+function traffic({ clock, live }: Sources): Collector<Site> {
+  const before = new Map<string, { reads: number; writes: number; errors: number; at_ms: number }>();
+  return {
+    name: "traffic",
+    watched_ms: 1000,
+    idle_ms: undefined,
+    async look({ servers }) {
+      for (const [machine, { metrics }] of servers) {
+        const counters = await Promise.all(COUNTED.map((name) => countersOf(metrics.registry, name)));
+        const counts = { ...requestCounts(counters.flat()), at_ms: clock.monotonic() };
+        const last = before.get(machine);
+        before.set(machine, counts);
+        if (!last || counts.reads < last.reads) continue;
+        const rate = (what: "reads" | "writes" | "errors") =>
+          Math.round(((counts[what] - last[what]) * 1000) / (counts.at_ms - last.at_ms));
+        live.set(`traffic/${machine}`, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
+      }
+    },
+  };
+}
+
+/** Reads a metric's values without writing them as text first, which would take more time than all else that the page looks at. */
+async function countersOf(registry: RunningServer["metrics"]["registry"], metric: string): Promise<Counter[]> {
+  const { values } = await registry.getSingleMetric(metric)!.get();
+  return values.map(({ labels, value }) => ({ metric, verb: String(labels["verb"]), code: String(labels["code"]), value }));
+}

@@ -1,0 +1,83 @@
+import { type ControlBackend, leaseHolder } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { Key } from "@flotilla/recording";
+import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
+import { act, onlyAtHome } from "../../nodes/actions.ts";
+import { findTarget, leaderOfStore, partsOf, type Status, statusOf } from "../../nodes/targets.ts";
+import type { Site } from "../site.ts";
+import { urlOfService } from "./service-url.ts";
+
+const LED = ["etcd", "kube-scheduler", "kube-controller-manager"];
+
+/** The control backend of the simulated cluster. What needs real nodes is refused with a hint. */
+export function controlBackend(site: Site): ControlBackend {
+  const { clock, cluster, faults, observation, simulator } = site;
+  const { live, recording } = observation;
+  const uidOf = async (pod: Key<"pod">) =>
+    ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)?.metadata.uid;
+  const refuse = (what: string) => () => {
+    throw onlyAtHome(what);
+  };
+  const nodeNamed = (name: string, verb: string) => {
+    if (!name) throw onlyAtHome(`${verb} a whole cluster`);
+    const node = cluster.machine(name);
+    if (!node) throw new UsageError(`there is no node "${name}"; see them with: flotilla status`);
+    return node;
+  };
+  return {
+    clock,
+    faults,
+    act: (action, target) => act({ clock, cluster, live, uidOf }, action, target),
+    status: () => statusOfCluster(site),
+    leader: (component) => leaderOf(site, component),
+    stop(name, steps) {
+      const node = nodeNamed(name, "Stopping");
+      return steps.step("machine", `Stopping ${name}`, async () => node.switchOff());
+    },
+    start(name, _timeout_ms, steps) {
+      const node = nodeNamed(name, "Starting");
+      return steps.step("machine", `Starting ${name}`, async () => {
+        node.switchOn();
+        while (node.parts.some(({ state }) => state === "exited")) await simulator.sleep(50);
+      });
+    },
+    async *logs({ target: text, tailLines, previous }) {
+      if (previous) throw new UsageError("here a component's log has all earlier runs; omit --previous");
+      const target = findTarget(cluster, live, text);
+      if (target.kind !== "components") throw new UsageError(`specify a component, such as kubelet@${text}`);
+      const lines = target.components.flatMap(({ component, machine }) =>
+        // etcd members log under the names of their nodes.
+        simulator.linesOf(component === "etcd" ? machine : `${component}-${machine}`),
+      );
+      const shown = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
+      yield Buffer.from(shown.map((line) => `${line.text}\n`).join(""));
+    },
+    serviceUrls: async ({ namespace, name }) => [await urlOfService(site, namespace, name)],
+    up: refuse("Another configuration of the cluster"),
+    etcdAccess: refuse("etcdctl"),
+    nodeShell: refuse("A shell on a node"),
+  };
+}
+
+/** Identifies who leads a component: the machine and a part that differs each time, such as "cp1_7". */
+async function leaderOf(site: Site, component: string): Promise<string | undefined> {
+  if (component !== "etcd") return leaseHolder(site.clock, site.apiClient(), component);
+  const machine = leaderOfStore(site.cluster);
+  return machine && `${machine}_${site.cluster.members.get(machine)!.node!.status().term}`;
+}
+
+async function statusOfCluster(site: Site): Promise<StatusReply> {
+  const { cluster, spec } = site;
+  const leaders = await Promise.all(LED.map(async (component) => `${component}-${(await leaderOf(site, component))?.split("_")[0]}`));
+  const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
+  return {
+    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "pretended" }),
+    state: "running",
+    server: `https://${spec.name}:${spec.apiPort}`,
+    machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "pretended" })),
+    components: partsOf(cluster)
+      .map(statusOf)
+      .map((part) => ({ ...part, leader: isLeader(part) })),
+    warnings: [],
+  };
+}

@@ -1,0 +1,37 @@
+import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import type { Environment } from "@flotilla/kubectl";
+import { NetworkError, type Server } from "../../network/pod-network.ts";
+import type { Site } from "../site.ts";
+import { OUTSIDE } from "./service-url.ts";
+
+/** Linux gives ports from here on to programs that take any. */
+const FREE_FROM = 32_768;
+const FREE_TO = 61_000;
+
+/** Lets programs of the reader's computer reach ports of pods at "localhost", as `kubectl port-forward` needs. */
+export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environment["forward"]> {
+  return ({ spec, status }, { local, remote, used, lost }) => {
+    // The kubelet connects from inside of the pod.
+    const inside = { address: status!.podIP!, node: spec.nodeName!, enter: atOnce };
+    const connect = async <T>(client: string, use: (server: Server) => T | Promise<T> | undefined): Promise<T> => {
+      if (client !== OUTSIDE.address) throw new NetworkError("Connection refused");
+      used();
+      try {
+        return await cluster.pods.reach(inside, "127.0.0.1", remote, (server) => {
+          const answer = use(server);
+          if (answer === undefined) throw new NetworkError("Connection reset by peer");
+          return answer;
+        });
+      } catch (error) {
+        lost();
+        throw error;
+      }
+    };
+    const port = local || Math.floor(simulator.between(FREE_FROM, FREE_TO));
+    const close = cluster.pods.listen(OUTSIDE, port, {
+      http: (request, client) => connect(client, ({ http }) => http?.(request, inside.address)),
+      words: (words, client) => connect(client, (server) => server.words?.(words, inside.address)),
+    });
+    return { port, close };
+  };
+}

@@ -1,0 +1,47 @@
+import { UsageError } from "@flotilla/control/errors.ts";
+import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { Container } from "../../containers/container.ts";
+import type { Place } from "../../network/pod-network.ts";
+import { File, FileTree, type Mount } from "../../../../shell/src/files.ts";
+import type { Program } from "../../../../shell/src/process.ts";
+import type { Site } from "../site.ts";
+import { OUTSIDE } from "./service-url.ts";
+
+const DATA = "/var/lib/etcd";
+
+/** Returns a machine with a shell and a network. */
+const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place: Place, volumes = new Map<string, Mount>()): Container =>
+  new Container({
+    ...{ clock, random: simulator.random, hostname, folder: "/", files: {}, network: cluster.pods, place, volumes },
+    image: { names: [hostname], tags: /./, size_mb: 0 },
+    variables: new Map([["PATH", "/usr/bin:/bin"]]),
+    lookUp: () => [],
+    memoryLimit_bytes: Number.POSITIVE_INFINITY,
+    first: async () => 0,
+  });
+
+/**
+ * Returns what `flotilla ssh` enters: a machine and, on a control plane, the files of the store as they are now.
+ * @throws UsageError if it doesn't run
+ */
+export function insideMachine(site: Site, name: string): Container {
+  const machine = site.cluster.machine(name);
+  if (machine?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
+  const data = new FileTree();
+  for (const [path, text] of Object.entries(site.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
+  return machineAt(
+    site,
+    name,
+    { address: machine.facts.address, node: name, enter: atOnce },
+    new Map([[DATA, { entry: data.root, readOnly: true }]]),
+  );
+}
+
+/** Programs by which the reader's computer asks servers in the cluster. */
+export function webPrograms(site: Site): Program[] {
+  const outside = machineAt(site, "laptop", OUTSIDE);
+  return ["curl", "wget"].map((name) => ({
+    names: [name],
+    run: ({ args, input, output, errors }) => outside.start([name, ...args], { input, output, errors }),
+  }));
+}

@@ -1,0 +1,72 @@
+import { apiServerOver, editorAnswers, pageAnswers, pageCommands, speller } from "@flotilla/dashboard-server/core.ts";
+import { type Answer, NotHere } from "@flotilla/dashboard-server/http/handler.ts";
+import type { LogLine } from "@flotilla/recording";
+import { onlyAtHome } from "../nodes/actions.ts";
+import { podLines } from "../nodes/pod-log.ts";
+import { findTarget } from "../nodes/targets.ts";
+import { makeScenario } from "../scenario/make.ts";
+import { pack } from "../scenario/packed.ts";
+import { writeScenario } from "../scenario/scenario.ts";
+import { controlBackend } from "./control/backend.ts";
+import { saveSite } from "./save.ts";
+import type { Site } from "./site.ts";
+import { whyAnswer } from "./why.ts";
+
+/** What the page asks, and who answers. Most answers are those of flotillad. @param speed returns how fast time passes */
+export function answersOf(site: Site, speed: () => number): Record<string, Answer> {
+  const { clock, cluster, faults, observation, spec } = site;
+  const { live, recording } = observation;
+  const machineOf = (text: string) => {
+    const target = findTarget(cluster, live, text);
+    if (target.kind !== "machine") throw onlyAtHome("Stopping a single component");
+    return cluster.machine(target.name)!;
+  };
+  const api = apiServerOver(site.http, site.token);
+  const nothing = async () => [];
+  const nowhere = async () => "";
+  const refuse = (what: string) => async () => {
+    throw onlyAtHome(what);
+  };
+  return {
+    ...pageAnswers({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
+    ...pageCommands(
+      {
+        stop: async (target) => machineOf(target).switchOff(),
+        start: async (target) => machineOf(target).switchOn(),
+        faults,
+        act: controlBackend(site).act,
+      },
+      speller(() => "flotilla"),
+    ),
+    ...editorAnswers((work) => work(api)),
+    "GET logs": async (query) =>
+      linesOf(site, query)
+        .map(({ text }) => text)
+        .join("\n"),
+    "GET lines": async (query) => linesOf(site, query),
+    "GET why": whyAnswer(site),
+    // The page puts it into an HTML file.
+    "GET file": async () => pack(JSON.stringify(await saveSite(site, speed())), "gzip"),
+    "POST scenario": async (_query, body) => {
+      const { question } = body as { question?: string };
+      return writeScenario(await makeScenario(api, live, question));
+    },
+    "GET experiments": nothing,
+    "GET experiment": async () => ({ text: "" }),
+    "GET reports": nothing,
+    "POST experiment": refuse("An experiment"),
+  };
+}
+
+/** @throws NotHere */
+function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[] {
+  const [type, machine, component] = (query.get("key") ?? "").split("/");
+  if (type !== "process") {
+    const lines = podLines(cluster, machine!, component!, query.get("container") ?? "");
+    if (!lines) throw new NotHere(`${component} has not written a log yet`);
+    return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
+  }
+  // The members of the store log under the names of their machines.
+  const who = component === "etcd" ? machine! : `${component}-${machine}`;
+  return simulator.linesOf(who, Number(query.get("until") ?? Number.POSITIVE_INFINITY));
+}

@@ -1,0 +1,54 @@
+// Requests to an API server over REST. They pass the same code as requests from a socket (Front of the API server), which sees the two
+// pretended halves of an HTTP exchange here.
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Duplex } from "node:stream";
+import { Front } from "@flotilla/apiserver/http/front.ts";
+import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
+import type { Channel, Connection } from "@flotilla/kubectl";
+import type { RunningServer } from "../components/api-server.ts";
+import { PretendedSocket } from "../virtual/channels.ts";
+import { PretendedRequest, PretendedResponse } from "../virtual/http.ts";
+
+const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
+
+/** @param server returns the API server that gets the next request, or undefined if none runs */
+export function httpPort(server: () => RunningServer | undefined): HttpPort & Required<Connection> {
+  const fronts = new WeakMap<RunningServer, Front>();
+  const frontOf = (one: RunningServer): Front => {
+    const { clock, random, log } = one.process;
+    const front = fronts.get(one) ?? new Front({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
+    fronts.set(one, front);
+    return front;
+  };
+  return {
+    request: (request) =>
+      new Promise((resolve, reject) => {
+        const one = server();
+        if (!one) return reject(new Error("no API server runs"));
+        const incoming = new PretendedRequest(request);
+        const response = new PretendedResponse(resolve);
+        request.signal?.addEventListener("abort", () => {
+          response.destroy();
+          reject(request.signal!.reason);
+        });
+        one.process.enter(() => {
+          // The front only uses the members of these classes.
+          void frontOf(one).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
+          incoming.send();
+        });
+      }),
+    upgrade: (path, headers, protocols) =>
+      new Promise<Channel>((resolve, reject) => {
+        const one = server();
+        if (!one) return reject(new Error("no API server runs"));
+        const asking = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
+        const incoming = new PretendedRequest({ path, method: "GET", headers: { ...headers, ...asking } });
+        const socket = new PretendedSocket(protocols, resolve, reject);
+        one.process.enter(() => {
+          // As above. Only the pretended kubelet uses the socket itself.
+          void frontOf(one).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
+        });
+      }),
+    close() {},
+  };
+}

@@ -1,0 +1,21 @@
+import { saveMachines } from "../nodes/save.ts";
+import { saveFolder } from "../../../shell/src/saved-folder.ts";
+import type { SavedCluster } from "./saved.ts";
+import type { Site } from "./site.ts";
+
+/** @param speed how fast the time of the cluster passes */
+export async function saveSite(site: Site, speed: number): Promise<SavedCluster> {
+  const { clock, cluster, faults, observation, files, home } = site;
+  const active = await faults.leases.list();
+  const at = clock.now();
+  const lab = site.lab();
+  return {
+    ...{ at, speed },
+    machines: saveMachines(cluster),
+    home: saveFolder(home.root),
+    faults: active.map(({ fault, owner, expiresMs }) => ({ fault: fault!, owner, left_ms: expiresMs - at })),
+    recording: files.save(),
+    ...(lab && { lab }),
+    entries: observation.live.full(at).entries,
+  };
+}

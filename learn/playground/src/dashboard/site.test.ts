@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { entriesOf, type FromWorker, type ToWorker } from "@flotilla/recording";
+import { LoggingSimulator } from "../nodes/logs.ts";
+import { leaderOfStore } from "../nodes/targets.ts";
+import { DEPLOYMENT } from "../testing/deployment.ts";
+import { answersOf } from "./handlers.ts";
+import { serve } from "./messages.ts";
+import { Site } from "./site.ts";
+import { streamTo } from "./stream.ts";
+import { openTerminal } from "./terminal.ts";
+
+const STEP_MS = 100;
+const TERMINAL = -1;
+
+/** A cluster with a page that asks it. Time only passes while somebody waits for something. */
+function setUp() {
+  const simulator = new LoggingSimulator(1, undefined, allTurns, Date.UTC(2026, 0, 1));
+  const site = new Site(simulator);
+  const answers = new Map<number, (answer: Extract<FromWorker, { kind: "answer" }>) => void>();
+  let screen = "";
+  const sockets: Parameters<typeof serve>[0]["sockets"] = {
+    stream: (socket) => streamTo(socket, site.observation, async () => {}),
+    terminal: (socket, query) => openTerminal(site, socket, query),
+  };
+  const receive = serve({ answers: answersOf(site, () => 1), sockets }, (message) => {
+    if (message.kind === "answer") answers.get(message.id)!(message);
+    else if (message.kind === "text" && message.id === TERMINAL) screen += message.text;
+  });
+  /** Types into a terminal, and waits until it shows something. */
+  const type = async (text: string, shown: RegExp) => {
+    screen = "";
+    receive({ kind: "typed", id: TERMINAL, text });
+    await until(`${text} shows ${shown}`, () => shown.test(screen));
+  };
+  receive({ kind: "open", id: 0, path: "stream" });
+  site.start();
+  const until = async (what: string, isSo: () => boolean, limit_ms = 30_000) => {
+    for (let waited_ms = 0; !isSo(); waited_ms += STEP_MS) {
+      assert.ok(waited_ms < limit_ms, `${what}: not after ${limit_ms} ms`);
+      await simulator.run(STEP_MS, () => {});
+    }
+  };
+  const ask = async (method: string, path: string, body?: unknown) => {
+    let answer: Extract<FromWorker, { kind: "answer" }> | undefined;
+    const request: ToWorker = { kind: "request", id: answers.size + 1, method, path, ...(body ? { body: JSON.stringify(body) } : {}) };
+    answers.set(request.id, (found) => (answer = found));
+    receive(request);
+    await until(`${method} ${path} is answered`, () => answer !== undefined);
+    return {
+      status: answer!.status,
+      body: answer!.headers["content-type"] === "application/json" ? JSON.parse(answer!.text) : answer!.text,
+    };
+  };
+  const entries = <T extends Parameters<typeof entriesOf>[1]>(type: T) =>
+    [...entriesOf(site.observation.live.table, type)].map(([, entry]) => entry);
+  const ready = () => until("all nodes are ready", () => entries("machine").filter((machine) => machine.ready).length === 6);
+  return {
+    site,
+    until,
+    ask,
+    entries,
+    ready,
+    type,
+    openTerminal: () => receive({ kind: "open", id: TERMINAL, path: "terminal?columns=80&rows=24" }),
+  };
+}
+
+test("a killed leader of the store is replaced, and its member comes back", async () => {
+  const { site, until, ask, entries, ready } = setUp();
+  await ready();
+  await until(
+    "the page shows that it runs",
+    () => entries("cluster")[0]?.state === "running" && entries("cluster")[0]!.unknown.length === 0,
+  );
+  const before = leaderOfStore(site.cluster)!;
+  const { body } = await ask("POST", "act", { action: "kill", target: "etcd-leader" });
+  assert.match(body.message, new RegExp(`^killed etcd-${before} `));
+  await until("another member leads", () => ![undefined, before].includes(leaderOfStore(site.cluster)), 5000);
+  await until("all members answer", () => entries("member").every(({ role }) => role !== "unreachable"), 5000);
+});
+
+test("the page makes a Deployment, and its pods run", async () => {
+  const { until, ask, entries, ready } = setUp();
+  await ready();
+  const { body } = await ask("POST", "apply", { text: DEPLOYMENT });
+  assert.deepEqual(body, { done: { command: "kubectl apply --server-side -f FILE", message: "deployment.apps/web applied" } });
+  await until("three pods run", () => entries("pod").filter(({ status, ready }) => status === "Running" && ready).length === 3);
+  const list = await ask("GET", "list?type=v1/pods&namespace=default");
+  assert.equal(list.body.done.rows.length, 3);
+});
+
+test("while a control plane is cut off from the others, requests reach one that isn't, and the page sees what they do", async () => {
+  const { until, ask, entries, ready } = setUp();
+  await ready();
+  for (const other of ["cp2", "cp3"]) await ask("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });
+  const { body } = await ask("POST", "apply", { text: DEPLOYMENT });
+  assert.ok(body.done, JSON.stringify(body));
+  await until("the page shows the Deployment", () => entries("workload").length === 1, 10_000);
+  await until("the page knows everything", () => entries("cluster")[0]!.unknown.length === 0, 10_000);
+});
+
+test("a terminal runs kubectl", async () => {
+  const { type, openTerminal, ready } = setUp();
+  await ready();
+  openTerminal();
+  await type("kubectl get nodes\r", /worker3 +Ready +worker .*\$ $/s);
+  await type(`cat > web.yaml\r${DEPLOYMENT.replaceAll("\n", "\r")}\x04`, /\$ $/);
+  await type("kubectl apply -f web.yaml\r", /deployment\.apps\/web created\r\n.*\$ $/s);
+  await type("kubectl get pods -w\r", /web-\w+-\w+ +1\/1 +Running/);
+  await type("\x03", /\^C\r\n.*\$ $/s);
+  await type("kubectl get nothing\r", /the server doesn't have a resource type "nothing"/);
+});

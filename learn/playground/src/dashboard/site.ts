@@ -1,0 +1,133 @@
+import { type Clock, type Logger, type Random, silentLogger } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { FaultLeases, settleTarget } from "@flotilla/control";
+import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
+import { Observation } from "@flotilla/dashboard-server/core.ts";
+import { BrowserCluster } from "../nodes/cluster.ts";
+import { prepareFault } from "../nodes/faults.ts";
+import type { LoggingSimulator } from "../nodes/logs.ts";
+import { findTarget } from "../nodes/targets.ts";
+import { connectFromOutside, tokenOf } from "../components/access.ts";
+import type { RunningServer } from "../components/api-server.ts";
+import { FileTree } from "../../../shell/src/files.ts";
+import { loadFolder } from "../../../shell/src/saved-folder.ts";
+import { laptopFiles } from "../terminal/host.ts";
+import { SimProcess } from "../virtual/process.ts";
+import { createAddOns } from "./addons.ts";
+import { collectors } from "./collectors.ts";
+import { httpPort } from "./http.ts";
+import { MemoryFiles } from "./memory-files.ts";
+import { breakAgain, type SavedCluster, type SavedLab, showSaved } from "./saved.ts";
+
+const USER = "admin";
+/** Most of it is compressed to a tenth. */
+const RECORDING_BYTES_MAX = 8 * 1024 * 1024;
+const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
+
+/** The cluster together with those who observe it for the page. */
+export class Site implements AnyCluster {
+  readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
+  readonly state = { wanted: "running" } as const;
+  readonly cluster: BrowserCluster;
+  readonly observation: Observation;
+  readonly faults: { leases: FaultLeases };
+  readonly clock: Clock;
+  /** The API servers that run, by machine. */
+  readonly servers = new Map<string, RunningServer>();
+  readonly http: ReturnType<typeof httpPort>;
+  readonly token = tokenOf(USER);
+  /** The files of the reader's pretended computer. */
+  readonly home: FileTree;
+  readonly simulator: LoggingSimulator;
+  /** The recording. */
+  readonly files: MemoryFiles;
+  /** Returns the lab that is going on. Until somebody opens the labs, it is that of the saved cluster. */
+  lab: () => SavedLab | undefined;
+  private readonly client: ApiClient;
+  private readonly saved: SavedCluster | undefined;
+
+  /**
+   * @param saved an earlier cluster that goes on in this one
+   * @param pace by how much the cluster may be looked at more rarely while nothing happens
+   */
+  constructor(simulator: LoggingSimulator, saved?: SavedCluster, pace = () => 1) {
+    this.simulator = simulator;
+    this.saved = saved;
+    this.lab = () => saved?.lab;
+    this.files = new MemoryFiles(saved?.recording);
+    this.home = saved ? new FileTree(loadFolder(saved.home)) : laptopFiles(this.token);
+    this.cluster = new BrowserCluster({ simulator, serving: (machine, server) => this.serving(machine, server), saved: saved?.machines });
+    // Observes from a computer of its own, which never fails.
+    const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
+    const { clock, random } = process;
+    const ports: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
+    this.clock = clock;
+    const { servers, members } = this.cluster;
+    const planes = [...members.keys()];
+    this.client = connectFromOutside(process, { user: USER, servers }, (index) => this.isUsable(planes[index]!));
+    this.observation = new Observation({ ...ports, files: this.files.of, pace }, RECORDING_BYTES_MAX);
+    const { live } = this.observation;
+    this.faults = {
+      leases: new FaultLeases({
+        ...ports,
+        prepare: async (_id, fault) => prepareFault(this.cluster, live, fault),
+        settle: (fault) => settleTarget(fault, async (text) => findTarget(this.cluster, live, text)),
+        save() {},
+      }),
+    };
+    this.http = httpPort(() => {
+      const running = planes.filter((machine) => this.servers.get(machine)?.process.kind === "running");
+      return this.servers.get(running.find((machine) => this.isUsable(machine)) ?? running[0] ?? "");
+    });
+  }
+
+  apiClient(): ApiClient {
+    return this.client;
+  }
+
+  /** Whether the API server of a control plane can read and write. As with the load balancer of a real cluster, users only get such ones. */
+  private isUsable(machine: string): boolean {
+    return this.servers.get(machine)?.process.kind === "running" && this.cluster.reachesMajority(machine);
+  }
+
+  start(): void {
+    this.cluster.start();
+    void createAddOns(this.clock, this.client);
+    if (this.saved) showSaved(this.observation.live, this.saved);
+    this.observation.start(
+      (sources) => collectors(sources, this),
+      () => this,
+    );
+    if (this.saved) void breakAgain(this.faults.leases, this.saved, (problem) => this.simulator.note("page", problem));
+  }
+
+  /** Notes what users write, as the page shows it. The cluster's own parts are left out. */
+  private serving(machine: string, server: RunningServer): void {
+    const { live } = this.observation;
+    const handle: RunningServer["handle"] = async (call) => {
+      const begun = this.clock.now();
+      let code = 500;
+      try {
+        const reply = await server.handle(call);
+        code = "code" in reply ? reply.code : 200;
+        return reply;
+      } catch (error) {
+        code = (error as { status?: { code?: number } }).status?.code ?? code;
+        throw error;
+      } finally {
+        const { verb, resource, subresource, namespace, name } = call.info;
+        const at = this.clock.now();
+        if (WRITES.has(verb))
+          live.report({
+            ...{ type: "request", at, id: call.auditId, machine, verb, code, durationMs: at - begun },
+            user: call.user.name,
+            client: call.userAgent.split(/[/ ]/)[0]!,
+            resource: subresource ? `${resource}/${subresource}` : resource,
+            ...(namespace && { namespace }),
+            ...(name && { name }),
+          });
+      }
+    };
+    this.servers.set(machine, { ...server, handle });
+  }
+}

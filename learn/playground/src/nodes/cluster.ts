@@ -1,0 +1,253 @@
+import { SimMember } from "@flotilla/etcd/virtual/member.ts";
+import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
+import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { NodeContainers } from "../containers/node-containers.ts";
+import { PodNetwork, podsUrl } from "../network/pod-network.ts";
+import { apiServer, type RunningServer } from "../components/api-server.ts";
+import { controllerManager } from "../components/controller-manager.ts";
+import { type NameCandidate, newCandidate } from "../components/election.ts";
+import { type KubeletOptions, kubelet } from "../components/kubelet/kubelet.ts";
+import type { KubeletPort } from "../components/kubelet/port.ts";
+import { scheduler } from "../components/scheduler.ts";
+import { ServiceNetwork } from "../components/services.ts";
+import { SimulatedRuntime } from "../runtime/runtime.ts";
+import { FileTree } from "../../../shell/src/files.ts";
+import { loadFolder } from "../../../shell/src/saved-folder.ts";
+import { type Program, Machine as Supervised } from "../virtual/supervisor.ts";
+import { type Part, processPart, storePart } from "./component.ts";
+import type { SavedMachines } from "./saved.ts";
+
+export interface MachineFacts {
+  readonly name: string;
+  readonly role: "control-plane" | "worker";
+  readonly address: string;
+}
+
+/** Smaller than those of a real member, because their files are in memory, too. They still rarely work on their own files. */
+const LIMITS = { snapshotCount: 2000, logEntries_max: 1000, segment_bytes_max: 1 << 20 };
+/** The whole control plane is in the memory of one tab, three times, so it keeps less of the past than a real one. */
+const KEPT = { history_max: 200, compaction_ms: 60_000, eventTtl_seconds: 900 };
+const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+const WORKER = "node-role.kubernetes.io/worker";
+
+/** A machine, with everything that runs on it. */
+export class PretendedMachine {
+  readonly facts: MachineFacts;
+  readonly parts: Part[] = [];
+  /** The addresses of its processes, by which the network knows them. */
+  readonly urls: string[] = [];
+  readonly runtime: SimulatedRuntime;
+  /** The files of the kubelet, of pods' volumes and of hostPaths. */
+  readonly disk = new FileTree();
+  readonly containers: NodeContainers;
+  private isOn = true;
+  private isPaused = false;
+
+  constructor(facts: MachineFacts, simulator: Simulator, network: PodNetwork, subnet: string, lookUp: (name: string) => string[]) {
+    this.facts = facts;
+    this.containers = new NodeContainers({ simulator, node: facts.name, address: facts.address, disk: this.disk, network, lookUp });
+    this.runtime = new SimulatedRuntime(simulator, { node: facts.name, subnet, backend: this.containers });
+    this.urls.push(podsUrl(facts.name));
+  }
+
+  get state(): "running" | "paused" | "dead" {
+    if (!this.isOn) return "dead";
+    return this.isPaused ? "paused" : "running";
+  }
+
+  switchOff(): void {
+    this.isOn = this.isPaused = false;
+    for (const part of this.parts) part.switchOff();
+    this.runtime.powerOff();
+  }
+
+  switchOn(): void {
+    this.isOn = true;
+    for (const part of this.parts) part.switchOn();
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    for (const part of this.parts) part.pause();
+    this.containers.pause();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    for (const part of this.parts) part.resume();
+    this.containers.resume();
+  }
+}
+
+export interface ClusterPorts {
+  readonly simulator: Simulator;
+  /** Called when an API server starts. */
+  readonly serving: (machine: string, server: RunningServer) => void;
+  /** An earlier cluster that goes on in this one. */
+  readonly saved?: SavedMachines | undefined;
+}
+
+/**
+ * The other control planes start so much later than the first one, as when somebody sets up a cluster. The nodes are ready by then. All
+ * at once would need half as much processor time again until then.
+ */
+const OTHERS_MS = 300;
+/** What was paused is paused again as soon as it runs, which is looked at so often. */
+const PAUSE_AGAIN_MS = 5;
+
+/** A cluster of pretended machines. Everything of the control plane is real. */
+export class BrowserCluster {
+  readonly network: SimNetwork;
+  readonly machines: readonly PretendedMachine[];
+  /** The members of the store, by machine. */
+  readonly members = new Map<string, SimMember>();
+  /** The addresses of the API servers. */
+  readonly servers: readonly string[];
+  /** The names of the schedulers and controller managers in elections, by `component-machine`. */
+  readonly candidates = new Map<string, string>();
+  private readonly simulator: Simulator;
+  readonly pods: PodNetwork;
+  /** Stands for kube-proxy and DNS on all machines. */
+  private readonly services: Supervised;
+  private readonly kubelets = new Map<string, KubeletPort>();
+  private readonly saved: SavedMachines | undefined;
+
+  constructor({ simulator, serving, saved }: ClusterPorts, controlPlanes = 3, workers = 3) {
+    this.simulator = simulator;
+    this.saved = saved;
+    this.network = new SimNetwork(simulator);
+    const facts = [...named("cp", "control-plane", controlPlanes, 11), ...named("worker", "worker", workers, 21)];
+    this.servers = facts.filter(({ role }) => role === "control-plane").map(({ name }) => this.urlOf("kube-apiserver", name));
+    const services = new ServiceNetwork(facts, this.servers);
+    this.pods = new PodNetwork(this.network, services);
+    this.services = new Supervised(simulator, this.network, "services", services.program);
+    this.machines = facts.map(
+      (one, at) => new PretendedMachine(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)),
+    );
+    const planes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
+    this.addStore(planes);
+    for (const [at, machine] of planes.entries()) this.addControlPlane(machine, at, serving);
+    for (const [at, machine] of this.machines.entries()) this.addKubelet(machine, at);
+  }
+
+  machine(name: string): PretendedMachine | undefined {
+    return this.machines.find(({ facts }) => facts.name === name);
+  }
+
+  /** Whether a control plane reaches enough members of the store to read and write. */
+  reachesMajority(name: string): boolean {
+    const { url: own } = this.members.get(name)!;
+    const isReached = ({ url, running, isPaused }: SimMember) =>
+      running && !isPaused && (url === own || !(this.network.isCut(own, url) || this.network.isCut(url, own)));
+    return [...this.members.values()].filter(isReached).length > this.members.size / 2;
+  }
+
+  start(): void {
+    this.services.start();
+    const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
+    for (const machine of this.machines) {
+      const { name } = machine.facts;
+      for (const [path, entry] of loadFolder(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
+      if (off.includes(name)) machine.switchOff();
+      else for (const part of machine.parts) this.switchOn(part);
+      if (paused.includes(name)) machine.pause();
+      for (const part of machine.parts) if (paused.includes(name) || paused.includes(`${part.component}-${name}`)) this.pauseAgain(part);
+    }
+  }
+
+  private switchOn(part: Part): void {
+    const isFirst = part.component === "kubelet" || part.machine === this.machines[0]!.facts.name;
+    if (part.component === "etcd") return; // it starts by itself
+    if (isFirst) part.switchOn();
+    else this.simulator.after(OTHERS_MS, () => this.machine(part.machine)!.state !== "dead" && part.switchOn());
+  }
+
+  private pauseAgain(part: Part): void {
+    part.pause();
+    const isOver = part.state === "paused" || this.machine(part.machine)!.state === "dead";
+    if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(part));
+  }
+
+  /** The first process after a cluster was saved has the old name. So it still has the lease, and nobody has to wait until that expires. */
+  private candidate(component: string, machine: string): NameCandidate {
+    const key = `${component}-${machine}`;
+    let old = this.saved?.candidates[key];
+    return (random) => {
+      const name = old ?? newCandidate(machine)(random);
+      old = undefined;
+      this.candidates.set(key, name);
+      return name;
+    };
+  }
+
+  private addStore(planes: readonly PretendedMachine[]): void {
+    const { simulator, network } = this;
+    const initialCluster = planes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
+    for (const { facts, parts, urls } of planes) {
+      const { name } = facts;
+      const onWrong = (what: string) => simulator.note(name, what);
+      const member = new SimMember(simulator, network, {
+        name,
+        initialCluster,
+        state: "new",
+        rules: {},
+        plant() {},
+        onWrong,
+        limits: LIMITS,
+      });
+      member.disk.load(this.saved?.disks[name] ?? {});
+      this.members.set(name, member);
+      urls.push(member.url);
+      parts.push(storePart(name, member, simulator));
+    }
+  }
+
+  private addControlPlane(machine: PretendedMachine, at: number, serving: ClusterPorts["serving"]): void {
+    const { name, address } = machine.facts;
+    const own = rotated(this.servers, at);
+    const store = rotated([...this.members.values()], at).map(({ url }) => url);
+    const nodes = this.machines.map(({ facts }) => facts.name);
+    const onWrong = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
+    const started = (server: RunningServer) => serving(name, server);
+    this.add(
+      machine,
+      "kube-apiserver",
+      apiServer({
+        ...{ address, store, nodes, tamper() {}, onWrong, started },
+        kubelets: (one) => this.kubelets.get(one),
+        kept: KEPT,
+      }),
+    );
+    this.add(machine, "kube-controller-manager", controllerManager(own, name, this.candidate("kube-controller-manager", name)));
+    this.add(machine, "kube-scheduler", scheduler(own, name, this.candidate("kube-scheduler", name)));
+  }
+
+  private addKubelet(machine: PretendedMachine, at: number): void {
+    const { facts, runtime, containers } = machine;
+    const { name, address, role } = facts;
+    const config: KubeletOptions["config"] =
+      role === "worker"
+        ? { nodeLabels: { [WORKER]: "" } }
+        : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
+    const listens = (port: KubeletPort) => void this.kubelets.set(address, port);
+    const programs = { containers, network: this.pods, listens };
+    this.add(machine, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));
+  }
+
+  private add(machine: PretendedMachine, component: string, program: Program): void {
+    const { name } = machine.facts;
+    const process = new Supervised(this.simulator, this.network, `${component}-${name}`, program);
+    machine.urls.push(process.url);
+    machine.parts.push(processPart({ machine: name, component }, process));
+  }
+
+  private urlOf(component: string, machine: string): string {
+    return `http://${component}-${machine}:6444`;
+  }
+}
+
+const named = (prefix: string, role: MachineFacts["role"], count: number, octet: number): MachineFacts[] =>
+  Array.from({ length: count }, (_, at) => ({ name: `${prefix}${at + 1}`, role, address: `172.30.0.${octet + at}` }));
+
+/** Different components prefer different servers. */
+const rotated = <T>(list: readonly T[], by: number): T[] => list.map((_, at) => list[(at + by) % list.length]!);

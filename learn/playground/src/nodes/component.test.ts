@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { SimMember } from "@flotilla/etcd/virtual/member.ts";
+import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
+import { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { POLL_INTERVAL_MS, storePart } from "./component.ts";
+
+const NAMES = ["cp1", "cp2", "cp3"];
+
+// With these seeds, a leader that restarts at once wins the election again.
+for (const seed of [3, 10, 13]) {
+  test(`a leader that is killed just before the supervisor polls returns as a follower, seed ${seed}`, async () => {
+    const simulator = new Simulator(seed);
+    const network = new SimNetwork(simulator);
+    const initialCluster = NAMES.map((name) => `${name}=http://${name}:2380`).join(",");
+    const options = { initialCluster, state: "new", rules: {}, plant() {}, onWrong: assert.fail } as const;
+    const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
+    const parts = members.map((member) => storePart(member.name, member, simulator));
+    const leader = () => members.findIndex((member) => member.running && member.node?.status().leader === member.id);
+    await simulator.run(3 * POLL_INTERVAL_MS - 0.01, () => {});
+    const killed = leader();
+    assert.notEqual(killed, -1);
+    parts[killed]!.kill();
+    await simulator.run(POLL_INTERVAL_MS, () => {});
+    assert.ok(![-1, killed].includes(leader()), "another member leads before the killed one restarts");
+    assert.equal(parts[killed]!.state, "exited");
+    await simulator.run(3000, () => {});
+    assert.deepEqual([parts[killed]!.state, parts[killed]!.starts], ["running", 2]);
+    assert.ok(![-1, killed].includes(leader()), `${NAMES[killed]} was killed, and ${NAMES[leader()]} leads`);
+  });
+}

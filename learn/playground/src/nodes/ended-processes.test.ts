@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { openCluster } from "../dashboard/open.ts";
+
+/** By then, all timers and connections of a process that has ended are gone. */
+const OVER_MS = 20_000;
+
+setFlagsFromString("--expose-gc");
+const collectGarbage = runInNewContext("gc") as () => void;
+
+test("processes that have ended leave nothing in memory", async () => {
+  const { simulator, site } = openCluster({ scenario: {}, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
+  const { cluster } = site;
+  await simulator.run(5000, () => {});
+  const ended = new Map<string, WeakRef<object>>();
+  for (const [machine, member] of cluster.members) {
+    ended.set(`store on ${machine}`, new WeakRef(member.running!));
+    ended.set(`API server on ${machine}`, new WeakRef(site.servers.get(machine)!.process));
+  }
+  // One after the other, so that each has known some that ended before it.
+  for (const machine of cluster.machines)
+    for (const part of machine.parts) {
+      part.kill();
+      await simulator.run(1000, () => {});
+    }
+  await simulator.run(OVER_MS, () => {});
+  collectGarbage();
+  assert.deepEqual(
+    [...ended].filter(([, process]) => process.deref()).map(([name]) => name),
+    [],
+  );
+});

@@ -1,0 +1,16 @@
+import { saveFolder } from "../../../shell/src/saved-folder.ts";
+import type { BrowserCluster } from "./cluster.ts";
+import type { SavedMachines } from "./saved.ts";
+
+export function saveMachines({ machines, members, candidates }: BrowserCluster): SavedMachines {
+  return {
+    disks: Object.fromEntries([...members].map(([machine, { disk }]) => [machine, disk.save()])),
+    candidates: Object.fromEntries(candidates),
+    off: machines.filter(({ state }) => state === "dead").map(({ facts }) => facts.name),
+    paused: machines.flatMap(({ facts, state, parts }) => {
+      if (state === "paused") return facts.name;
+      return parts.filter((part) => part.state === "paused").map(({ component }) => `${component}-${facts.name}`);
+    }),
+    nodeDisks: Object.fromEntries(machines.map(({ facts, disk }) => [facts.name, saveFolder(disk.root)])),
+  };
+}

@@ -1,0 +1,38 @@
+import { resolveTarget, type Target } from "@flotilla/control";
+import type { LiveTable } from "@flotilla/recording";
+import type { BrowserCluster } from "./cluster.ts";
+import type { Part } from "./component.ts";
+
+/** Everything that runs, as `flotilla status` names it. A pretended process has the number of its start in place of a real one's. */
+export const statusOf = ({ machine, component, state, starts }: Part, at: number) => ({
+  ...{ machine, component, state },
+  name: `${component}-${machine}`,
+  pid: 100 * (at + 1) + starts,
+  restarts: Math.max(0, starts - 1),
+});
+
+export type Status = ReturnType<typeof statusOf>;
+
+export const partsOf = ({ machines }: BrowserCluster): Part[] => machines.flatMap(({ parts }) => parts);
+
+export function leaderOfStore({ members }: BrowserCluster): string | undefined {
+  const leading = [...members].filter(([, { node, isPaused }]) => !isPaused && node?.status().role === "leader");
+  return leading.sort(([, a], [, b]) => b.node!.status().term - a.node!.status().term)[0]?.[0];
+}
+
+/** Finds what somebody means by `etcd@cp1`, `worker1` or `etcd-leader`. */
+export function findTarget(cluster: BrowserCluster, live: LiveTable, text: string): Target<Status> {
+  const etcd = leaderOfStore(cluster);
+  const scheduler = live.get("leader/kube-scheduler")?.machine;
+  const manager = live.get("leader/kube-controller-manager")?.machine;
+  return resolveTarget(
+    text,
+    cluster.machines.map(({ facts }) => facts.name),
+    partsOf(cluster).map(statusOf),
+    {
+      ...(etcd && { etcd }),
+      ...(scheduler && { "kube-scheduler": scheduler }),
+      ...(manager && { "kube-controller-manager": manager }),
+    },
+  );
+}

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { Tempo } from "./pacer.ts";
+
+interface Given {
+  /** How long the browser is busy with each 100 ms of the cluster. */
+  busy_ms?: number;
+  /** Called after five seconds. */
+  change?: (tempo: Tempo) => void;
+}
+
+/** Lets time pass in a cluster for ten seconds. */
+async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Given = {}): Promise<{ passed_ms: number; tempo: Tempo }> {
+  const simulator = new Simulator(1);
+  const stop = new AbortController();
+  let real_ms = 0;
+  const tempo = new Tempo(simulator, {
+    now_ms: () => real_ms,
+    async pause(ms) {
+      if (real_ms < 5000 && real_ms + ms >= 5000) change(tempo);
+      real_ms += ms;
+      if (real_ms >= 10_000) stop.abort();
+    },
+  });
+  const work = () => {
+    real_ms += busy_ms;
+    simulator.after(100, work);
+  };
+  if (busy_ms > 0) work();
+  tempo.speed = speed;
+  await tempo.run(stop.signal);
+  return { passed_ms: simulator.now_ms, tempo };
+}
+
+/** The first moments of a new cluster pass quickly at any speed. */
+const START_MS = 400;
+
+test("time passes as fast as somebody chooses", async () => {
+  for (const speed of [0.1, 1, 100]) {
+    const ratio = ((await tenSeconds(speed)).passed_ms - START_MS) / (10_000 * speed);
+    assert.ok(ratio > 0.97 && ratio <= 1.01, `${ratio} at ${speed}×`);
+  }
+  const { passed_ms: slowed } = await tenSeconds(10, { change: (tempo) => (tempo.speed = 0.1) });
+  assert.ok(slowed > 50_000 && slowed < 51_500, `${slowed}`);
+});
+
+test("time stands still while nobody sees the cluster", async () => {
+  const { passed_ms: until } = await tenSeconds(1, { change: (tempo) => (tempo.isStopped = true) });
+  assert.ok(until > 5000 && until < 5500, `${until}`);
+});
+
+test("the speed that is reached is known, and a busy browser is only slower", async () => {
+  // Each second in the cluster takes the browser 100 ms, so it can't be faster than 10 times.
+  const { tempo } = await tenSeconds(100, { busy_ms: 10 });
+  assert.ok(tempo.reached > 9 && tempo.reached <= 10.5, `${tempo.reached}`);
+  tempo.speed = 2;
+  assert.equal(tempo.reached, 2, "it isn't measured yet");
+});

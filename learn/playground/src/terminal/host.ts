@@ -1,0 +1,55 @@
+import type { Clock, Random } from "@flotilla/base";
+import type { Connection } from "@flotilla/kubectl";
+import { FileTree } from "../../../shell/src/files.ts";
+import { Process, Processes, type Program, type Streams, type System } from "../../../shell/src/process.ts";
+import { PROGRAMS } from "../../../shell/src/programs/index.ts";
+import { KUBECONFIG, type KubectlPorts, kubectlProgram } from "./kubectl.ts";
+
+export interface LaptopPorts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly connection: Connection;
+  /** Its files. All terminals have the same. */
+  readonly files: FileTree;
+  readonly terminal?: KubectlPorts["terminal"];
+  readonly forward?: KubectlPorts["forward"];
+  /** Programs besides kubectl and those of every shell. */
+  readonly programs?: readonly Program[];
+}
+
+const HOME = "/root";
+const NAME = "in-your-browser";
+
+/** The first files of the reader's own computer. @param token the administrator's */
+export function laptopFiles(token: string): FileTree {
+  const files = new FileTree();
+  for (const folder of ["/tmp", HOME, `${HOME}/.kube`]) files.folder(folder);
+  const config = {
+    apiVersion: "v1",
+    kind: "Config",
+    clusters: [{ name: NAME, cluster: { server: `https://${NAME}:6443` } }],
+    users: [{ name: "admin", user: { token } }],
+    contexts: [{ name: NAME, context: { cluster: NAME, user: "admin" } }],
+    "current-context": NAME,
+  };
+  files.write(KUBECONFIG, `${JSON.stringify(config, null, 2)}\n`);
+  return files;
+}
+
+/** The reader's own computer, as far as there is one in a web page: a shell with kubectl, whose files are in memory. */
+export function laptop({ clock, random, connection, files, terminal, forward, programs = [] }: LaptopPorts): System {
+  const ownKubectl = kubectlProgram({ clock, random, connection, ...(terminal && { terminal }), ...(forward && { forward }) });
+  const all = [ownKubectl, ...programs, ...PROGRAMS];
+  const program = (name: string) => all.find(({ names }) => names.includes(name.replace(/^\/(usr\/)?bin\//, "")));
+  return { clock, random, hostname: "laptop", files, processes: new Processes(), program };
+}
+
+/** Starts a shell on the reader's computer. */
+export const loginOn = (system: System, streams: Streams): Process =>
+  new Process({
+    ...{ system, ...streams, words: ["sh"], folder: HOME },
+    variables: new Map([
+      ["HOME", HOME],
+      ["PATH", "/usr/bin:/bin"],
+    ]),
+  });

@@ -1,0 +1,91 @@
+import { parseScript } from "../script/parse.ts";
+import { Exit } from "../script/session.ts";
+import type { Shell } from "../script/shell.ts";
+import { ScriptError } from "../script/syntax.ts";
+import { Input } from "../streams.ts";
+import { keysOf, LineEditor } from "./line-editor.ts";
+import { LineInput } from "./line-input.ts";
+
+const MORE = "> ";
+
+export interface InteractiveOptions {
+  readonly shell: Shell;
+  prompt(): string;
+  show(text: string): void;
+  /** Called when the user leaves the shell. */
+  left(code: number): void;
+}
+
+/** A shell into which somebody types. */
+export class InteractiveShell {
+  private readonly options: InteractiveOptions;
+  private readonly editor: LineEditor;
+  /** Gets what is typed while a command runs. */
+  private foreground: LineInput | undefined;
+  /** The lines of a command that isn't complete yet. */
+  private begun = "";
+
+  constructor(options: InteractiveOptions) {
+    this.options = options;
+    this.editor = new LineEditor(options.show);
+  }
+
+  begin(): void {
+    this.editor.begin(this.options.prompt());
+  }
+
+  type(text: string): void {
+    for (const key of keysOf(text)) this.take(key);
+  }
+
+  /** Lets the command that runs get each key as it is. Returns a function that ends this. */
+  takeKeys(): () => void {
+    return this.foreground?.takeKeys() ?? (() => {});
+  }
+
+  private take(key: string): void {
+    if (this.foreground) return this.foreground.take(key);
+    if (key === "\x04" && this.editor.isEmpty) {
+      this.options.show("\r\n");
+      return this.options.left(this.options.shell.status);
+    }
+    if (key === "\x03") {
+      this.options.show("^C\r\n");
+      this.begun = "";
+      return this.begin();
+    }
+    const line = this.editor.take(key);
+    if (line !== undefined) this.enter(this.begun + line);
+  }
+
+  private enter(text: string): void {
+    try {
+      parseScript(text);
+    } catch (error) {
+      if (error instanceof ScriptError && error.isUnfinished) {
+        this.begun = `${text}\n`;
+        return this.editor.begin(MORE);
+      }
+    }
+    this.begun = "";
+    void this.run(text);
+  }
+
+  private async run(text: string): Promise<void> {
+    const { shell, show, left } = this.options;
+    const foreground = new LineInput(show, () => shell.interrupt());
+    this.foreground = foreground;
+    const { output, errors } = shell.process;
+    try {
+      await shell.runLine(text, { input: new Input(foreground), output, errors });
+    } catch (error) {
+      if (error instanceof Exit) return left(error.code);
+      throw error;
+    } finally {
+      this.foreground = undefined;
+    }
+    this.begin();
+    // What nobody has read is for the next command, as when several lines are pasted.
+    this.type(foreground.rest());
+  }
+}
