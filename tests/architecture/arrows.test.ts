@@ -27,6 +27,7 @@ const ARROWS: Record<string, string[]> = {
   "learn/recording": ["base"],
   "learn/explain": ["base", "api"],
   "learn/kubectl": ["base", "api", "client"],
+  "learn/shell": ["base", "kubectl"],
   "learn/labs": ["base", "api", "cel"],
   "packages/testcontainers": [],
   "services/etcd": ["base", "raft", "mvcc", "rpc", "process"],
@@ -93,6 +94,7 @@ const ARROWS: Record<string, string[]> = {
     "cluster-spec",
     "control",
     "dashboard-server",
+    "shell",
   ],
   "learn/dashboard": ["base", "api", "labs", "recording"],
 };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BINDINGS } from "@flotilla/apiserver/bootstrap/policy.ts";
+import { BINDINGS } from "@flotilla/apiserver/bootstrap-policy";
 import { permissions } from "@flotilla/cluster-spec/addons/index.ts";
-import { CONTROLLERS } from "@flotilla/controller-manager/controllers.ts";
+import { CONTROLLERS } from "@flotilla/controller-manager";
 
 test("the service account of each controller has a role, either upstream's or one of our add-ons", () => {
   const bindings = [...BINDINGS, ...permissions()] as { subjects?: { kind: string; name: string }[] }[];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { allSources, ROOT } from "./sources.ts";
+import { allSources, ROOT, WORKSPACES } from "./sources.ts";
 
 /**
  * The exports in a package's package.json are what others may rely on. Everything else can change without looking at other rooms. So no
@@ -17,4 +17,14 @@ test("packages export only files that somebody imports", () => {
     return specifiers.filter((specifier) => !texts.some((text) => text.includes(`"${specifier}"`)));
   });
   assert.deepEqual(unused, [], "nobody imports these exports");
+});
+
+test("services and the learning tools have named entry points", () => {
+  const open = WORKSPACES.filter(({ directory, manifest }) => {
+    return /^(services|learn)\//.test(directory) && Object.keys(manifest.exports ?? {}).some((path) => path.includes("*"));
+  });
+  assert.deepEqual(
+    open.map(({ directory }) => directory),
+    [],
+  );
 });

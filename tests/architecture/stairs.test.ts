@@ -8,7 +8,7 @@ import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
  * docs/design/api-server.md shows the path of a request through them. New folders must be added here.
  */
 const API_SERVER: readonly string[][] = [
-  ["main.ts", "index.ts"],
+  ["main.ts", "index.ts", "embedded.ts"],
   ["assemble.ts"],
   ["core.ts"],
   ["controllers.ts", "definitions.ts"],

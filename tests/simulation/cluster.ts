@@ -1,14 +1,15 @@
-import type { Call } from "@flotilla/apiserver/request/call.ts";
-import { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import { apiServer } from "@flotilla/playground/components/api-server.ts";
-import { controllerManager } from "@flotilla/playground/components/controller-manager.ts";
-import { kubelet } from "@flotilla/playground/components/kubelet/kubelet.ts";
-import { scheduler } from "@flotilla/playground/components/scheduler.ts";
-import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
-import { type ContainerObserver, SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import { Machine } from "@flotilla/playground/virtual/supervisor.ts";
+import type { Call } from "@flotilla/apiserver/embedded";
+import { SimMember, SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
+import {
+  apiServer,
+  type ContainerObserver,
+  controllerManager,
+  hollowContainers,
+  kubelet,
+  Machine,
+  SimulatedRuntime,
+  scheduler,
+} from "@flotilla/playground/simulation";
 import type { PlantedBug } from "./plants.ts";
 
 export interface ClusterOptions {

@@ -1,8 +1,5 @@
-import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import { QUIET, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import type { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import type { Machine } from "@flotilla/playground/virtual/supervisor.ts";
+import { QUIET, type SimMember, type SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
+import type { Machine, SimulatedRuntime } from "@flotilla/playground/simulation";
 
 /** What can be broken. */
 export interface Targets {

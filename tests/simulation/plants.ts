@@ -1,5 +1,5 @@
-import type { Call } from "@flotilla/apiserver/request/call.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Call } from "@flotilla/apiserver/embedded";
+import type { Simulator } from "@flotilla/etcd/virtual";
 
 export interface PlantedBug {
   /** Changes a request before an API server handles it. */

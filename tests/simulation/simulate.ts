@@ -1,6 +1,5 @@
-import { allTurns, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import { connect } from "@flotilla/playground/components/access.ts";
-import { SimProcess } from "@flotilla/playground/virtual/process.ts";
+import { allTurns, Simulator } from "@flotilla/etcd/virtual";
+import { connect, SimProcess } from "@flotilla/playground/simulation";
 import { Violation } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
 import { unfinished } from "./checks/converged.ts";

@@ -1,16 +1,16 @@
 // Runs a cluster in a Web Worker, in real time, and talks with the page that shows it.
 import type { Begin, FromWorker, ToWorker } from "@flotilla/recording";
-import { browserKeeper, type DatabaseFactory } from "./labs/indexeddb-storage.ts";
-import type { LabFiles } from "./labs/classroom.ts";
-import { labsOf } from "./labs/open-labs.ts";
 import { serve } from "./dashboard/messages.ts";
 import { type Opened, openCluster } from "./dashboard/open.ts";
 import type { SavedCluster } from "./dashboard/saved.ts";
 import { streamTo } from "./dashboard/stream.ts";
 import { openTerminal } from "./dashboard/terminal.ts";
+import type { LabFiles } from "./labs/classroom.ts";
+import { browserKeeper, type DatabaseFactory } from "./labs/indexeddb-storage.ts";
+import { labsOf } from "./labs/open-labs.ts";
+import { Tempo } from "./pacer.ts";
 import { unpack } from "./scenario/packed.ts";
 import { readScenario, type Scenario } from "./scenario/scenario.ts";
-import { Tempo } from "./pacer.ts";
 
 /** How often the page is told what time it is in the cluster. */
 const TIME_MS = 250;

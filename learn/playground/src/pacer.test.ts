@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { Simulator } from "@flotilla/etcd/virtual";
 import { Tempo } from "./pacer.ts";
 
 interface Given {

@@ -1,4 +1,4 @@
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 
 /** Virtual time passes in steps of this length. Between them, it is checked how late it is. */
 const STEP_MS = 20;

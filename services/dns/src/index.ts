@@ -1,1 +1,4 @@
 export * from "./assemble.ts";
+export { createMetrics } from "./metrics.ts";
+export { listen } from "./server.ts";
+export { createExchange } from "./upstream.ts";

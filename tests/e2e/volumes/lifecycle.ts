@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { skipReason } from "@flotilla/cri/testing/runtime.ts";
-import { startCsiDriver } from "@flotilla/kubelet/testing/csi-driver.ts";
+import { startCsiDriver } from "@flotilla/kubelet/testing";
 import { mountsIn } from "@flotilla/process/mount-table.ts";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";

@@ -3,11 +3,8 @@ import { EndpointSlices, Namespaces, Services } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { createDns } from "@flotilla/dns/assemble.ts";
-import { clusterInformers } from "@flotilla/dns/cluster-facts.ts";
-import { createMetrics } from "@flotilla/dns/metrics.ts";
-import { listen } from "@flotilla/dns/server.ts";
-import { createExchange } from "@flotilla/dns/upstream.ts";
+import { createDns, createExchange, createMetrics, listen } from "@flotilla/dns";
+import { clusterInformers } from "@flotilla/dns/cluster-zone";
 import { systemClock } from "@flotilla/process";
 
 const api = new FakeApiClient(systemClock);

@@ -1,13 +1,6 @@
 // Starts the proxy for Ingresses without an API server, with one route from the command line.
 import { silentLogger } from "@flotilla/base";
-import { Balancer } from "@flotilla/ingress/proxy/balancer.ts";
-import { Forwarder } from "@flotilla/ingress/proxy/forwarder.ts";
-import { createHandler } from "@flotilla/ingress/proxy/handler.ts";
-import { createHttp1 } from "@flotilla/ingress/proxy/http1.ts";
-import { createHttp2 } from "@flotilla/ingress/proxy/http2.ts";
-import { Ports } from "@flotilla/ingress/proxy/ports.ts";
-import { HostTable } from "@flotilla/ingress/routing/hosts.ts";
-import type { Route } from "@flotilla/ingress/routing/route.ts";
+import { Balancer, createHandler, createHttp1, createHttp2, Forwarder, HostTable, Ports, type Route } from "@flotilla/ingress/proxy";
 import { systemClock, systemRandom } from "@flotilla/process";
 
 const [port, backend] = process.argv.slice(2) as [string, string];

@@ -1,5 +1,5 @@
 import type { Job, Pod } from "@flotilla/api";
-import { TRACKING_FINALIZER } from "@flotilla/controller-manager/job/pods.ts";
+import { TRACKING_FINALIZER } from "@flotilla/controller-manager";
 import { type ObjectHistory, objectOf } from "../world/object-history.ts";
 
 /**

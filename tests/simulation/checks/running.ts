@@ -1,4 +1,4 @@
-import type { ContainerObserver, PodIdentity } from "@flotilla/playground/runtime/runtime.ts";
+import type { ContainerObserver, PodIdentity } from "@flotilla/playground/simulation";
 
 interface Place {
   readonly node: string;

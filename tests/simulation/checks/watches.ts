@@ -1,6 +1,6 @@
 import { type Pod, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 import type { ObjectHistory } from "../world/object-history.ts";
 
 interface Seen {

@@ -1,6 +1,6 @@
 import { type ApiError, type KubeObject, Nodes, Pods, type ResourceType } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 import { NAMESPACE } from "./templates.ts";
 import { WORKLOADS } from "./workloads.ts";
 

@@ -1,5 +1,5 @@
 import { Deployments, Jobs, type KubeObject, Pods, type ResourceType, Services, StatefulSets } from "@flotilla/api";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 import { deployment, job, pod, service, statefulSet } from "./templates.ts";
 
 interface Kind {

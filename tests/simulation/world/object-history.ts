@@ -1,8 +1,7 @@
 import type { KubeObject } from "@flotilla/api";
 import type { WatchedEvent } from "@flotilla/checkers";
-import { Oracle } from "@flotilla/etcd/simulation/oracle.ts";
-import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { Oracle } from "@flotilla/etcd/oracle";
+import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 
 const REGISTRY = "/registry/";
 /** Changes of these kinds are shown in the trace. */

@@ -1,15 +1,16 @@
 import { createServer, type Server } from "node:http";
-import { Front } from "@flotilla/apiserver/http/front.ts";
-import { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import { allTurns, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
-import { apiServer } from "@flotilla/playground/components/api-server.ts";
-import { controllerManager } from "@flotilla/playground/components/controller-manager.ts";
-import { kubelet } from "@flotilla/playground/components/kubelet/kubelet.ts";
-import { scheduler } from "@flotilla/playground/components/scheduler.ts";
-import { hollowContainers } from "@flotilla/playground/runtime/hollow.ts";
-import { SimulatedRuntime } from "@flotilla/playground/runtime/runtime.ts";
-import { Machine, type Program } from "@flotilla/playground/virtual/supervisor.ts";
+import { Front } from "@flotilla/apiserver/embedded";
+import { allTurns, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
+import {
+  apiServer,
+  controllerManager,
+  hollowContainers,
+  kubelet,
+  Machine,
+  type Program,
+  SimulatedRuntime,
+  scheduler,
+} from "@flotilla/playground/simulation";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
 /** How much virtual time passes between two looks at the commands. */

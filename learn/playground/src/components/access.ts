@@ -1,6 +1,6 @@
 import { type ApiClient, type ClientConfig, createClient } from "@flotilla/client";
 import { Servers } from "@flotilla/client/grpc/servers.ts";
-import { CONTROLLERS } from "@flotilla/controller-manager/controllers.ts";
+import { CONTROLLERS } from "@flotilla/controller-manager";
 import type { SimProcess } from "../virtual/process.ts";
 
 /** The users of the cluster and their groups. Each has its own name as its token. */

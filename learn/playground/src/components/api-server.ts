@@ -1,13 +1,9 @@
 import type { Config } from "@flotilla/apiserver";
-import { createCore } from "@flotilla/apiserver/core.ts";
-import { grpcApi } from "@flotilla/apiserver/grpc/server.ts";
-import type { RequestMetrics } from "@flotilla/apiserver/http/metrics.ts";
-import type { Call } from "@flotilla/apiserver/request/call.ts";
-import type { Reply } from "@flotilla/apiserver/request/reply.ts";
+import { type Call, createCore, grpcApi, type Reply, type RequestMetrics } from "@flotilla/apiserver/embedded";
 import { parseCidr } from "@flotilla/base";
 import { ZPages } from "@flotilla/process";
-import type { Program } from "../virtual/supervisor.ts";
 import type { SimProcess } from "../virtual/process.ts";
+import type { Program } from "../virtual/supervisor.ts";
 import { tokensOf } from "./access.ts";
 import type { KubeletPorts } from "./kubelet/port.ts";
 import { PretendedKubelets } from "./kubelet-client.ts";

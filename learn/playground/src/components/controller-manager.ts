@@ -1,5 +1,4 @@
-import { createControllerManager } from "@flotilla/controller-manager/assemble.ts";
-import { defaultConfig } from "@flotilla/controller-manager/config.ts";
+import { createControllerManager, defaultConfig } from "@flotilla/controller-manager";
 import type { Program } from "../virtual/supervisor.ts";
 import { connect, connectAccounts } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";

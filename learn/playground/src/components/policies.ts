@@ -1,9 +1,7 @@
 import { Namespaces, NetworkPolicies, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { createInformerFactory } from "@flotilla/client";
-import { factsOf, namespaceLabels } from "@flotilla/kube-proxy/network-policy/inputs.ts";
-import { PolicyModel } from "@flotilla/kube-proxy/network-policy/model.ts";
-import { parsePolicy } from "@flotilla/kube-proxy/network-policy/policy.ts";
+import { factsOf, namespaceLabels, PolicyModel, parsePolicy } from "@flotilla/kube-proxy/network-policy";
 import type { SimProcess } from "../virtual/process.ts";
 
 /** Judges connections between pods by the cluster's NetworkPolicies, as kube-proxy does. */

@@ -1,7 +1,5 @@
 import { createEventRecorder, createInformerFactory, LeaderElector } from "@flotilla/client";
-import { createScheduler } from "@flotilla/scheduler/assemble.ts";
-import { plainProfile } from "@flotilla/scheduler/configuration/read.ts";
-import { DEFAULT_PLUGINS } from "@flotilla/scheduler/plugins/index.ts";
+import { createScheduler, DEFAULT_PLUGINS, plainProfile } from "@flotilla/scheduler";
 import type { Program } from "../virtual/supervisor.ts";
 import { connect } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";

@@ -1,9 +1,7 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { createInformerFactory } from "@flotilla/client";
-import { clusterInformers, createClusterFacts } from "@flotilla/dns/cluster-facts.ts";
-import type { ClusterFacts } from "@flotilla/dns/facts.ts";
-import { answerZone } from "@flotilla/dns/zone.ts";
-import { type NodeFacts, planRules } from "@flotilla/kube-proxy/rules.ts";
+import { answerZone, type ClusterFacts, clusterInformers, createClusterFacts } from "@flotilla/dns/cluster-zone";
+import { type NodeFacts, planRules } from "@flotilla/kube-proxy/rules";
 import { DOMAIN } from "../network/names.ts";
 import type { Place, ServiceRoutes } from "../network/pod-network.ts";
 import type { Program } from "../virtual/supervisor.ts";

@@ -1,9 +1,18 @@
 import type { Clock, Random } from "@flotilla/base";
+import {
+  absolute,
+  File,
+  FileTree,
+  type Mount,
+  PROGRAMS,
+  Process,
+  Processes,
+  type Program,
+  type Streams,
+  type System,
+} from "@flotilla/shell";
 import { type HttpAnswer, type HttpRequest, NetworkError, type Place, type PodNetwork, type Server } from "../network/pod-network.ts";
 import type { Exit } from "../runtime/backend.ts";
-import { absolute, File, FileTree, type Mount } from "../../../shell/src/files.ts";
-import { Process, Processes, type Program, type Streams, type System } from "../../../shell/src/process.ts";
-import { PROGRAMS } from "../../../shell/src/programs/index.ts";
 import type { Image, Inside } from "./image.ts";
 import { ContainerLog } from "./log.ts";
 import { CONTAINER_PROGRAMS } from "./programs/index.ts";

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
-import { LoggingSimulator } from "../nodes/logs.ts";
+import { allTurns } from "@flotilla/etcd/virtual";
+import { Input, type Process, type System, shellOf } from "@flotilla/shell";
 import { forwardFrom } from "../dashboard/control/forward.ts";
 import { webPrograms } from "../dashboard/control/node-shell.ts";
 import { Site } from "../dashboard/site.ts";
-import type { Process, System } from "../../../shell/src/process.ts";
-import { shellOf } from "../../../shell/src/programs/index.ts";
-import { Input } from "../../../shell/src/streams.ts";
+import { LoggingSimulator } from "../nodes/logs.ts";
 import { laptop, loginOn } from "../terminal/host.ts";
 
 /** One cluster for all tests, whose time only passes while a command runs. */

@@ -1,6 +1,5 @@
 import type { Queue } from "@flotilla/base";
-import type { Process } from "../../../shell/src/process.ts";
-import { Input } from "../../../shell/src/streams.ts";
+import { Input, type Process } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 import { inTerminal } from "./terminal-session.ts";
 

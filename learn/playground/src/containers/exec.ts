@@ -1,7 +1,6 @@
 import { Queue } from "@flotilla/base";
+import { Input, type Process } from "@flotilla/shell";
 import type { CommandClient } from "@flotilla/streaming";
-import type { Process } from "../../../shell/src/process.ts";
-import { Input } from "../../../shell/src/streams.ts";
 import type { Container } from "./container.ts";
 import type { NodeContainers } from "./node-containers.ts";
 import { inTerminal } from "./terminal-session.ts";

@@ -1,7 +1,7 @@
-import type { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
+import type { SimNetwork } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
+import type { Process, Program } from "@flotilla/shell";
 import type { HttpAnswer, HttpRequest, Server } from "../network/pod-network.ts";
-import type { Process, Program } from "../../../shell/src/process.ts";
 
 /** What programs in a container can do besides what those of every machine can. */
 export interface Inside {

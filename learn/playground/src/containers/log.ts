@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
-import type { LogFile, LogSource } from "@flotilla/kubelet/core.ts";
-import type { Output } from "../../../shell/src/streams.ts";
+import type { LogFile, LogSource } from "@flotilla/kubelet/core";
+import type { Output } from "@flotilla/shell";
 
 /** A new file begins when the log has become so large, as in a real cluster. There the limit is 10 MiB. */
 const BYTES_MAX = 512 * 1024;

@@ -1,13 +1,10 @@
 import { type Clock, Queue, type Random, raceAbort, withTimeout } from "@flotilla/base";
-import { Gate } from "@flotilla/etcd/virtual/gate.ts";
-import { type Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
+import { Gate, type Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, ExecSyncResponse, type PodSandboxConfig } from "@flotilla/rpc/cri";
+import { type FileTree, Input, type Mount, type Process } from "@flotilla/shell";
 import type { Place, PodNetwork } from "../network/pod-network.ts";
 import type { ContainerBackend, ContainerSpec, Exit, Task } from "../runtime/backend.ts";
-import type { FileTree, Mount } from "../../../shell/src/files.ts";
-import type { Process } from "../../../shell/src/process.ts";
-import { Input } from "../../../shell/src/streams.ts";
 import { Container } from "./container.ts";
 import { plainly, withTerminal } from "./entrypoint.ts";
 import { imageOf } from "./images/index.ts";
@@ -149,9 +146,7 @@ export class NodeContainers implements ContainerBackend {
       process = started;
     });
     try {
-      const exitCode = await (timeout_s > 0
-        ? withTimeout(this.clock, timeout_s * 1000, (signal) => raceAbort(signal, exited))
-        : exited);
+      const exitCode = await (timeout_s > 0 ? withTimeout(this.clock, timeout_s * 1000, (signal) => raceAbort(signal, exited)) : exited);
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
     } catch (error) {
       if ((error as Error).name !== "TimeoutError") throw error;

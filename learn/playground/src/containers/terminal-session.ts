@@ -1,9 +1,4 @@
-import type { Process } from "../../../shell/src/process.ts";
-import { shellOf } from "../../../shell/src/programs/index.ts";
-import { Input, type Output } from "../../../shell/src/streams.ts";
-import { InteractiveShell } from "../../../shell/src/terminal/interactive-shell.ts";
-import { keysOf } from "../../../shell/src/terminal/line-editor.ts";
-import { LineInput } from "../../../shell/src/terminal/line-input.ts";
+import { Input, InteractiveShell, keysOf, LineInput, type Output, type Process, shellOf } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 
 const SHELLS = /^(\/bin\/)?(sh|bash|ash)$/;

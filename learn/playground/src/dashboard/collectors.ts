@@ -11,8 +11,8 @@ import {
   writeProbe,
 } from "@flotilla/dashboard-server/core.ts";
 import type { Key, MachineEntry, MemberEntry } from "@flotilla/recording";
-import { partsOf, statusOf } from "../nodes/targets.ts";
 import type { RunningServer } from "../components/api-server.ts";
+import { partsOf, statusOf } from "../nodes/targets.ts";
 import type { Site } from "./site.ts";
 
 /** Observes the cluster for the page. The machines are looked at directly, and everything else as in a cluster of real ones. */

@@ -2,7 +2,7 @@
 // pretended halves of an HTTP exchange here.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { Front } from "@flotilla/apiserver/http/front.ts";
+import { Front } from "@flotilla/apiserver/embedded";
 import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
 import type { Channel, Connection } from "@flotilla/kubectl";
 import type { RunningServer } from "../components/api-server.ts";

@@ -1,5 +1,5 @@
 import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
+import { allTurns } from "@flotilla/etcd/virtual";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { runScenario } from "../scenario/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";

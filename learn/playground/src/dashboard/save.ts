@@ -1,5 +1,5 @@
+import { saveFolder } from "@flotilla/shell";
 import { saveMachines } from "../nodes/save.ts";
-import { saveFolder } from "../../../shell/src/saved-folder.ts";
 import type { SavedCluster } from "./saved.ts";
 import type { Site } from "./site.ts";
 

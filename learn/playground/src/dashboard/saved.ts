@@ -1,10 +1,10 @@
 import type { FaultLeases } from "@flotilla/control";
-import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
+import type { Current } from "@flotilla/lab-runner/core";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
+import type { SavedFolder } from "@flotilla/shell";
 import type { SavedMachines } from "../nodes/saved.ts";
-import type { SavedFolder } from "../../../shell/src/saved-folder.ts";
 import type { SavedFiles } from "./memory-files.ts";
 
 /** A lab that had begun. */

@@ -1,5 +1,5 @@
 import { Mutex } from "@flotilla/base";
-import type { Current } from "@flotilla/lab-runner/lab/desk.ts";
+import type { Current } from "@flotilla/lab-runner/core";
 import type { Site } from "../dashboard/site.ts";
 import type { Shelf } from "./storage.ts";
 

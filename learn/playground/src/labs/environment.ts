@@ -1,10 +1,17 @@
 import { silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type FoundLab, inOrder, readFolder } from "@flotilla/lab-runner/lab/catalog.ts";
-import { type Control, controlOver } from "@flotilla/lab-runner/lab/control.ts";
-import type { Current, Desk, DeskPorts } from "@flotilla/lab-runner/lab/desk.ts";
-import type { Scripts } from "@flotilla/lab-runner/lab/scripts.ts";
-import type { Signer } from "@flotilla/lab-runner/record/signature.ts";
+import {
+  type Control,
+  type Current,
+  controlOver,
+  type Desk,
+  type DeskPorts,
+  type FoundLab,
+  inOrder,
+  readFolder,
+  type Scripts,
+  type Signer,
+} from "@flotilla/lab-runner/core";
 import type { Language } from "@flotilla/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { controlOf } from "../dashboard/control/connect.ts";
@@ -13,8 +20,8 @@ import { kubeconfigFor, namespaceOf } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
 import type { Classroom } from "./classroom.ts";
 import { labScripts } from "./scripts.ts";
-import type { Shelf } from "./storage.ts";
 import { signerOf } from "./signing-key.ts";
+import type { Shelf } from "./storage.ts";
 
 /** The desk of a cluster in a browser's tab. */
 export class TabDesk implements Desk {

@@ -1,12 +1,11 @@
-import { TutorError } from "@flotilla/lab-runner/errors.ts";
-import { Follower } from "@flotilla/lab-runner/run/follower.ts";
+import { Follower, TutorError } from "@flotilla/lab-runner/core";
 import type { ClassroomNews, Wish } from "@flotilla/labs";
 import type { PageSocket } from "../dashboard/messages.ts";
 import type { Site } from "../dashboard/site.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";
+import { TabDesk } from "./environment.ts";
 import { resumeLab, saveLab } from "./saved-lab.ts";
 import { type Keeper, Shelf } from "./storage.ts";
-import { TabDesk } from "./environment.ts";
 
 export interface LabPorts {
   /** Reads the labs when somebody opens them for the first time. */

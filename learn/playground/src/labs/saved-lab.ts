@@ -1,5 +1,5 @@
 import { uuid } from "@flotilla/base";
-import { journalAt } from "@flotilla/lab-runner/lab/prepare.ts";
+import { journalAt } from "@flotilla/lab-runner/core";
 import type { Entry } from "@flotilla/labs";
 import type { SavedLab } from "../dashboard/saved.ts";
 import type { TabDesk } from "./environment.ts";

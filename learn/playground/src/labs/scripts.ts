@@ -1,13 +1,11 @@
-import type { Scripts } from "@flotilla/lab-runner/lab/scripts.ts";
+import type { Scripts } from "@flotilla/lab-runner/core";
+import { Input, Process, shellOf } from "@flotilla/shell";
 import { flotillaProgram } from "../dashboard/control/flotilla.ts";
 import { webPrograms } from "../dashboard/control/node-shell.ts";
 import type { Site } from "../dashboard/site.ts";
-import { Process } from "../../../shell/src/process.ts";
-import { shellOf } from "../../../shell/src/programs/index.ts";
-import { Input } from "../../../shell/src/streams.ts";
+import { laptop } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
-import { laptop } from "../terminal/host.ts";
 
 const TERMINATED = 143;
 const TEXT_MAX = 100_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isSigned } from "@flotilla/lab-runner/record/signature.ts";
+import { isSigned } from "@flotilla/lab-runner/core";
 import { signerOf } from "./signing-key.ts";
 
 test("what a browser has signed is accepted by a teacher's machine, unless it was changed", () => {

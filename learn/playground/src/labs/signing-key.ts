@@ -1,4 +1,4 @@
-import type { Signer } from "@flotilla/lab-runner/record/signature.ts";
+import type { Signer } from "@flotilla/lab-runner/core";
 import { getPublicKey, hashes, sign } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 

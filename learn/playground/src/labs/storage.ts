@@ -1,4 +1,4 @@
-import type { Archive } from "@flotilla/lab-runner/record/archive.ts";
+import type { Archive } from "@flotilla/lab-runner/core";
 
 /** Keeps texts by their names for longer than the page is open. */
 export interface Keeper {

@@ -1,5 +1,4 @@
-import { atOnce, type Enter } from "@flotilla/etcd/virtual/connection.ts";
-import type { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
+import { atOnce, type Enter, type SimNetwork } from "@flotilla/etcd/virtual";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
 /** Says why something can't be reached, in the words of Linux. */

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { SimMember, SimNetwork, Simulator } from "@flotilla/etcd/virtual";
 import { POLL_INTERVAL_MS, storePart } from "./component.ts";
 
 const NAMES = ["cp1", "cp2", "cp3"];

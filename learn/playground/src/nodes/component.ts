@@ -1,5 +1,4 @@
-import type { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 import type { Machine as Supervised } from "../virtual/supervisor.ts";
 
 /** A component on one machine. */

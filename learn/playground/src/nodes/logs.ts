@@ -1,4 +1,4 @@
-import { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import { Simulator } from "@flotilla/etcd/virtual";
 import type { LogLine } from "@flotilla/recording";
 
 const LINES_MAX = 500;

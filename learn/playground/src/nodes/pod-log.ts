@@ -1,4 +1,4 @@
-import { parseLogLine } from "@flotilla/kubelet/core.ts";
+import { parseLogLine } from "@flotilla/kubelet/core";
 import type { LogLine } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 

@@ -1,4 +1,4 @@
-import { saveFolder } from "../../../shell/src/saved-folder.ts";
+import { saveFolder } from "@flotilla/shell";
 import type { BrowserCluster } from "./cluster.ts";
 import type { SavedMachines } from "./saved.ts";
 

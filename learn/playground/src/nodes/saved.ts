@@ -1,4 +1,4 @@
-import type { SavedFolder } from "../../../shell/src/saved-folder.ts";
+import type { SavedFolder } from "@flotilla/shell";
 
 /** The machines of a cluster as they were at a moment, as JSON. Everything starts again from it, as after a power failure. */
 export interface SavedMachines {

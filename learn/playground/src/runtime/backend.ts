@@ -1,4 +1,4 @@
-import type { LogSource, Runtime } from "@flotilla/kubelet/core.ts";
+import type { LogSource, Runtime } from "@flotilla/kubelet/core";
 import type { ContainerConfig, PodSandboxConfig } from "@flotilla/rpc/cri";
 
 export interface Exit {

@@ -1,4 +1,4 @@
-import type { Runtime } from "@flotilla/kubelet/core.ts";
+import type { Runtime } from "@flotilla/kubelet/core";
 import { Code, RpcError } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/cri";
 import type { SimProcess } from "../virtual/process.ts";

@@ -1,4 +1,4 @@
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 import { Code, RpcError } from "@flotilla/rpc";
 import { Image } from "@flotilla/rpc/cri";
 import type { ContainerBackend } from "./backend.ts";

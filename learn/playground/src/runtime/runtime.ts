@@ -1,5 +1,5 @@
 import { type Deferred, deferred } from "@flotilla/base";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Simulator } from "@flotilla/etcd/virtual";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, type LinuxContainerResources, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { ContainerBackend, Exit, Task } from "./backend.ts";

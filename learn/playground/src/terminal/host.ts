@@ -1,8 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
 import type { Connection } from "@flotilla/kubectl";
-import { FileTree } from "../../../shell/src/files.ts";
-import { Process, Processes, type Program, type Streams, type System } from "../../../shell/src/process.ts";
-import { PROGRAMS } from "../../../shell/src/programs/index.ts";
+import { FileTree, PROGRAMS, Process, Processes, type Program, type Streams, type System } from "@flotilla/shell";
 import { KUBECONFIG, type KubectlPorts, kubectlProgram } from "./kubectl.ts";
 
 export interface LaptopPorts {

@@ -1,5 +1,5 @@
+import type { FileTree } from "@flotilla/shell";
 import { parse, stringify } from "yaml";
-import type { FileTree } from "../../../shell/src/files.ts";
 import { KUBECONFIG } from "./kubectl.ts";
 
 interface Kubeconfig {

@@ -1,7 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
 import { type Connection, type Environment, type Files, kubectl } from "@flotilla/kubectl";
-import { FileError, Folder } from "../../../shell/src/files.ts";
-import { Process, type Program } from "../../../shell/src/process.ts";
+import { FileError, Folder, Process, type Program } from "@flotilla/shell";
 
 export interface KubectlPorts {
   readonly clock: Clock;

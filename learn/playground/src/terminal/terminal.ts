@@ -1,7 +1,4 @@
-import type { Program } from "../../../shell/src/process.ts";
-import { shellOf } from "../../../shell/src/programs/index.ts";
-import { Input } from "../../../shell/src/streams.ts";
-import { InteractiveShell } from "../../../shell/src/terminal/interactive-shell.ts";
+import { Input, InteractiveShell, type Program, shellOf } from "@flotilla/shell";
 import { type LaptopPorts, laptop, loginOn } from "./host.ts";
 
 const WELCOME = `This terminal has kubectl. Try:

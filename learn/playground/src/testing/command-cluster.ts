@@ -1,8 +1,7 @@
-import { shellOf } from "../../../shell/src/programs/index.ts";
-import { Input } from "../../../shell/src/streams.ts";
+import { Input, shellOf } from "@flotilla/shell";
+import { laptop, loginOn } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
-import { laptop, loginOn } from "../terminal/host.ts";
 import { StartedSite } from "./started-site.ts";
 
 /** So much of the cluster's time a command may take. */

@@ -1,6 +1,7 @@
 // A Web Worker that is asked for a GivenCommand, and answers its CommandOutput, both as JSON. Each namespace is in a new cluster of its own.
-import { answerWith } from "./respond-with.ts";
+
 import { CommandCluster, type GivenCommand } from "./command-cluster.ts";
+import { answerWith } from "./respond-with.ts";
 
 let cluster: { readonly namespace: string; readonly started: Promise<CommandCluster> } | undefined;
 

@@ -1,8 +1,7 @@
-import { findFolder } from "@flotilla/lab-runner/lab/catalog.ts";
-import { play } from "@flotilla/lab-runner/run/play.ts";
+import { findFolder, play } from "@flotilla/lab-runner/core";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
-import { FORGETFUL, Shelf } from "../labs/storage.ts";
 import { TabDesk } from "../labs/environment.ts";
+import { FORGETFUL, Shelf } from "../labs/storage.ts";
 import { StartedSite } from "./started-site.ts";
 
 /** So much of the cluster's time a lab may take, with everything that it waits for. */

@@ -1,6 +1,6 @@
-import { allTurns } from "@flotilla/etcd/virtual/simulator.ts";
-import { LoggingSimulator } from "../nodes/logs.ts";
+import { allTurns } from "@flotilla/etcd/virtual";
 import { Site } from "../dashboard/site.ts";
+import { LoggingSimulator } from "../nodes/logs.ts";
 
 const STARTED_MS = 12_000;
 const STEP_MS = 100;

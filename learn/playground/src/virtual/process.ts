@@ -1,8 +1,14 @@
 import type { Logger, Random } from "@flotilla/base";
-import type { SimConnection, Wire } from "@flotilla/etcd/virtual/connection.ts";
-import { Gate } from "@flotilla/etcd/virtual/gate.ts";
-import { HANG_UP_MS, SILENT_MS, type SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import { type Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
+import {
+  Gate,
+  HANG_UP_MS,
+  SILENT_MS,
+  type SimConnection,
+  type SimNetwork,
+  type Simulator,
+  SimulatorClock,
+  type Wire,
+} from "@flotilla/etcd/virtual";
 import type { Dial, ServiceBinding } from "@flotilla/rpc";
 import { routerOf } from "@flotilla/rpc";
 

@@ -1,5 +1,4 @@
-import type { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { SimNetwork, Simulator } from "@flotilla/etcd/virtual";
 import { SimProcess } from "./process.ts";
 
 /** Starts a component in a new process. */

@@ -1,7 +1,7 @@
 import { readJson } from "@flotilla/base";
-import { type Devices, type Host, type HostFiles, type HostStats, parseEnvFile, streamFrom } from "@flotilla/kubelet/core.ts";
+import { type Devices, type Host, type HostFiles, type HostStats, parseEnvFile, streamFrom } from "@flotilla/kubelet/core";
+import { File, type FileTree, Folder } from "@flotilla/shell";
 import type { SimulatedRuntime } from "../../runtime/runtime.ts";
-import { File, type FileTree, Folder } from "../../../../shell/src/files.ts";
 import type { SimulatedMounter } from "./volumes.ts";
 
 export interface HostParts {

@@ -1,11 +1,11 @@
 import { createInformerFactory, type EventRecorder } from "@flotilla/client";
-import { Kubelet, type KubeletConfig } from "@flotilla/kubelet/core.ts";
+import { Kubelet, type KubeletConfig } from "@flotilla/kubelet/core";
+import { FileTree } from "@flotilla/shell";
 import type { NodeContainers } from "../../containers/node-containers.ts";
 import { DOMAIN, NAME_SERVER } from "../../network/names.ts";
 import type { PodNetwork } from "../../network/pod-network.ts";
 import { connectRuntime } from "../../runtime/cri.ts";
 import type { SimulatedRuntime } from "../../runtime/runtime.ts";
-import { FileTree } from "../../../../shell/src/files.ts";
 import type { Program } from "../../virtual/supervisor.ts";
 import { accessOfNode, connect } from "../access.ts";
 import { simulatedHost } from "./host.ts";

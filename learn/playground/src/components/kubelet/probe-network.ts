@@ -1,5 +1,5 @@
 import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
-import type { Host } from "@flotilla/kubelet/core.ts";
+import type { Host } from "@flotilla/kubelet/core";
 import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
 
 type Reach = Omit<Host["reach"], "execSync">;
@@ -15,9 +15,7 @@ export const NO_REACH: Reach = { httpGet: nobody, tcpConnect: nobody, checkHealt
 export function reachFrom(clock: Clock, place: Place, network: PodNetwork): Reach {
   const within = async <T>(what: string, limit: number | AbortSignal, work: Promise<T>): Promise<T> => {
     try {
-      return await (typeof limit === "number"
-        ? withTimeout(clock, limit, (signal) => raceAbort(signal, work))
-        : raceAbort(limit, work));
+      return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, work)) : raceAbort(limit, work));
     } catch (error) {
       throw (error as Error).name === "TimeoutError" ? new Error(`${what}: context deadline exceeded`) : error;
     }

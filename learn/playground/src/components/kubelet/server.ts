@@ -10,10 +10,10 @@ import {
   type Route,
   refusalOf,
   TEXT,
-} from "@flotilla/kubelet/core.ts";
+} from "@flotilla/kubelet/core";
 import { type CommandClient, exitStatus } from "@flotilla/streaming";
-import type { NodeContainers } from "../../containers/node-containers.ts";
 import { attachTo, runFor } from "../../containers/exec.ts";
+import type { NodeContainers } from "../../containers/node-containers.ts";
 import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { PretendedResponse } from "../../virtual/http.ts";
 import type { SimProcess } from "../../virtual/process.ts";

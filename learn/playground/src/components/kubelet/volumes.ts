@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
-import { planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core.ts";
-import { File, type FileTree, Folder } from "../../../../shell/src/files.ts";
+import { planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
+import { File, type FileTree, Folder } from "@flotilla/shell";
 
 type SetUp = Parameters<VolumeMounter["setUp"]>;
 type Projection = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];

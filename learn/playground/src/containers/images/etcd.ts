@@ -1,13 +1,11 @@
 // A store of one member in a pod. It is the real store, and etcdctl the real client of Flotilla.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { runEtcdctl } from "@flotilla/cli/etcdctl/program.ts";
-import { httpApi } from "@flotilla/etcd/http.ts";
-import { SimMember } from "@flotilla/etcd/virtual/member.ts";
+import { httpApi } from "@flotilla/etcd/http";
+import { SimMember } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
+import { File, Folder, type Process, shellOf } from "@flotilla/shell";
 import type { HttpAnswer, HttpRequest } from "../../network/pod-network.ts";
-import { File, Folder } from "../../../../shell/src/files.ts";
-import type { Process } from "../../../../shell/src/process.ts";
-import { shellOf } from "../../../../shell/src/programs/index.ts";
 import { PretendedRequest, PretendedResponse } from "../../virtual/http.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { untilStopped } from "./servers.ts";

@@ -1,5 +1,5 @@
+import { File, Folder } from "@flotilla/shell";
 import type { HttpAnswer } from "../../network/pod-network.ts";
-import { File, Folder } from "../../../../shell/src/files.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { accessTime, untilStopped } from "./servers.ts";
 

@@ -1,6 +1,5 @@
+import { File, globOf } from "@flotilla/shell";
 import { NetworkError } from "../../network/pod-network.ts";
-import { File } from "../../../../shell/src/files.ts";
-import { globOf } from "../../../../shell/src/script/expand.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { timeParts, untilStopped } from "./servers.ts";
 

@@ -1,4 +1,4 @@
-import type { Process } from "../../../../shell/src/process.ts";
+import type { Process } from "@flotilla/shell";
 
 /** Lets a server end soon after SIGTERM, as most of them do. Resolves then. */
 export function untilStopped(process: Process, last = () => {}): Promise<number> {

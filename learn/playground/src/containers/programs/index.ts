@@ -1,5 +1,4 @@
-import { File, Folder } from "../../../../shell/src/files.ts";
-import { optionsOf, UsageError } from "../../../../shell/src/programs/options.ts";
+import { File, Folder, optionsOf, UsageError } from "@flotilla/shell";
 import type { ContainerProgram } from "../image.ts";
 import { curl, nc, nslookup, wget } from "./web-clients.ts";
 

@@ -1,8 +1,7 @@
 import { raceAbort, withTimeout } from "@flotilla/base";
+import { optionsOf, type Process, UsageError } from "@flotilla/shell";
 import { NAME_SERVER } from "../../network/names.ts";
 import { type HttpAnswer, NetworkError } from "../../network/pod-network.ts";
-import type { Process } from "../../../../shell/src/process.ts";
-import { optionsOf, UsageError } from "../../../../shell/src/programs/options.ts";
 import type { ContainerProgram, Inside } from "../image.ts";
 
 const REASONS: Record<number, string> = {

@@ -8,12 +8,12 @@ import {
   statusCommands,
   whyCommand,
 } from "@flotilla/cli/portable-commands.ts";
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { atOnce } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
+import type { Program } from "@flotilla/shell";
 import type { Command } from "commander";
 import { etcdctl } from "../../containers/images/etcd.ts";
 import { onlyAtHome } from "../../nodes/actions.ts";
-import type { Program } from "../../../../shell/src/process.ts";
 import type { Site } from "../site.ts";
 import { insideMachine } from "./node-shell.ts";
 import { lookPorts, sessionOf } from "./session.ts";

@@ -1,9 +1,8 @@
 import { UsageError } from "@flotilla/control/errors.ts";
-import { atOnce } from "@flotilla/etcd/virtual/connection.ts";
+import { atOnce } from "@flotilla/etcd/virtual";
+import { File, FileTree, type Mount, type Program } from "@flotilla/shell";
 import { Container } from "../../containers/container.ts";
 import type { Place } from "../../network/pod-network.ts";
-import { File, FileTree, type Mount } from "../../../../shell/src/files.ts";
-import type { Program } from "../../../../shell/src/process.ts";
 import type { Site } from "../site.ts";
 import { OUTSIDE } from "./service-url.ts";
 

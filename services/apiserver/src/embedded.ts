@@ -1,0 +1,10 @@
+// The API server without its listeners, for programs that run it in their own process and bring their own transport.
+export { createCore } from "./core.ts";
+export { grpcApi } from "./grpc/server.ts";
+export { Front } from "./http/front.ts";
+export { RequestMetrics } from "./http/metrics.ts";
+export type { Call } from "./request/call.ts";
+export type { Reply } from "./request/reply.ts";
+export { EtcdStore } from "./storage/etcd-store.ts";
+export type { RemoteCommand } from "./streams/command.ts";
+export { KubeletClient, type KubeletConfig, type KubeletRequest } from "./streams/kubelet-client.ts";
