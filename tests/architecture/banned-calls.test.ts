@@ -4,8 +4,13 @@ import { codeOnly, sources } from "./sources.ts";
 
 /** Only these rooms may use real time, random numbers and the environment. All others get them through ports. */
 const REAL_WORLD = ["packages/process"];
-/** Files that may do so, too: a main.ts creates the real ports, and browser.ts those of the two programs that run in a browser. */
-const MAY = [/\/src\/((etcdctl|kubectl|host|cni|relay|watchdog)\/)?main\.ts$/, /^learn\/dashboard\/src\/browser\.ts$/];
+/** Files that may do so, too: a main.ts creates the real ports, and browser.ts those of the two programs that run in a browser.
+ * hot-path.ts reads the variable that selects the gRPC transport of a whole process. */
+const MAY = [
+  /^packages\/rpc\/src\/hot-path\.ts$/,
+  /\/src\/((etcdctl|kubectl|host|cni|relay|watchdog)\/)?main\.ts$/,
+  /^learn\/dashboard\/src\/browser\.ts$/,
+];
 
 const BANNED: [RegExp, string][] = [
   [/\bDate\.now\s*\(/, "Date.now: take a Clock"],

@@ -97,7 +97,8 @@ const unused: Plugin = {
   name: "unused",
   setup(build) {
     const empty = ({ path }: OnResolveArgs) => ({ path, namespace: "unused" });
-    build.onResolve({ filter: /^(ssh2|protobufjs|@grpc\/grpc-js|@grpc\/proto-loader|thread-stream)$/ }, empty);
+    build.onResolve({ filter: /^(ssh2|protobufjs|@grpc\/proto-loader|thread-stream)$/ }, empty);
+    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, (file) => (file.importer.includes("/dockerode/") ? empty(file) : undefined));
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, (file) =>
       file.importer.endsWith("/prom-client/index.js") ? empty(file) : undefined,
     );

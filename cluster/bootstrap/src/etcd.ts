@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, retry } from "@flotilla/base";
-import { Channel, Code, RpcError } from "@flotilla/rpc";
+import { Channel, Code, hotPathDial, RpcError } from "@flotilla/rpc";
 import { ClusterService, MaintenanceService, type Member } from "@flotilla/rpc/etcd";
 import { PKI } from "./certificates.ts";
 
@@ -19,7 +19,7 @@ export function storeCredentials(): { ca: string; cert: string; key: string } {
 
 /** Connects to the member of the store at an address, with the certificate of this host's API server. */
 export const storeChannel = (clock: Clock, address: string): Channel =>
-  new Channel(`https://${address}:2379`, { clock, tls: storeCredentials() });
+  new Channel(`https://${address}:2379`, { clock, dial: hotPathDial, tls: storeCredentials() });
 
 /** Calls the first member of the store that answers, with the certificate of this host's API server. */
 async function call<T>(clock: Clock, addresses: readonly string[], work: (channel: Channel) => Promise<T>): Promise<T> {

@@ -25,11 +25,12 @@ const COUNTS: [Partial<Asked>, string[], string, string][] = [
   [{ workers: 4 }, [], "worker1 worker2 worker3 worker4", ""],
   [{ workers: 1 }, [], "worker1 worker2", "worker2"],
   [
-    { controlPlanes: 1, runtime: "docker", etcdProgram: "/bin/etcd" },
+    { controlPlanes: 1, runtime: "docker", etcdProgram: "/bin/etcd", grpcTransport: "grpc-js" },
     [
       "--control-planes is 3 and cannot become 1",
       "--runtime is process and cannot become docker",
       "--etcd-program is not set and cannot become /bin/etcd",
+      "--grpc-transport is builtin and cannot become grpc-js",
     ],
     "worker1 worker2",
     "",

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterFile } from "./cluster-file.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
+import type { GrpcTransport } from "./spec.ts";
 import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withMachine, workersOf } from "./spec.ts";
 
 /** What a `flotilla up` asks for. A field is undefined if the command line and the cluster file don't mention it. */
@@ -14,6 +15,7 @@ export interface Asked {
   apiPort?: number;
   servicesPort?: number;
   etcdProgram?: string;
+  grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   federation?: true;
   flags: readonly FlagChange[];
@@ -58,6 +60,7 @@ export function planChange(before: ClusterSpec, asked: Asked): Change {
   fixed("--runtime", before.runtime, asked.runtime);
   fixed("runtime", before.runtime, file?.runtime);
   fixed("--etcd-program", before.etcd?.program ?? "not set", asked.etcdProgram);
+  fixed("--grpc-transport", before.grpcTransport ?? "builtin", asked.grpcTransport);
   if (before.federation && asked.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
   if (asked.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";

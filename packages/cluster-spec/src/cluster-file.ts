@@ -10,6 +10,7 @@ import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { DEFAULT_NETWORK, ipv6MachineSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
+import type { GrpcTransport } from "./spec.ts";
 import { type CloudSpec, type MachineSpec, type PortMapping, type Runtime, SpecError, withMachine } from "./spec.ts";
 
 /** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
@@ -21,6 +22,7 @@ export interface ClusterFile {
   servicesPort?: number;
   /** Path of upstream's etcd. */
   etcdProgram?: string;
+  grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   network: GivenNetwork;
   flags: ComponentFlags;
@@ -48,6 +50,7 @@ interface ClusterDoc {
   runtime?: ClusterFile["runtime"];
   failover?: ClusterFile["failover"];
   etcdProgram?: string;
+  grpcTransport?: GrpcTransport;
   cloud?: CloudDoc;
   networking?: Partial<Ranges> & { ipFamily?: GivenNetwork["ipFamily"]; apiServerPort?: number; servicesPort?: number };
   featureGates?: Record<string, boolean>;
@@ -87,6 +90,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     apiPort: apiServerPort,
     servicesPort,
     ...(doc.etcdProgram ? { etcdProgram: resolve(host.folder, doc.etcdProgram) } : {}),
+    ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),

@@ -105,12 +105,13 @@ export function nodeCommand(install: Install, component: string): string[] {
 const MALLOC = { MALLOC_ARENA_MAX: "2" };
 const STORE_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_THRESHOLD_: "262144" };
 
-export function componentEnv(install: Install, component = ""): Record<string, string> {
+export function componentEnv(install: Install, component = "", { grpcTransport }: { grpcTransport?: string } = {}): Record<string, string> {
   return {
     ...(component === "etcd" ? STORE_MALLOC : MALLOC),
     PATH: install.path,
     NODE_COMPILE_CACHE: join(install.dist, ".compile-cache"),
     UV_THREADPOOL_SIZE: "2",
+    ...(grpcTransport && { FLOTILLA_GRPC_TRANSPORT: grpcTransport }),
   };
 }
 

@@ -44,6 +44,7 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
     runtime: choice("docker", "process", "containerd"),
     failover: choice("default", "fast"),
     etcdProgram: text,
+    grpcTransport: choice("builtin", "grpc-js"),
     cloud: object({
       region: text,
       zones: { ...list(text), minItems: 1 },

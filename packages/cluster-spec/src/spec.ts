@@ -4,6 +4,8 @@ import { addressesOf, addressIn, DEFAULT_NETWORK, type Network } from "./network
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
 
+export type GrpcTransport = "builtin" | "grpc-js";
+
 /** Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is stored in `<state>/cluster.json`. */
 export interface ClusterSpec {
   name: string;
@@ -12,6 +14,8 @@ export interface ClusterSpec {
   /** Runs pods that name no RuntimeClass. The control plane's own components are always plain processes. */
   runtime: Runtime;
   failover: "default" | "fast";
+  /** What carries the gRPC calls of etcd and flotilla.api.v1. By default "builtin". */
+  grpcTransport?: GrpcTransport;
   /** Port of 127.0.0.1 on which the host reaches the API servers. */
   apiPort: number;
   /** Port of 127.0.0.1 that leads to all Services and Ingresses. Undefined until one was found to be free. */

@@ -3,12 +3,13 @@ export { type CallOptions, Channel, type ChannelOptions, type RequestStream } fr
 export type { TlsFiles, TlsOptions } from "./client/socket.ts";
 export type { Dial } from "./client/stream.ts";
 export { CODE_NAMES, goError } from "./code-names.ts";
+export { hotPathDial, hotPathTransport } from "./hot-path.ts";
 export * from "./http-codes.ts";
 export * from "./kubernetes-status.ts";
 export type { ClientStreamMethod, Method, ServerStreamMethod, Service, UnaryMethod } from "./method.ts";
 export { type DeepPartial, decode, encode, type MessageFns } from "./protobuf/message.ts";
 export { Code, decodeMessage, encodeMessage, type Metadata, RpcError } from "./rpc-error.ts";
-export type { ServerTls } from "./server/listener.ts";
+export type { ServerTls, Transport } from "./server/listener.ts";
 export type { UnaryCall } from "./server/router.ts";
 export { bind, type RunningServer, routerOf, type ServerOptions, type ServiceBinding, startServer } from "./server/server.ts";
 export type { Conversation, Handlers, Replies } from "./server/service.ts";

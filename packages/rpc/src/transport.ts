@@ -2,8 +2,8 @@
  * The layer below `Channel` and `startServer`: connections, calls and routers that carry encoded messages. etcd uses it directly,
  * because its hot path has hand-written codecs, and simulations implement its interfaces.
  */
-export { callHeaders, callOnce, startCall } from "./client/call.ts";
-export { Http2Connection, overSocket } from "./client/connection.ts";
+export { type CallEvents, type CallHead, callOnce, callOverHttp2 } from "./client/call.ts";
+export { grpcJsDial } from "./client/grpc-js-connection.ts";
 export { type Connection, type ConnectionEvents, type OpenStream, type StreamHandler, Unsent } from "./client/stream.ts";
 export { type Headers, HpackDecoder } from "./http2/hpack-decoder.ts";
 export { Deframer, FRAME_HEADER_BYTES, frame, sealFrame } from "./message-frames.ts";

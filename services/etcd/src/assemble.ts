@@ -2,6 +2,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { ConnectionLimiter } from "@flotilla/base";
 import type { BasePorts, Component } from "@flotilla/process/main.ts";
+import { hotPathTransport } from "@flotilla/rpc";
 import type { Router } from "@flotilla/rpc/transport";
 import { type HttpHandlers, Listener } from "@flotilla/rpc/transport";
 import { BcryptThread } from "./auth/bcrypt-thread.ts";
@@ -85,7 +86,7 @@ export async function createEtcd(ports: EtcdPorts, config: EtcdConfig): Promise<
   const listeners: { close(): Promise<void> }[] = [];
   const json = gateway({ router: member.clients, request_bytes_max: config.request_bytes_max, otherwise: http });
   const listen = async (url: string, router: Router, handlers: HttpHandlers, tls: TlsFiles | undefined) => {
-    const listener = new Listener(router, handlers, serverTls(url, tls, log));
+    const listener = new Listener(router, handlers, serverTls(url, tls, log), { transport: hotPathTransport() });
     const { host, port } = addressOf(url);
     await listener.listen(port, host);
     listeners.push(listener);

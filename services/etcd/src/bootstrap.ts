@@ -2,7 +2,8 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { SlabFile } from "@flotilla/mvcc";
 import type { Entry, HardState, NodeId, SnapshotMeta } from "@flotilla/raft";
 import type { Dial, TlsOptions } from "@flotilla/rpc";
-import { callOnce, overSocket } from "@flotilla/rpc/transport";
+import { hotPathDial } from "@flotilla/rpc";
+import { callOnce } from "@flotilla/rpc/transport";
 import { bootstrapMembers, clusterIdOf, confOf, type Member, parseInitialCluster, sameUrls } from "./members.ts";
 import { decodeMembers } from "./node/peer-service.ts";
 import { exportSnapshot } from "./node/snapshot.ts";
@@ -234,7 +235,7 @@ async function remoteMembers(config: EtcdConfig, ports: StartPorts): Promise<Rem
   let answer: Remote | undefined;
   const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
   for (const url of others) {
-    const connection = (ports.dial ?? overSocket)(url, ports.peerTls(), { ended() {} });
+    const connection = (ports.dial ?? hotPathDial)(url, ports.peerTls(), { ended() {} });
     const timer = ports.clock?.setTimeout(() => connection.close(new Error(`no answer within ${ASK_MS_MAX} ms`)), ASK_MS_MAX);
     try {
       answer = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));

@@ -1,7 +1,7 @@
 // Requests to the store with the same form as those of etcd's clients, especially of Kubernetes' API server.
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
-import { callHeaders, frame, startCall, Writer } from "@flotilla/rpc/transport";
+import { frame, Writer } from "@flotilla/rpc/transport";
 import type { StoreClient } from "../../../services/etcd/src/testing/client.ts";
 
 const COMPARE_MOD = 2;
@@ -60,10 +60,13 @@ export async function watchPrefix(client: StoreClient, prefix: string, onEvents:
     }
     if (events > 0) onEvents(events);
   };
-  const call = startCall(client.connection, callHeaders(client.connection, "/etcdserverpb.Watch/Watch", {}), {
-    message: onMessage,
-    ended() {},
-  });
+  const call = client.connection.call(
+    { path: "/etcdserverpb.Watch/Watch", metadata: {} },
+    {
+      message: onMessage,
+      ended() {},
+    },
+  );
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const w = new Writer();
   w.message(0x0a, () => void w.latin1(0x0a, prefix).latin1(0x12, end));

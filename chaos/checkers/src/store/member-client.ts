@@ -1,10 +1,12 @@
 import type { TlsOptions } from "@flotilla/rpc";
-import { callOnce, Http2Connection } from "@flotilla/rpc/transport";
+import { hotPathDial } from "@flotilla/rpc";
+import type { Connection } from "@flotilla/rpc/transport";
+import { callOnce } from "@flotilla/rpc/transport";
 
 /** Calls one member of a store by a connection of its own. It never tries again or elsewhere, so every call has exactly one outcome. */
 export class MemberClient {
   readonly url: string;
-  private open: Http2Connection | undefined;
+  private open: Connection | undefined;
   private readonly tls: TlsOptions | undefined;
 
   /** @param url "https://host:port", "http://host:port" or "unix:///path" */
@@ -19,8 +21,8 @@ export class MemberClient {
   }
 
   /** The open connection. A new one is made if there is none. */
-  get connection(): Http2Connection {
-    if (!this.open?.usable) this.open = new Http2Connection(this.url, this.tls, { ended() {} });
+  get connection(): Connection {
+    if (!this.open?.usable) this.open = hotPathDial(this.url, this.tls, { ended() {} });
     return this.open;
   }
 

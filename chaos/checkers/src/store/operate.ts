@@ -4,7 +4,7 @@ import { deferred } from "@flotilla/base";
 import * as rpc from "@flotilla/rpc/etcd";
 import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
-import { callHeaders, frame, startCall } from "@flotilla/rpc/transport";
+import { frame } from "@flotilla/rpc/transport";
 import type { KvCompare, KvInput, KvOutput, KvStep, WatchedEvent, WatchResponse } from "../checks/index.ts";
 import type { MemberClient } from "./member-client.ts";
 
@@ -111,10 +111,13 @@ export async function watch(
     if (r.canceled) return call.cancel();
     if (!r.created) onResponse({ revision: r.header!.revision, events: r.events.map(eventOf), fragment: r.fragment });
   };
-  const call = startCall(client.connection, callHeaders(client.connection, "/etcdserverpb.Watch/Watch", {}), {
-    message: onMessage,
-    ended: () => resolve(),
-  });
+  const call = client.connection.call(
+    { path: "/etcdserverpb.Watch/Watch", metadata: {} },
+    {
+      message: onMessage,
+      ended: () => resolve(),
+    },
+  );
   const create = rpc.WatchCreateRequest.create({ key: bytes(key), rangeEnd: bytes(end), startRevision: start, prevKv: true });
   call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "createRequest", value: create } }).finish()), false);
   return { cancel: () => call.cancel(), ended: promise };

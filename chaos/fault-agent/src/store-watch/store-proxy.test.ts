@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { createAuthority, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
-import { bind, Channel, Code, RpcError, startServer } from "@flotilla/rpc";
+import { bind, Channel, Code, hotPathDial, RpcError, startServer } from "@flotilla/rpc";
 import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/etcd";
 import { StoreProxy } from "./store-proxy.ts";
 
@@ -27,7 +27,7 @@ test("answers to watches are held, and everything else passes, also errors", asy
   proxy.server.listen(0, "127.0.0.1");
   await once(proxy.server, "listening");
   const { port } = proxy.server.address() as AddressInfo;
-  const client = new Channel(`https://127.0.0.1:${port}`, { clock: systemClock, tls: identity("api-server") });
+  const client = new Channel(`https://127.0.0.1:${port}`, { clock: systemClock, dial: hotPathDial, tls: identity("api-server") });
   t.after(async () => {
     client.close();
     proxy.close();

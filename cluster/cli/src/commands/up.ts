@@ -39,6 +39,12 @@ export function upCommand(program: Command, context: Context): void {
       ]),
     )
     .option("--etcd-program <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
+    .addOption(
+      new Option("--grpc-transport <name>", "gRPC transport for etcd and the API server (default: builtin, which is faster)").choices([
+        "builtin",
+        "grpc-js",
+      ]),
+    )
     .option(
       "--cloud [zones]",
       "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
@@ -74,6 +80,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     apiPort: options.apiPort ?? 0,
     servicesPort: options.servicesPort ?? 0,
     etcdProgram: options.etcdProgram ?? "",
+    grpcTransport: options.grpcTransport ?? "",
     dockerEndpoint: context.around.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",
     folder: clusterFile?.folder ?? "",

@@ -1,5 +1,15 @@
 import type { Clock } from "@flotilla/base";
-import { type CallOptions, Channel, Code, type Dial, isUnsent, RpcError, type TlsOptions, type UnaryMethod } from "@flotilla/rpc";
+import {
+  type CallOptions,
+  Channel,
+  Code,
+  type Dial,
+  hotPathDial,
+  isUnsent,
+  RpcError,
+  type TlsOptions,
+  type UnaryMethod,
+} from "@flotilla/rpc";
 import { ClusterService } from "@flotilla/rpc/etcd";
 
 export interface ClientOptions {
@@ -30,7 +40,7 @@ export class EtcdClient {
   private open(address: string): Endpoint {
     const { clock, tls, dial } = this.options;
     const url = address.includes("://") ? address : `${tls ? "https" : "http"}://${address}`;
-    return { address, channel: new Channel(url, { clock, tls, dial }) };
+    return { address, channel: new Channel(url, { clock, tls, dial: dial ?? hotPathDial }) };
   }
 
   /**

@@ -5,7 +5,7 @@ import type { Clock } from "@flotilla/base";
 import type { MachineSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
-import { Channel } from "@flotilla/rpc";
+import { Channel, hotPathDial } from "@flotilla/rpc";
 import { MaintenanceService } from "@flotilla/rpc/etcd";
 import type { StoreAccess } from "../certificates/index.ts";
 
@@ -45,7 +45,7 @@ export class StoreLeader {
       const path = join(folder, `etcd-${machine.name}.sock`);
       const server = forwardServer(forwardSocket, () => [`${machine.address}:2379`]);
       await listenUnix(server, path);
-      const channel = new Channel(`unix://${path}`, { clock: this.clock, tls: { ...access, servername: machine.name } });
+      const channel = new Channel(`unix://${path}`, { clock: this.clock, dial: hotPathDial, tls: { ...access, servername: machine.name } });
       this.members.push({ machine, channel, server, path });
     }
   }

@@ -40,6 +40,7 @@ export function askedOf(config: ClusterConfig): Asked {
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
     etcdProgram: config.etcdProgram || file?.etcdProgram,
+    grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
     flags: config.flags.map(({ component, name, value, remove }) => {
@@ -47,6 +48,12 @@ export function askedOf(config: ClusterConfig): Asked {
       return { component: component as ComponentName, name, value: remove ? undefined : value };
     }),
   };
+}
+
+function grpcTransportOf(name: string): Asked["grpcTransport"] {
+  if (name === "builtin" || name === "grpc-js") return name;
+  if (name !== "") throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
+  return undefined;
 }
 
 /**
@@ -77,6 +84,7 @@ export function firstSpec(
     failover: asked.failover ?? file?.failover ?? "default",
     apiPort: asked.apiPort ?? DEFAULT_API_PORT,
     ...(asked.servicesPort && { servicesPort: asked.servicesPort }),
+    ...(asked.grpcTransport && { grpcTransport: asked.grpcTransport }),
     ...(asked.cloud ? { cloud: asked.cloud } : {}),
     ...(asked.federation ? { federation: true } : {}),
     loadBalancer: gatewayOf(network),

@@ -55,14 +55,14 @@ export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
 export function configOf(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdProgram = spec.etcd?.program ?? "";
-  const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint } = spec;
+  const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
   const [controlPlanes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
   const given = { configFile: "", folder: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
-  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, ...given };
+  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...given };
 }
 
 /** What kube-proxy reports about NetworkPolicies that a node can't enforce. It repeats the events as long as that is so. */

@@ -3,7 +3,7 @@ import type { Clock } from "@flotilla/base";
 import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
-import { Channel } from "@flotilla/rpc";
+import { Channel, hotPathDial } from "@flotilla/rpc";
 import type { StoreAccess } from "../certificates/index.ts";
 
 /** On the first port a member serves its peers and its faults, and on the second one its clients. */
@@ -20,5 +20,5 @@ export async function openMemberChannel(
   const path = join(layout.run, `${port}-${machine.name}.sock`);
   const server = forwardServer(layout.forwardSocket, () => [`${machine.address}:${PORTS[port]}`]);
   await listenUnix(server, path);
-  return new Channel(`unix://${path}`, { clock, tls: { ...access, servername: machine.name } });
+  return new Channel(`unix://${path}`, { clock, dial: hotPathDial, tls: { ...access, servername: machine.name } });
 }

@@ -76,7 +76,7 @@ function program(
   return {
     component,
     argv: () => [...facts.hosts.enter(facts.machine, view), ...command()],
-    env: componentEnv(facts.install),
+    env: componentEnv(facts.install, component, facts.spec),
     logFile: join(folder.logs, `${component}.log`),
     recordFile: join(folder.run, `${component}.json`),
     started: (pid) => joinDaemons(facts.layout.cgroup, pid),

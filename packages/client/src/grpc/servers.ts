@@ -1,6 +1,6 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import type { Clock, Logger } from "@flotilla/base";
-import { Channel, type Dial, type TlsOptions } from "@flotilla/rpc";
+import { Channel, type Dial, hotPathDial, type TlsOptions } from "@flotilla/rpc";
 import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
 
 /**
@@ -28,7 +28,7 @@ export class Servers {
     this.log = ports.log;
     this.addresses = grpcServers;
     this.channels = grpcServers.map(() => undefined);
-    const options = { clock: ports.clock, keepalive: KEEPALIVE, dial: ports.dial };
+    const options = { clock: ports.clock, keepalive: KEEPALIVE, dial: ports.dial ?? hotPathDial };
     this.connect = (address) =>
       server.startsWith("http://")
         ? new Channel(`http://${address}`, options)

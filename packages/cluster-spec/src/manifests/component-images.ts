@@ -20,7 +20,7 @@ export async function registerComponentImages(folder: string, install: Install, 
   const tools = writeStoreTools(join(dirname(folder), "tools"), install);
   await Promise.all(
     COMPONENTS.map((component) => {
-      const env = componentEnv(install, component);
+      const env = componentEnv(install, component, spec);
       if (component === "etcd") env["PATH"] = `${tools}:${env["PATH"]}`;
       return addImage(folder, {
         name: componentImage(component, spec),

@@ -4,7 +4,24 @@ import { Deframer, frame } from "../message-frames.ts";
 import { Code, decodeMessage, type Metadata, RpcError } from "../rpc-error.ts";
 import { type Connection, type OpenStream, type StreamHandler, Unsent } from "./stream.ts";
 
-const MESSAGE_BYTES_MAX = 1 << 30;
+export const RESPONSE_BYTES_MAX = 1 << 30;
+
+/** What a call sends before its messages. */
+export interface CallHead {
+  /** Such as "/etcdserverpb.KV/Range". */
+  readonly path: string;
+  readonly metadata: Metadata;
+  /** The encoded headers, which the first call fills in. A head may only be reused for the same server. */
+  block?: Buffer;
+}
+
+/** A connection that carries HTTP/2 requests, on which `callOverHttp2` builds gRPC. */
+export interface Http2Requests {
+  readonly scheme: "http" | "https";
+  readonly authority: string;
+  /** @param headers the block that `encodeHeaders` returns */
+  request(headers: Buffer, handler: StreamHandler): OpenStream;
+}
 
 export interface CallEvents {
   message(message: Buffer): void;
@@ -12,38 +29,28 @@ export interface CallEvents {
   ended(error: RpcError | undefined): void;
 }
 
-/** Returns the header block for a call of a method. `path` is such as "/etcdserverpb.KV/Range". */
-export const callHeaders = ({ scheme, authority }: Pick<Connection, "scheme" | "authority">, path: string, metadata: Metadata): Buffer =>
-  encodeHeaders({
+/** Implements `Connection.call` (gRPC over HTTP/2, grpc/doc/PROTOCOL-HTTP2.md). */
+export function callOverHttp2(connection: Http2Requests, head: CallHead, events: CallEvents): OpenStream {
+  head.block ??= encodeHeaders({
     ":method": "POST",
-    ":scheme": scheme,
-    ":path": path,
-    ":authority": authority,
+    ":scheme": connection.scheme,
+    ":path": head.path,
+    ":authority": connection.authority,
     "content-type": "application/grpc",
     te: "trailers",
-    ...metadata,
+    ...head.metadata,
   });
-
-/** Starts a call. The caller writes each message together with its frame header (`frame`). */
-export function startCall(connection: Connection, headers: Buffer, events: CallEvents, message_bytes_max = MESSAGE_BYTES_MAX): OpenStream {
-  const answers = new Answers(events, message_bytes_max);
-  const stream = connection.request(headers, answers);
+  const answers = new Answers(events);
+  const stream = connection.request(head.block, answers);
   answers.cancel = () => stream.cancel();
   return stream;
 }
 
 /**
  * Sends one request and returns the one response, both as bytes.
- * @param response_bytes_max should be small if the server is not trusted
  * @throws RpcError
  */
-export function callOnce(
-  connection: Connection,
-  path: string,
-  request: Uint8Array,
-  metadata: Metadata = {},
-  response_bytes_max = MESSAGE_BYTES_MAX,
-): Promise<Buffer> {
+export function callOnce(connection: Connection, path: string, request: Uint8Array, metadata: Metadata = {}): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let answer: Buffer | undefined;
     const events: CallEvents = {
@@ -52,9 +59,12 @@ export function callOnce(
       },
       ended: (error) => (answer && !error ? resolve(answer) : reject(error ?? noAnswer())),
     };
-    startCall(connection, callHeaders(connection, path, metadata), events, response_bytes_max).write(frame(request), true);
+    connection.call({ path, metadata }, events).write(frame(request), true);
   });
 }
+
+export const malformedResponse = (cause: unknown): RpcError =>
+  cause instanceof RpcError ? cause : new RpcError(Code.INTERNAL, `malformed response: ${(cause as Error).message}`, {}, { cause });
 
 export const noAnswer = () => new RpcError(Code.INTERNAL, "the call ended without an answer");
 
@@ -71,14 +81,13 @@ const metadataOf = (headers: Headers): Metadata =>
 /** Assembles the server's messages from its DATA frames. The outcome of the call is in the trailers. */
 class Answers implements StreamHandler {
   private readonly events: CallEvents;
-  private readonly deframer: Deframer;
+  private readonly deframer = new Deframer(RESPONSE_BYTES_MAX);
   private trailers: Headers | undefined;
   private httpStatus = "200";
   private broken: RpcError | undefined;
   cancel = () => {};
 
-  constructor(events: CallEvents, message_bytes_max: number) {
-    this.deframer = new Deframer(message_bytes_max);
+  constructor(events: CallEvents) {
     this.events = events;
   }
 
@@ -93,7 +102,7 @@ class Answers implements StreamHandler {
     try {
       this.deframer.push(chunk, this.events.message);
     } catch (error) {
-      this.broken = error instanceof RpcError ? error : new RpcError(Code.INTERNAL, `malformed answer: ${(error as Error).message}`);
+      this.broken = malformedResponse(error);
       this.cancel();
     }
   }

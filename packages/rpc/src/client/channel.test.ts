@@ -1,14 +1,18 @@
 import assert from "node:assert/strict";
-import { createServer, type Socket } from "node:net";
-import { after, before, test } from "node:test";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { after, before, describe, test } from "node:test";
 import { freePort } from "@flotilla/testing";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { Server, ServerCredentials, type ServerUnaryCall, type ServerWritableStream, type sendUnaryData, status } from "@grpc/grpc-js";
 import { KVService, type RangeRequest, RangeResponse, RangeRequest as Request } from "../gen/etcd/rpc.ts";
 import { ApiService, type WatchReply, type WatchRequest } from "../gen/flotilla/api/v1/api.ts";
+import { settingsFrame } from "../http2/settings.ts";
 import { Code } from "../rpc-error.ts";
 import { isUnsent } from "./call.ts";
 import { Channel, type ChannelOptions } from "./channel.ts";
+import { overSocket } from "./connection.ts";
+import { grpcJsDial } from "./grpc-js-connection.ts";
 
 const ask = (key: string) => Request.create({ key: Buffer.from(key) });
 
@@ -27,7 +31,9 @@ function range(call: ServerUnaryCall<RangeRequest, RangeResponse>, done: sendUna
   if (key === "wait") return;
   if (key === "refuse") done({ code: status.ABORTED, details: "größer 😀" });
   else if (key === "who") {
-    const who = ["user-agent", "authorization"].map((name) => call.metadata.get(name).join()).join(", ");
+    const who = [call.metadata.get("x-user-agent")[0] ?? call.metadata.get("user-agent")[0], call.metadata.get("authorization")[0]].join(
+      ", ",
+    );
     done(null, RangeResponse.create({ kvs: [{ value: Buffer.from(who) }] }));
   } else done(null, RangeResponse.create({ count: key.length, kvs: [{ value: Buffer.alloc(key.length) }] }));
 }
@@ -47,7 +53,7 @@ function watch(call: ServerWritableStream<WatchRequest, WatchReply>): void {
   send();
 }
 
-/** Starts a server with grpc-js, in order to test that our client works with the common gRPC library. */
+/** Starts a server with plain grpc-js, without any of our code. */
 async function serve(address: string): Promise<{ port: number; server: Server }> {
   const server = new Server();
   const none = () => {};
@@ -60,111 +66,148 @@ async function serve(address: string): Promise<{ port: number; server: Server }>
   return { port, server };
 }
 
-const open = (port: number, options: Partial<ChannelOptions> = {}) =>
-  new Channel(`http://127.0.0.1:${port}`, { clock: realClock, ...options });
+for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builtin: overSocket })) {
+  describe(`a channel on ${transport}`, () => {
+    const open = (port: number, options: Partial<ChannelOptions> = {}) =>
+      new Channel(`http://127.0.0.1:${port}`, { clock: realClock, dial, ...options });
 
-let running: Awaited<ReturnType<typeof serve>>;
-let channel: Channel;
-before(async () => {
-  running = await serve("127.0.0.1:0");
-  channel = open(running.port);
-});
-after(() => {
-  channel.close();
-  running.server.forceShutdown();
-});
+    let running: Awaited<ReturnType<typeof serve>>;
+    let channel: Channel;
+    before(async () => {
+      running = await serve("127.0.0.1:0");
+      channel = open(running.port);
+    });
+    after(() => {
+      channel.close();
+      running.server.forceShutdown();
+    });
 
-test("parallel calls get their own answers, whether small or large", async () => {
-  const sizes = [1, 10, 100_000, 3_000_000];
-  const answers = await Promise.all(sizes.map((size) => channel.call(KVService.range, ask("k".repeat(size)))));
-  assert.deepEqual(
-    answers.map(({ count }) => count),
-    sizes,
-  );
-});
+    test("parallel calls get their own answers, whether small or large", async () => {
+      const sizes = [1, 10, 100_000, 3_000_000];
+      const answers = await Promise.all(sizes.map((size) => channel.call(KVService.range, ask("k".repeat(size)))));
+      assert.deepEqual(
+        answers.map(({ count }) => count),
+        sizes,
+      );
+    });
 
-test("an error arrives with its code and message", () =>
-  assert.rejects(channel.call(KVService.range, ask("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
+    test("an error arrives with its code and message", () =>
+      assert.rejects(channel.call(KVService.range, ask("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
 
-test("a call without an answer ends at its timeout, and the next call works", async () => {
-  await assert.rejects(channel.call(KVService.range, ask("wait"), { timeout_ms: 50 }), { code: Code.DEADLINE_EXCEEDED });
-  assert.equal((await channel.call(KVService.range, ask("abc"))).count, 3);
-});
+    test("a call without an answer ends at its timeout, and the next call works", async () => {
+      await assert.rejects(channel.call(KVService.range, ask("wait"), { timeout_ms: 50 }), { code: Code.DEADLINE_EXCEEDED });
+      assert.equal((await channel.call(KVService.range, ask("abc"))).count, 3);
+    });
 
-test("a call sends its caller's name and token, and ends when it is aborted", async () => {
-  const named = open(running.port, { userAgent: "kubelet" });
-  const who = async (authorization?: string) => String((await named.call(KVService.range, ask("who"), { authorization })).kvs[0]!.value);
-  assert.deepEqual([await who("Bearer a"), await who("Bearer b"), await who()], ["kubelet, Bearer a", "kubelet, Bearer b", "kubelet, "]);
-  const gone = new AbortController();
-  const waiting = named.call(KVService.range, ask("wait"), { signal: gone.signal });
-  gone.abort();
-  await assert.rejects(waiting, { code: Code.CANCELLED });
-  await assert.rejects(named.call(KVService.range, ask("a"), { signal: gone.signal }), { code: Code.CANCELLED });
-  named.close();
-});
+    test("a call sends its caller's name and token, and ends when it is aborted", async () => {
+      const named = open(running.port, { userAgent: "kubelet" });
+      const who = async (authorization?: string) =>
+        String((await named.call(KVService.range, ask("who"), { authorization })).kvs[0]!.value);
+      assert.deepEqual(
+        [await who("Bearer a"), await who("Bearer b"), await who()],
+        ["kubelet, Bearer a", "kubelet, Bearer b", "kubelet, "],
+      );
+      const gone = new AbortController();
+      const waiting = named.call(KVService.range, ask("wait"), { signal: gone.signal });
+      gone.abort();
+      await assert.rejects(waiting, { code: Code.CANCELLED });
+      await assert.rejects(named.call(KVService.range, ask("a"), { signal: gone.signal }), { code: Code.CANCELLED });
+      named.close();
+    });
 
-test("if no server listens, the caller learns that the call was never sent, and a server that starts later is found", async () => {
-  const free = await freePort();
-  const late = open(free);
-  const refused = (error: unknown) => isUnsent(error) && (error as { code: Code }).code === Code.UNAVAILABLE;
-  await assert.rejects(late.call(KVService.range, ask("a")), refused);
-  await assert.rejects(late.ready(5_000), refused);
-  const { server } = await serve(`127.0.0.1:${free}`);
-  await late.ready(180_000);
-  assert.equal((await late.call(KVService.range, ask("a"))).count, 1);
-  const before = asked;
-  const lost = late.call(KVService.range, ask("wait"));
-  await untilAsked(before);
-  server.forceShutdown();
-  await assert.rejects(lost, (error) => (error as { code: Code }).code === Code.UNAVAILABLE && !isUnsent(error));
-  late.close();
-});
+    test("if no server listens, the caller learns that the call was never sent, and a server that starts later is found", async () => {
+      const free = await freePort();
+      const late = open(free);
+      const refused = (error: unknown) => isUnsent(error) && (error as { code: Code }).code === Code.UNAVAILABLE;
+      await assert.rejects(late.call(KVService.range, ask("a")), refused);
+      await assert.rejects(late.ready(180_000), { message: `No connection established: connect ECONNREFUSED 127.0.0.1:${free}` });
+      await assert.rejects(late.ready(180_000), refused);
+      const { server } = await serve(`127.0.0.1:${free}`);
+      await late.ready(180_000);
+      assert.equal((await late.call(KVService.range, ask("a"))).count, 1);
+      const before = asked;
+      const lost = late.call(KVService.range, ask("wait"));
+      await untilAsked(before);
+      server.forceShutdown();
+      await assert.rejects(lost, (error) => (error as { code: Code }).code === Code.UNAVAILABLE && !isUnsent(error));
+      late.close();
+    });
 
-test("a server that shuts down finishes its running calls, and new calls go to its successor", async () => {
+    test("a server that shuts down finishes its running calls, and new calls go to its successor", async () => {
+      const { port, server } = await serve("127.0.0.1:0");
+      const leaving = open(port);
+      const before = asked;
+      const reply = leaving.call(KVService.range, ask("k".repeat(2_000_000)));
+      await untilAsked(before);
+      const down = new Promise<void>((resolve) => server.tryShutdown(() => resolve()));
+      assert.equal((await reply).count, 2_000_000);
+      await down;
+      await assert.rejects(leaving.call(KVService.range, ask("a")), isUnsent);
+      leaving.close();
+    });
+
+    test("a loop over replies gets all of them, and slows the server down while it is busy", async () => {
+      const COUNT = 400;
+      sent = 0;
+      let got = 0;
+      const request = {
+        ref: undefined,
+        labelSelector: "",
+        fieldSelector: "",
+        resourceVersion: "",
+        allowBookmarks: false,
+        sendInitialEvents: false,
+      };
+      for await (const { events } of channel.replies(ApiService.watch, { ...request, timeoutSeconds: COUNT })) {
+        if (got === 0) {
+          await new Promise((resolve) => setTimeout(resolve, 300));
+          assert.ok(sent < COUNT / 2, `${sent} were sent to nobody`);
+        }
+        got += events.length;
+      }
+      assert.equal(got, COUNT);
+    });
+
+    test("a connection is closed if the server is silent for too long", async () => {
+      const sockets: Socket[] = [];
+      const mute = createServer((socket) => {
+        sockets.push(socket.on("error", () => {}));
+        socket.write(settingsFrame([]));
+      });
+      await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
+      const { port } = mute.address() as { port: number };
+      const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
+      await assert.rejects(guarded.call(KVService.range, ask("a")), {
+        code: Code.UNAVAILABLE,
+        message: "no answer to a ping within 50 ms",
+      });
+      const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
+      const waiting = patient.call(KVService.range, ask("wait"), { timeout_ms: 300 });
+      await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "a server that answers pings is waited for");
+      for (const each of [guarded, patient]) each.close();
+      for (const socket of sockets) socket.destroy();
+      mute.close();
+    });
+  });
+}
+
+test("a response above the limit for an untrusted server is refused", async () => {
   const { port, server } = await serve("127.0.0.1:0");
-  const leaving = open(port);
-  const before = asked;
-  const reply = leaving.call(KVService.range, ask("k".repeat(2_000_000)));
-  await untilAsked(before);
-  const down = new Promise<void>((resolve) => server.tryShutdown(() => resolve()));
-  assert.equal((await reply).count, 2_000_000);
-  await down;
-  await assert.rejects(leaving.call(KVService.range, ask("a")), isUnsent);
-  leaving.close();
+  const channel = new Channel(`http://127.0.0.1:${port}`, { clock: realClock, dial: grpcJsDial(1000) });
+  await assert.rejects(channel.call(KVService.range, ask("k".repeat(2000))), { code: Code.RESOURCE_EXHAUSTED });
+  channel.close();
+  server.forceShutdown();
 });
 
-test("a loop over replies gets all of them, and slows the server down while it is busy", async () => {
-  const COUNT = 400;
-  let got = 0;
-  const request = {
-    ref: undefined,
-    labelSelector: "",
-    fieldSelector: "",
-    resourceVersion: "",
-    allowBookmarks: false,
-    sendInitialEvents: false,
-  };
-  for await (const { events } of channel.replies(ApiService.watch, { ...request, timeoutSeconds: COUNT })) {
-    if (got === 0) {
-      await new Promise((resolve) => setTimeout(resolve, 300));
-      assert.ok(sent < COUNT / 2, `${sent} were sent to nobody`);
-    }
-    got += events.length;
-  }
-  assert.equal(got, COUNT);
-});
-
-test("a connection is closed if the server is silent for too long", async () => {
-  const sockets: Socket[] = [];
-  const mute = createServer((socket) => void sockets.push(socket.on("error", () => {})));
-  await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
-  const { port } = mute.address() as { port: number };
-  const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
-  await assert.rejects(guarded.call(KVService.range, ask("a")), { code: Code.UNAVAILABLE, message: "no answer to a ping within 50 ms" });
-  const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
-  const waiting = patient.call(KVService.range, ask("wait"), { timeout_ms: 300 });
-  await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "a server that answers pings is waited for");
-  for (const each of [guarded, patient]) each.close();
-  for (const socket of sockets) socket.destroy();
+test("closing a grpc-js channel closes its socket, even if the server never responds", async () => {
+  const accepted = Promise.withResolvers<Socket>();
+  const mute = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
+  await once(mute.listen(0, "127.0.0.1"), "listening");
+  const channel = new Channel(`http://127.0.0.1:${(mute.address() as AddressInfo).port}`, { clock: realClock });
+  const call = channel.call(KVService.range, ask("a"));
+  const socket = await accepted.promise;
+  channel.close();
+  await assert.rejects(call, isUnsent);
+  await new Promise((resolve) => socket.once("close", resolve));
   mute.close();
 });

@@ -1,9 +1,9 @@
 import { type Clock, type Deferred, deferred } from "@flotilla/base";
 import { frame } from "../message-frames.ts";
 import type { ClientStreamMethod, Method, ServerStreamMethod, UnaryMethod } from "../method.ts";
-import { Code, type Metadata, RpcError } from "../rpc-error.ts";
-import { type CallEvents, callHeaders, noAnswer, startCall } from "./call.ts";
-import { overSocket } from "./connection.ts";
+import { Code, RpcError } from "../rpc-error.ts";
+import { type CallEvents, type CallHead, noAnswer } from "./call.ts";
+import { grpcJsDial } from "./grpc-js-connection.ts";
 import { type KeepaliveOptions, keepAlive } from "./keepalive.ts";
 import { queued } from "./queued.ts";
 import type { TlsOptions } from "./socket.ts";
@@ -15,7 +15,7 @@ export interface ChannelOptions {
   readonly userAgent?: string | undefined;
   /** Sends pings, in order to notice peers that vanish without closing their connection. */
   readonly keepalive?: KeepaliveOptions;
-  /** Opens the connections. By default they are HTTP/2 over real sockets. */
+  /** Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through `hotPathDial`. */
   readonly dial?: Dial | undefined;
 }
 
@@ -36,13 +36,15 @@ export interface RequestStream<Q> {
   cancel(): void;
 }
 
-interface Transport {
+interface Dialed {
   readonly connection: Connection;
   /** Resolves when the connection is established, and rejects if it cannot be made. */
   readonly up: Deferred<void>;
 }
 
-const HEADER_BLOCKS_MAX = 256;
+const HEADS_MAX = 256;
+/** The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the client. */
+const SENT_TIMEOUT_MS_MAX = 99_999_999;
 
 /**
  * Makes calls to one gRPC server over a single HTTP/2 connection, which is opened when a call needs it. If the connection breaks,
@@ -52,8 +54,8 @@ const HEADER_BLOCKS_MAX = 256;
 export class Channel {
   private readonly target: string;
   private readonly options: ChannelOptions;
-  private readonly headers = new Map<string, Buffer>();
-  private transport: Transport | undefined;
+  private readonly heads = new Map<string, CallHead>();
+  private dialed: Dialed | undefined;
 
   /** @param target "https://host:port", "http://host:port" or "unix:///path" */
   constructor(target: string, options: ChannelOptions) {
@@ -128,18 +130,18 @@ export class Channel {
   }
 
   close(): void {
-    this.transport?.connection.close();
+    this.dialed?.connection.close();
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   private start(method: Method<any, any>, options: CallOptions, events: CallEvents): OpenStream {
     const { connection } = this.connected();
     const { timeout_ms, signal } = options;
-    const headers = this.headersOf(connection, method.path, options);
-    if (timeout_ms === undefined && !signal) return startCall(connection, headers, events);
+    const head = this.headOf(method.path, options);
+    if (timeout_ms === undefined && !signal) return connection.call(head, events);
     const heard = connection.heard;
     let late: RpcError | undefined;
-    const stream = startCall(connection, headers, {
+    const stream = connection.call(head, {
       message: events.message,
       ended: (error) => {
         timer?.cancel();
@@ -161,27 +163,27 @@ export class Channel {
     return stream;
   }
 
-  /** Returns a call's header block. Callers use few different timeouts, so the blocks are cached. */
-  private headersOf(connection: Connection, path: string, options: CallOptions): Buffer {
+  /** Callers use few different timeouts, so heads are cached, and with them their encoding. */
+  private headOf(path: string, options: CallOptions): CallHead {
     const { timeout_ms, authorization = "", userAgent = this.options.userAgent } = options;
-    const timeout = timeout_ms === undefined ? "" : `${Math.ceil(timeout_ms)}m`;
+    const timeout = timeout_ms === undefined || timeout_ms > SENT_TIMEOUT_MS_MAX ? "" : `${Math.ceil(timeout_ms)}m`;
     const key = `${path} ${timeout} ${authorization} ${userAgent}`;
-    let block = this.headers.get(key);
-    if (!block) {
+    let head = this.heads.get(key);
+    if (!head) {
       const metadata: Record<string, string> = {};
       if (timeout !== "") metadata["grpc-timeout"] = timeout;
       if (userAgent !== undefined) metadata["user-agent"] = userAgent;
       if (authorization !== "") metadata["authorization"] = authorization;
-      block = callHeaders(connection, path, metadata satisfies Metadata);
-      if (this.headers.size >= HEADER_BLOCKS_MAX) this.headers.clear();
-      this.headers.set(key, block);
+      head = { path, metadata };
+      if (this.heads.size >= HEADS_MAX) this.heads.clear();
+      this.heads.set(key, head);
     }
-    return block;
+    return head;
   }
 
-  private connected(): Transport {
-    if (this.transport?.connection.usable) return this.transport;
-    const { clock, tls, keepalive, dial = overSocket } = this.options;
+  private connected(): Dialed {
+    if (this.dialed?.connection.usable) return this.dialed;
+    const { clock, tls, keepalive, dial = grpcJsDial() } = this.options;
     const up = deferred<void>();
     // Only `ready` awaits this promise. Calls get the connection's error through their stream.
     up.promise.catch(() => {});
@@ -196,7 +198,7 @@ export class Channel {
         up.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new Unsent(error) }));
       },
     });
-    this.transport = { connection, up };
-    return this.transport;
+    this.dialed = { connection, up };
+    return this.dialed;
   }
 }

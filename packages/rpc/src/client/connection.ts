@@ -6,6 +6,7 @@ import { RECEIVE_WINDOW_BYTES, UNSENT_BYTES_MAX } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
 import { DEFAULT_FRAME_BYTES_MAX, DEFAULT_WINDOW_BYTES, SETTING, type Setting, WINDOW_BYTES_MAX } from "../http2/settings.ts";
 import { writePieces } from "../http2/write-pieces.ts";
+import { type CallEvents, type CallHead, callOverHttp2 } from "./call.ts";
 import { GREETING, INCOMING_LIMITS } from "./greeting.ts";
 import { isSecure, type TlsOptions, urlOf, watchSocket } from "./socket.ts";
 import { ClientStream, type Connection, type ConnectionEvents, type Dial, type OpenStream, type StreamHandler, Unsent } from "./stream.ts";
@@ -79,6 +80,10 @@ export class Http2Connection implements Connection {
 
   get usable(): boolean {
     return this.endedBy === undefined && this.nextId < STREAM_ID_MAX;
+  }
+
+  call(head: CallHead, events: CallEvents): OpenStream {
+    return callOverHttp2(this, head, events);
   }
 
   request(headers: Buffer, handler: StreamHandler): OpenStream {
@@ -295,5 +300,5 @@ export class Http2Connection implements Connection {
   }
 }
 
-/** Opens real connections. */
+/** Opens connections with this implementation. */
 export const overSocket: Dial = (target, tls, events) => new Http2Connection(target, tls, events);

@@ -49,31 +49,34 @@ function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
   return context;
 }
 
+/** Returns the URL's host, without the brackets of an IPv6 address. */
+export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
+
+export const portOf = (url: URL): number => Number(url.port || (url.protocol === "https:" ? 443 : 80));
+
 /** Connects a socket to the URL for HTTP/2. The options in `plain` apply only to connections without TLS. */
 function openSocket(url: URL, tls: TlsOptions | undefined, plain: Partial<TcpNetConnectOpts> = {}): Socket {
-  const host = url.hostname.replace(/^\[|\]$/g, "");
-  if (url.protocol !== "unix:")
-    return connectTo(url, host, { host, port: Number(url.port || (isSecure(url, tls) ? 443 : 80)) }, tls, plain);
+  const connect = (address: { path: string } | { host: string; port: number }): Socket =>
+    isSecure(url, tls) ? connectTls({ ...tlsOptionsOf(url, tls), ...address }) : connectNet({ ...plain, ...address } as TcpNetConnectOpts);
+  if (url.protocol !== "unix:") return connect({ host: hostOf(url), port: portOf(url) });
   const full = decodeURIComponent(url.pathname);
   const { path, release } = shortPath(full);
-  const socket = connectTo(url, host, { path }, tls, plain).once("connect", release).once("close", release);
+  const socket = connect({ path }).once("connect", release).once("close", release);
   // Errors name the path that the caller knows.
   if (path !== full) socket.once("error", (error) => void (error.message = error.message.replace(path, full)));
   return socket;
 }
 
-function connectTo(
-  url: URL,
-  host: string,
-  address: { path: string } | { host: string; port: number },
-  tls: TlsOptions | undefined,
-  plain: Partial<TcpNetConnectOpts>,
-): Socket {
-  if (!isSecure(url, tls)) return connectNet({ ...plain, ...address } as TcpNetConnectOpts);
+function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
+  const host = hostOf(url);
   // RFC 6066 allows only host names here. The certificate is still checked against an IP address.
-  const servername = tls?.servername ?? (isIP(host) ? "" : host);
-  return connectTls({ ...tls, ...address, secureContext: contextOf(tls ?? {}), ALPNProtocols: ["h2"], servername });
+  const servername = tls.servername ?? (isIP(host) ? "" : host);
+  return { ...tls, secureContext: contextOf(tls), ALPNProtocols: ["h2"], servername };
 }
+
+/** Begins the TLS handshake on a socket that is connected to the URL. */
+export const startTls = (socket: Socket, url: URL, tls: TlsOptions | undefined): Socket =>
+  connectTls({ ...tlsOptionsOf(url, tls), socket, host: hostOf(url) || undefined });
 
 /** Connects a socket and passes on what it receives. `take` must not keep the bytes, because their memory is reused. */
 export function watchSocket(url: URL, tls: TlsOptions | undefined, take: (chunk: Buffer) => void): Socket {

@@ -1,23 +1,19 @@
 import type { Headers } from "../http2/hpack-decoder.ts";
 import type { Receiver } from "../http2/payloads.ts";
+import type { CallEvents, CallHead } from "./call.ts";
 import type { Http2Connection } from "./connection.ts";
 import type { TlsOptions } from "./socket.ts";
 
-/** Sends requests: an HTTP/2 connection (`connection.ts`) or a simulated one. */
+/** One connection to a gRPC server: on grpc-js, on our own HTTP/2 (`connection.ts`), or simulated. It never reconnects. */
 export interface Connection {
-  readonly scheme: "http" | "https";
-  readonly authority: string;
   /** True if further requests can be made. */
   readonly usable: boolean;
   /** Grows whenever the server sends something. While it doesn't grow, `ping` can find out whether the server is still there. */
   readonly heard: number;
   /** True once the connection has been established. Before that, no request has left, so a call may safely be made elsewhere. */
   readonly established: boolean;
-  /**
-   * Starts a request.
-   * @param headers the block that `encodeHeaders` returns
-   */
-  request(headers: Buffer, handler: StreamHandler): OpenStream;
+  /** Starts a call. Each write is one message with its frame header (`frame`), or is empty. */
+  call(head: CallHead, events: CallEvents): OpenStream;
   ping(answered: () => void): void;
   close(cause?: Error): void;
 }

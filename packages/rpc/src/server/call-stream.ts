@@ -18,7 +18,7 @@ export interface CallStatus {
 }
 
 /**
- * The stream of one call, as a gRPC server needs it: real HTTP/2 (`stream.ts`) or a simulation. Calling methods of a closed
+ * The stream of one call, as a gRPC server needs it: on grpc-js, on our own HTTP/2 (`stream.ts`), or simulated. Calling methods of a closed
  * stream has no effect.
  */
 export interface CallStream {
@@ -40,6 +40,8 @@ export interface CallStream {
   onEnd: () => void;
   onClose: () => void;
   onDrain: () => void;
+  /** True if the length of a message is unknown until all of it has been received. Nothing is received before `openWindow`. */
+  readonly deliversWholeMessages?: boolean;
   /** Lets the client send more than an unauthenticated one may. Streams without flow control don't have it. */
   openWindow?(): void;
   open(): void;

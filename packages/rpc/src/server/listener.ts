@@ -2,9 +2,11 @@ import { createServer as createHttpServer, type Server as HttpServer, type Incom
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createServer as createTlsServer, type SecureContextOptions, type TlsOptions } from "node:tls";
-import { ConnectionLimiter } from "@flotilla/base";
+import { type Clock, ConnectionLimiter, type Timer } from "@flotilla/base";
+import { type GrpcJs, loadGrpcJs } from "../grpc-js/load.ts";
 import { shortPath } from "../unix-path.ts";
 import { Connection } from "./connection.ts";
+import { GrpcJsServerConnection } from "./grpc-js-connection.ts";
 import type { Router } from "./router.ts";
 import type { Stream } from "./stream.ts";
 
@@ -21,23 +23,38 @@ export interface ServerTls {
   renewed?(): SecureContextOptions | undefined;
 }
 
+/** What carries gRPC: the grpc-js library, or this package's own HTTP/2, which is much faster. */
+export type Transport = "grpc-js" | "builtin";
+
+export interface ListenerOptions {
+  /** By default "builtin". */
+  readonly transport?: Transport;
+  /** Closes the connections of clients that have vanished silently. It isn't needed for unix sockets. */
+  readonly keepalive?: { readonly clock: Clock; readonly period_ms: number } | undefined;
+}
+
 /** The first bytes of HTTP/2 (RFC 9113 §3.4), by which gRPC without TLS is told apart from plain HTTP. */
 const H2_PREFACE = "PRI * HTTP/2.0";
 const BACKLOG = 1024;
 
 /**
  * Listens on one address for gRPC, with or without TLS. If `http` is given, the address also serves plain HTTP (health, version,
- * metrics), as etcd's client URLs do.
+ * metrics), as etcd's client URLs do. The listener accepts and limits connections and does the TLS handshake for both transports.
  */
 export class Listener {
   private readonly net: NetServer;
   private readonly http: HttpServer | undefined;
   private readonly sockets = new Set<Socket>();
-  private readonly connections = new Set<Connection>();
+  private readonly connections = new Set<Connection | GrpcJsServerConnection>();
   private readonly router: Router;
   private readonly limiter: ConnectionLimiter;
+  private readonly options: ListenerOptions;
+  /** Set before the first connection arrives, if grpc-js is the transport. */
+  private grpcJs: GrpcJs | undefined;
+  private keepaliveTimer: Timer | undefined;
 
-  constructor(router: Router, http: HttpHandlers | undefined, tls: ServerTls | undefined) {
+  constructor(router: Router, http: HttpHandlers | undefined, tls: ServerTls | undefined, options: ListenerOptions = {}) {
+    this.options = options;
     this.router = router;
     this.http = http && createHttpServer(http.request);
     if (http?.upgrade) this.http?.on("upgrade", http.upgrade);
@@ -60,14 +77,18 @@ export class Listener {
     return this.bind({ path: short.path });
   }
 
-  private bind(where: { port: number; host: string } | { path: string }): Promise<void> {
-    return new Promise((resolve, reject) => {
+  private async bind(where: { port: number; host: string } | { path: string }): Promise<void> {
+    const { transport, keepalive } = this.options;
+    if (transport === "grpc-js") this.grpcJs = await loadGrpcJs();
+    await new Promise<void>((resolve, reject) => {
       this.net.once("error", reject);
       this.net.listen({ ...where, backlog: BACKLOG }, () => {
         this.net.off("error", reject);
         resolve();
       });
     });
+    // grpc-js sends its own pings.
+    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkLife(), keepalive.period_ms);
   }
 
   get port(): number {
@@ -76,6 +97,7 @@ export class Listener {
   }
 
   async close(): Promise<void> {
+    this.keepaliveTimer?.cancel();
     const closed = new Promise((resolve) => this.net.close(resolve));
     for (const connection of this.connections) connection.close();
     for (const socket of this.sockets) socket.destroySoon();
@@ -84,14 +106,15 @@ export class Listener {
 
   /** Accepts no further connections and calls. Resolves when the running calls have ended. */
   async leave(): Promise<void> {
+    this.keepaliveTimer?.cancel();
     const closed = new Promise((resolve) => this.net.close(resolve));
     for (const connection of this.connections) connection.leave();
     await closed;
   }
 
-  /** Must be called at regular intervals. It closes connections whose client has vanished silently. */
+  /** Closes the connections of the built-in transport whose client has been silent for three calls of this method. */
   checkLife(): void {
-    for (const connection of this.connections) connection.checkLife();
+    for (const connection of this.connections) if (connection instanceof Connection) connection.checkLife();
   }
 
   private secure(tls: ServerTls): NetServer {
@@ -121,6 +144,20 @@ export class Listener {
   }
 
   private speakH2(socket: Socket, first?: Buffer): void {
+    const connection = this.grpcJs ? this.serveWithGrpcJs(this.grpcJs, socket, first) : this.serveWithBuiltin(socket, first);
+    this.connections.add(connection);
+    socket.on("close", () => this.connections.delete(connection));
+  }
+
+  private serveWithGrpcJs(library: GrpcJs, socket: Socket, first: Buffer | undefined): GrpcJsServerConnection {
+    if (first) socket.pause().unshift(first);
+    return new GrpcJsServerConnection(library, socket, this.router, {
+      onAuthenticated: () => this.limiter.markAuthenticated(socket),
+      keepalive_ms: this.options.keepalive?.period_ms,
+    });
+  }
+
+  private serveWithBuiltin(socket: Socket, first: Buffer | undefined): Connection {
     const { router } = this;
     const onStream = (stream: Stream) => {
       // A server without authentication can only tell the clients that make calls from those that don't.
@@ -129,9 +166,8 @@ export class Listener {
     };
     const onAuthenticated = () => this.limiter.markAuthenticated(socket);
     const connection = new Connection(socket, onStream, { smallWindows: router.authenticates, onAuthenticated });
-    this.connections.add(connection);
-    socket.on("close", () => this.connections.delete(connection));
     if (first) connection.receive(first);
+    return connection;
   }
 
   private track(socket: Socket): void {

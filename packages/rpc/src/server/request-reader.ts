@@ -47,7 +47,8 @@ const COMPLETE: Upload = { phase: "complete" };
  *     unauthenticated ── its length arrives ──> authenticating ──> waiting ── a slot is free ──> sending ──> complete
  *
  * The stream's window opens only in `sending`. A message that fits into the first window goes to its handler directly, which
- * authenticates the caller itself. `close` must be called when the stream closes.
+ * authenticates the caller itself. On grpc-js, which hides the length, every message counts as large.
+ * `close` must be called when the stream closes.
  */
 export class RequestReader implements Failable {
   private readonly limits: RequestLimits;
@@ -68,7 +69,9 @@ export class RequestReader implements Failable {
     this.single = single;
     this.onMessage = onMessage;
     this.deframer = new Deframer(limits.message_bytes_max);
-    if (limits.authenticate) this.count();
+    if (!limits.authenticate) return;
+    this.count();
+    if (stream.deliversWholeMessages) this.authenticate(limits.authenticate);
   }
 
   /** Takes received data. Any error, including one of the handler, fails the call. */
@@ -119,7 +122,11 @@ export class RequestReader implements Failable {
     if ("user" in this.upload) return;
     this.count();
     const isLarge = FRAME_HEADER_BYTES + this.deframer.announced_bytes > UNAUTHENTICATED_WINDOW_BYTES;
-    if (!isLarge || this.upload.phase !== "unauthenticated") return;
+    if (isLarge) this.authenticate(authenticate);
+  }
+
+  private authenticate(authenticate: Authenticate): void {
+    if (this.upload.phase !== "unauthenticated") return;
     this.upload = { phase: "authenticating" };
     authenticate(this.stream)
       .then((user) => this.queue(user))
@@ -138,8 +145,8 @@ export class RequestReader implements Failable {
   }
 
   private count(): void {
-    const { headers } = this.stream;
-    let bytes = CALL_BYTES + this.deframer.held_bytes;
+    const { headers, deliversWholeMessages } = this.stream;
+    let bytes = CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.held_bytes);
     for (const name in headers) bytes += name.length + headers[name]!.length;
     this.limits.incomplete.set(this, bytes);
   }

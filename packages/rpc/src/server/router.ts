@@ -5,12 +5,6 @@ import type { CallStatus, CallStream, Session } from "./call-stream.ts";
 import { type Authenticate, RequestLimits, RequestReader } from "./request-reader.ts";
 import { CallStats } from "./stats.ts";
 
-/**
- * This file implements gRPC's protocol on top of our own HTTP/2 (`connection.ts`). The store answers tens of thousands of small
- * calls per second, and this is most of their cost. With node:http2 they took twice as much processor time, including the
- * kernel's.
- */
-
 export type { Session } from "./call-stream.ts";
 
 /** The error for an unknown method repeats only this much of its path. */
@@ -137,6 +131,10 @@ export class Router {
   /** @param authenticate is asked before a large message is received. It is for methods with one request, not for client streams */
   constructor(message_bytes_max: number, authenticate?: Authenticate) {
     this.limits = new RequestLimits(message_bytes_max, authenticate);
+  }
+
+  get message_bytes_max(): number {
+    return this.limits.message_bytes_max;
   }
 
   /** Whether streams must begin with a small flow-control window, until their caller is authenticated. */

@@ -1,6 +1,5 @@
-import type { Clock } from "@flotilla/base";
 import type { Service } from "../method.ts";
-import { Listener, type ServerTls } from "./listener.ts";
+import { Listener, type ListenerOptions, type ServerTls, type Transport } from "./listener.ts";
 import type { Authenticate } from "./request-reader.ts";
 import { Router } from "./router.ts";
 import { type Handlers, serve } from "./service.ts";
@@ -19,7 +18,7 @@ export const bind = <S extends Service>(service: S, handlers: Handlers<S>): Serv
   handlers: handlers as Handlers<Service>,
 });
 
-export interface ServerOptions {
+export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
   /** "host:port" or "unix:///path". With port 0 the system chooses a free port. */
   readonly address: string;
   /** Without it, the server uses no TLS. */
@@ -27,10 +26,10 @@ export interface ServerOptions {
   readonly services: readonly ServiceBinding[];
   /** The longest request. By default 16 MiB. */
   readonly request_bytes_max?: number;
-  /** Is asked before a request of more than 64 KiB is received. The services must have no client streams. */
+  /** Is asked before a request of more than 64 KiB is received, and on grpc-js before every request. The services must have no client streams. */
   readonly authenticate?: Authenticate;
-  /** Closes the connections of clients that have vanished silently. It isn't needed for unix sockets. */
-  readonly keepalive?: { readonly clock: Clock; readonly period_ms: number };
+  /** By default "grpc-js". */
+  readonly transport?: Transport;
 }
 
 export interface RunningServer {
@@ -50,8 +49,15 @@ export function routerOf(
 }
 
 /** @throws Error that names the address if the server cannot listen on it */
-export async function startServer({ address, tls, services, keepalive, ...limits }: ServerOptions): Promise<RunningServer> {
-  const listener = new Listener(routerOf(services, limits), undefined, tls);
+export async function startServer({
+  address,
+  tls,
+  services,
+  keepalive,
+  transport = "grpc-js",
+  ...limits
+}: ServerOptions): Promise<RunningServer> {
+  const listener = new Listener(routerOf(services, limits), undefined, tls, { transport, keepalive });
   const path = /^unix:(?:\/\/)?(.*)$/.exec(address)?.[1];
   const colon = address.lastIndexOf(":");
   const listening =
@@ -61,11 +67,9 @@ export async function startServer({ address, tls, services, keepalive, ...limits
   await listening.catch((error) => {
     throw new Error(`listen on ${address}: ${error.message}`, { cause: error });
   });
-  const timer = keepalive?.clock.setInterval(() => listener.checkLife(), keepalive.period_ms);
   return {
     port: listener.port,
     async stop(grace_ms = 0) {
-      timer?.cancel();
       if (grace_ms <= 0) return listener.close();
       AbortSignal.timeout(grace_ms).addEventListener("abort", () => void listener.close(), { once: true });
       await listener.leave();

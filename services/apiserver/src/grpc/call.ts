@@ -43,7 +43,7 @@ export function callOf(
     accept: undefined,
     ifNoneMatch: undefined,
     now_ms: clock.now(),
-    userAgent: headers["user-agent"] ?? "",
+    userAgent: headers["x-user-agent"] ?? headers["user-agent"] ?? "",
     body: () => Promise.resolve(body ?? NOTHING),
     signal: abort.signal,
     user: { name: "", groups: [] },

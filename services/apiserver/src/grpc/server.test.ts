@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { createAuthority, createClusterAuthorities, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { Channel, Code, grpcToApiStatus, type RunningServer } from "@flotilla/rpc";
+import { Channel, Code, grpcToApiStatus, hotPathDial, type RunningServer } from "@flotilla/rpc";
 import { ApiService, DeleteCollectionRequest, GetRequest, ListRequest, WriteRequest } from "@flotilla/rpc/api";
 import { ANONYMOUS } from "../authn/authenticator.ts";
 import { RequestMetrics } from "../http/metrics.ts";
@@ -37,7 +37,12 @@ after(() => server.stop());
 
 /** Sends a request with this certificate and token, and returns the credentials that the server passes on. */
 async function credentialsOf(pair?: KeyPair, authorization?: string) {
-  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, userAgent: "test", tls: { ca: ca.cert, ...pair } });
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, {
+    clock: systemClock,
+    dial: hotPathDial,
+    userAgent: "test",
+    tls: { ca: ca.cert, ...pair },
+  });
   const request = GetRequest.create({ ref: { version: "v1", resource: "pods", namespace: "ns", name: "a" } });
   const error = await channel.call(ApiService.get, request, { authorization }).catch((error) => error);
   channel.close();
@@ -56,7 +61,12 @@ test("a caller is identified by its certificate or token, and a certificate of a
 });
 
 test("requests for whole collections have no name, so that a role for one name doesn't allow them", async () => {
-  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, userAgent: "test", tls: { ca: ca.cert } });
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, {
+    clock: systemClock,
+    dial: hotPathDial,
+    userAgent: "test",
+    tls: { ca: ca.cert },
+  });
   const ref = { version: "v1", resource: "secrets", namespace: "ns", name: "a" };
   await channel.call(ApiService.list, ListRequest.create({ ref })).catch(() => {});
   await channel.call(ApiService.deleteCollection, DeleteCollectionRequest.create({ ref })).catch(() => {});
@@ -70,7 +80,7 @@ test("requests for whole collections have no name, so that a role for one name d
 
 /** Sends a Create request. Returns its error, and the call if it has reached the handler. */
 async function create(request: Partial<WriteRequest>, authorization?: string) {
-  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, tls: { ca: ca.cert } });
+  const channel = new Channel(`https://127.0.0.1:${server.port}`, { clock: systemClock, dial: hotPathDial, tls: { ca: ca.cert } });
   const error = await channel.call(ApiService.create, WriteRequest.create(request), { authorization }).catch((error) => error);
   channel.close();
   return { error, call: calls.pop() };

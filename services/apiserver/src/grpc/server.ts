@@ -1,5 +1,13 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { apiErrorToGrpc, bind, type RunningServer, type ServerTls, type ServiceBinding, startServer } from "@flotilla/rpc";
+import {
+  apiErrorToGrpc,
+  bind,
+  hotPathTransport,
+  type RunningServer,
+  type ServerTls,
+  type ServiceBinding,
+  startServer,
+} from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/api";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
@@ -40,6 +48,7 @@ export function startGrpc(
     tls: tlsOf(certificates),
     services: [grpcApi(ports, core.handle)],
     keepalive,
+    transport: hotPathTransport(),
     request_bytes_max: REQUEST_BYTES_MAX,
     // The message hasn't been read yet, so the call names no resource.
     async authenticate(caller) {

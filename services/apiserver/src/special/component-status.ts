@@ -1,7 +1,7 @@
 import { request as httpsRequest } from "node:https";
 import { type ComponentStatus, jsonText, type KubeObject, parseFieldSelector, parseLabelSelector } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { Channel } from "@flotilla/rpc";
+import { Channel, hotPathDial } from "@flotilla/rpc";
 import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
 import type { Operation } from "../registry/dispatch.ts";
 import { notFound } from "../request/errors.ts";
@@ -60,7 +60,7 @@ function reason(error: NodeJS.ErrnoException & { address?: string; port?: number
 
 /** Reads a key from a member of the store, since a member that accepts connections may still be unable to serve requests. */
 async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdConfig): Promise<Health> {
-  const channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial });
+  const channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
   try {
     await channel.call(KVService.range, RangeRequest.create({ key: Buffer.from(`${ETCD_PREFIX}health`) }), { timeout_ms: PROBE_MS_MAX });
     return { message: "ok" };

@@ -3,7 +3,7 @@ import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import type { InstallSnapshot, NodeId, SnapshotMeta } from "@flotilla/raft";
 import { Code, RpcError } from "@flotilla/rpc";
 import type { StreamCall } from "@flotilla/rpc/transport";
-import { callHeaders, frame, startCall, Writer } from "@flotilla/rpc/transport";
+import { frame, Writer } from "@flotilla/rpc/transport";
 import { readMessage, writeMessage } from "../peer/codec.ts";
 import { PEER_PATH } from "../peer/peer.ts";
 import type { PeerTransport } from "../peer/transport.ts";
@@ -138,13 +138,16 @@ export class Snapshots {
     const { promise, resolve, reject } = deferred<void>();
     promise.catch(() => {}); // prevents an unhandled rejection, since the promise is awaited only at the end
     let over = false;
-    const call = startCall(connection, callHeaders(connection, `${PEER_PATH}/InstallSnapshot`, { "flotilla-cluster-id": clusterId }), {
-      message() {},
-      ended(error) {
-        over = true;
-        error ? reject(error) : resolve();
+    const call = connection.call(
+      { path: `${PEER_PATH}/InstallSnapshot`, metadata: { "flotilla-cluster-id": clusterId } },
+      {
+        message() {},
+        ended(error) {
+          over = true;
+          error ? reject(error) : resolve();
+        },
       },
-    });
+    );
     const head = new Writer();
     head.message(0x0a, () => writeMessage(head, message));
     call.write(frame(head.finish()), false);

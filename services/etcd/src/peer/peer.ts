@@ -1,8 +1,9 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
 import type { Message } from "@flotilla/raft";
 import type { TlsOptions } from "@flotilla/rpc";
-import type { OpenStream } from "@flotilla/rpc/transport";
-import { callHeaders, FRAME_HEADER_BYTES, Http2Connection, sealFrame, startCall, Writer } from "@flotilla/rpc/transport";
+import { hotPathDial } from "@flotilla/rpc";
+import type { Connection, OpenStream } from "@flotilla/rpc/transport";
+import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
 import { isExpulsion } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
@@ -49,8 +50,8 @@ export interface PeerEvents {
 }
 
 type State =
-  | { kind: "connecting"; connection: Http2Connection; since_ms: number }
-  | { kind: "up"; connection: Http2Connection; stream: OpenStream; since_ms: number; heard_ms: number }
+  | { kind: "connecting"; connection: Connection; since_ms: number }
+  | { kind: "up"; connection: Connection; stream: OpenStream; since_ms: number; heard_ms: number }
   | { kind: "waiting"; timer: Timer }
   | { kind: "closed" };
 
@@ -141,7 +142,7 @@ export class Peer {
 
   private connect(): void {
     const url = this.urls[this.next++ % this.urls.length]!;
-    const connection = new Http2Connection(url, this.options.tls(), {
+    const connection: Connection = hotPathDial(url, this.options.tls(), {
       up: () => this.opened(connection),
       ended: (error) => this.ended(connection, error),
     });
@@ -149,26 +150,29 @@ export class Peer {
     this.checkIn(CONNECT_MS_MAX);
   }
 
-  private opened(connection: Http2Connection): void {
+  private opened(connection: Connection): void {
     if (this.state.kind !== "connecting" || this.state.connection !== connection) return connection.close();
-    const stream = startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.options.headers), {
-      message() {},
-      ended: (error) => {
-        if (error) this.options.log.debug("peer stream ended", { error: error.message });
-        if (error && isExpulsion(error)) {
-          this.options.log.error("peer refuses this member for good", { error });
-          this.options.events.expelled();
-        }
-        connection.close();
+    const stream = connection.call(
+      { path: `${PEER_PATH}/Exchange`, metadata: this.options.headers },
+      {
+        message() {},
+        ended: (error) => {
+          if (error) this.options.log.debug("peer stream ended", { error: error.message });
+          if (error && isExpulsion(error)) {
+            this.options.log.error("peer refuses this member for good", { error });
+            this.options.events.expelled();
+          }
+          connection.close();
+        },
       },
-    });
+    );
     const now_ms = this.options.clock.monotonic();
     this.state = { kind: "up", connection, stream, since_ms: now_ms, heard_ms: now_ms };
     this.checkIn(PING_EVERY_MS);
     this.options.events.up();
   }
 
-  private ended(connection: Http2Connection, error: Error): void {
+  private ended(connection: Connection, error: Error): void {
     connection.close();
     const { state } = this;
     if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;

@@ -1,7 +1,7 @@
 import { execute, type KvInput, type KvOutput, type Operation, type WatchedEvent, type WatchStream } from "@flotilla/checkers";
 import * as rpc from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
-import { callHeaders, callOnce, frame, startCall } from "@flotilla/rpc/transport";
+import { callOnce, frame } from "@flotilla/rpc/transport";
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
@@ -162,10 +162,13 @@ export class SimWatcher {
     const spec = simulator.pick(WATCHED);
     recording.watches.push({ name: `${this.name}#${recording.watches.length}`, start: this.next, ...spec, responses });
     return new Promise((resolve) => {
-      const call = startCall(connection, callHeaders(connection, "/etcdserverpb.Watch/Watch", {}), {
-        message: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
-        ended: () => resolve(),
-      });
+      const call = connection.call(
+        { path: "/etcdserverpb.Watch/Watch", metadata: {} },
+        {
+          message: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
+          ended: () => resolve(),
+        },
+      );
       const askForProgress = () => {
         if (!connection.usable) return;
         call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "progressRequest", value: {} } }).finish()), false);

@@ -1,5 +1,5 @@
 import * as rpc from "@flotilla/rpc/etcd";
-import { callHeaders, callOnce, frame, startCall } from "@flotilla/rpc/transport";
+import { callOnce, frame } from "@flotilla/rpc/transport";
 import type { SimConnection } from "../virtual/connection.ts";
 import type { SimNetwork } from "../virtual/network.ts";
 import type { Simulator } from "../virtual/simulator.ts";
@@ -146,10 +146,13 @@ async function grant(connection: SimConnection): Promise<string> {
 /** Renews a lease once. Returns its time to live in seconds, which is 0 if the lease has ended. */
 function renew(connection: SimConnection, id: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const call = startCall(connection, callHeaders(connection, "/etcdserverpb.Lease/LeaseKeepAlive", {}), {
-      message: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
-      ended: () => reject(new Error("ended without an answer")),
-    });
+    const call = connection.call(
+      { path: "/etcdserverpb.Lease/LeaseKeepAlive", metadata: {} },
+      {
+        message: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
+        ended: () => reject(new Error("ended without an answer")),
+      },
+    );
     call.write(frame(rpc.LeaseKeepAliveRequest.encode({ ID: id }).finish()), true);
   });
 }

@@ -1,6 +1,16 @@
 import type { Socket } from "node:net";
 import type { CallStatus, CallStream, Router, Session } from "@flotilla/rpc/transport";
-import { type Connection, type Headers, HpackDecoder, type OpenStream, type StreamHandler, Unsent } from "@flotilla/rpc/transport";
+import {
+  type CallEvents,
+  type CallHead,
+  type Connection,
+  callOverHttp2,
+  type Headers,
+  HpackDecoder,
+  type OpenStream,
+  type StreamHandler,
+  Unsent,
+} from "@flotilla/rpc/transport";
 
 /**
  * Simulates the part of HTTP/2 that gRPC uses. Like TCP, a connection delivers everything in order or breaks. Both ends are the
@@ -65,6 +75,10 @@ export class SimConnection implements Connection {
 
   get usable(): boolean {
     return !this.closed;
+  }
+
+  call(head: CallHead, events: CallEvents): OpenStream {
+    return callOverHttp2(this, head, events);
   }
 
   request(block: Buffer, handler: StreamHandler): OpenStream {

@@ -1,5 +1,5 @@
 import type { Message, NodeId } from "@flotilla/raft";
-import { callHeaders, startCall, Writer } from "@flotilla/rpc/transport";
+import { Writer } from "@flotilla/rpc/transport";
 import type { Start } from "../bootstrap.ts";
 import { isExpulsion } from "../errors.ts";
 import type { Member } from "../members.ts";
@@ -155,13 +155,16 @@ export class SimTransport implements PeerTransport {
     link.waiting = [];
     // Opens the real Exchange call for its handshake. The messages themselves are sent separately, so that they can be
     // reordered.
-    startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.headers), {
-      message() {},
-      ended: (error) => {
-        if (error && isExpulsion(error)) this.events.expelled(id);
-        this.broken(id, link, connection);
+    connection.call(
+      { path: `${PEER_PATH}/Exchange`, metadata: this.headers },
+      {
+        message() {},
+        ended: (error) => {
+          if (error && isExpulsion(error)) this.events.expelled(id);
+          this.broken(id, link, connection);
+        },
       },
-    });
+    );
     // The answer comes after a refusal of the Exchange call, which closes the connection.
     connection.ping(() => {
       if (link.connection !== connection) return;

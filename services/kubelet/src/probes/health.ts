@@ -1,17 +1,17 @@
 import { HealthService, HealthCheckResponse_ServingStatus as ServingStatus } from "@flotilla/rpc/health";
-import { callOnce, Http2Connection } from "@flotilla/rpc/transport";
+import { callOnce, grpcJsDial } from "@flotilla/rpc/transport";
 
 /** gRPC's default limit. The response comes from a container, which must not be able to fill the kubelet's memory. */
 const RESPONSE_BYTES_MAX = 4 << 20;
 
 /** Calls grpc.health.v1.Health/Check and returns the status of the service, such as "SERVING". @throws RpcError */
 export async function checkHealth(address: string, service: string, timeout_ms: number): Promise<string> {
-  const connection = new Http2Connection(`http://${address}`, undefined, { ended() {} });
+  const connection = grpcJsDial(RESPONSE_BYTES_MAX)(`http://${address}`, undefined, { ended() {} });
   const late = () => connection.close(new Error("context deadline exceeded"));
   AbortSignal.timeout(timeout_ms).addEventListener("abort", late, { once: true });
   try {
     const { path, requestSerialize, responseDeserialize } = HealthService.check;
-    const { status } = responseDeserialize(await callOnce(connection, path, requestSerialize({ service }), {}, RESPONSE_BYTES_MAX));
+    const { status } = responseDeserialize(await callOnce(connection, path, requestSerialize({ service })));
     return Object.entries(ServingStatus).find(([, value]) => value === status)?.[0] ?? String(status);
   } finally {
     connection.close();

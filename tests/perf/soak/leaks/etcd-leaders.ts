@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "@flotilla/process";
-import { Channel } from "@flotilla/rpc";
+import { Channel, hotPathDial } from "@flotilla/rpc";
 import { MaintenanceService, type StatusResponse } from "@flotilla/rpc/etcd";
 import { eventually } from "@flotilla/testing";
 
@@ -15,7 +15,7 @@ export class StoreLeaders {
   constructor(folder: string, addresses: readonly string[]) {
     const pki = (file: string) => readFileSync(join(folder, "machines/cp1/etc/kubernetes/pki/etcd", file), "utf8");
     const tls = { ca: pki("ca.crt"), cert: pki("healthcheck-client.crt"), key: pki("healthcheck-client.key") };
-    this.members = addresses.map((address) => new Channel(`https://${address}:2379`, { clock: systemClock, tls }));
+    this.members = addresses.map((address) => new Channel(`https://${address}:2379`, { clock: systemClock, dial: hotPathDial, tls }));
   }
 
   /** Lets the members lead in turn until the leader has changed `count` times. */

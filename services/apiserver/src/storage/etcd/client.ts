@@ -1,5 +1,5 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import { Channel, Code, type Dial, type RpcError, type TlsFiles, type UnaryMethod } from "@flotilla/rpc";
+import { Channel, Code, type Dial, hotPathDial, type RpcError, type TlsFiles, type UnaryMethod } from "@flotilla/rpc";
 import {
   KVService,
   LeaseService,
@@ -63,7 +63,7 @@ class Endpoint {
 
   constructor(address: string, { tls, dial }: EtcdConfig, clock: Clock) {
     this.address = address;
-    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial });
+    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
   }
 }
 

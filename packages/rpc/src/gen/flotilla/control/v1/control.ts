@@ -73,6 +73,7 @@ export interface ClusterConfig {
   servicesPort: number;
   cloudZones: string[];
   federation: boolean;
+  grpcTransport: string;
 }
 
 export interface FlagChange {
@@ -1264,6 +1265,7 @@ function createBaseClusterConfig(): ClusterConfig {
     servicesPort: 0,
     cloudZones: [],
     federation: false,
+    grpcTransport: "",
   };
 }
 
@@ -1310,6 +1312,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     }
     if (message.federation !== false) {
       writer.uint32(112).bool(message.federation);
+    }
+    if (message.grpcTransport !== "") {
+      writer.uint32(122).string(message.grpcTransport);
     }
     return writer;
   },
@@ -1439,6 +1444,14 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             message.federation = reader.bool();
             continue;
           }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.grpcTransport = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1470,6 +1483,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.servicesPort = object.servicesPort ?? 0;
     message.cloudZones = object.cloudZones?.map((e) => e) || [];
     message.federation = object.federation ?? false;
+    message.grpcTransport = object.grpcTransport ?? "";
     return message;
   },
 };

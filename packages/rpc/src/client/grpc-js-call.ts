@@ -1,0 +1,122 @@
+import type * as grpc from "@grpc/grpc-js";
+import { type GrpcJs, unchanged } from "../grpc-js/load.ts";
+import { toGrpcJs } from "../grpc-js/metadata.ts";
+import { FRAME_HEADER_BYTES } from "../message-frames.ts";
+import { Code, RpcError } from "../rpc-error.ts";
+import { type CallEvents, type CallHead, malformedResponse } from "./call.ts";
+import type { OpenStream } from "./stream.ts";
+
+/** What a call reports to its connection. */
+export interface CallOwner {
+  /** Called for everything that arrives from the server. */
+  heard(): void;
+  /** Converts a status other than OK. */
+  errorOf(status: grpc.StatusObject): RpcError;
+  ended(): void;
+}
+
+type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
+
+/**
+ * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four kinds are the same on the wire.
+ * Invariant: `events.ended` and every `taken` callback are called exactly once.
+ */
+export class GrpcJsCall implements OpenStream {
+  waiting_bytes = 0;
+  private readonly head: CallHead;
+  private readonly events: CallEvents;
+  private readonly owner: CallOwner;
+  private stream: Stream | undefined;
+  /** What the caller did before grpc-js was loaded. */
+  private readonly early: ((stream: Stream) => void)[] = [];
+  private readonly unwritten = new Set<() => void>();
+  private ended = false;
+
+  constructor(head: CallHead, events: CallEvents, owner: CallOwner) {
+    this.head = head;
+    this.events = events;
+    this.owner = owner;
+  }
+
+  start(library: GrpcJs, client: grpc.Client): void {
+    if (this.ended) return;
+    try {
+      // grpc-js overwrites user-agent, so the caller's value travels in the header that gRPC-Web uses for the same reason.
+      const { "user-agent": userAgent, ...others } = this.head.metadata;
+      const metadata = userAgent === undefined ? others : { ...others, "x-user-agent": userAgent };
+      this.listenTo(client.makeBidiStreamRequest(this.head.path, unchanged, unchanged, toGrpcJs(library, metadata)));
+    } catch (cause) {
+      queueMicrotask(() => this.end(new RpcError(Code.INTERNAL, `invalid call: ${(cause as Error).message}`, {}, { cause })));
+    }
+  }
+
+  write(framed: Buffer, end: boolean, taken?: () => void): void {
+    if (this.ended) return taken?.();
+    // A caller that passes `taken` reuses its memory, and grpc-js may still read the message after the call was canceled.
+    const message = (taken ? Buffer.from(framed) : framed).subarray(FRAME_HEADER_BYTES);
+    const written = () => {
+      if (!this.unwritten.delete(written)) return;
+      this.waiting_bytes -= framed.length;
+      taken?.();
+    };
+    this.unwritten.add(written);
+    this.waiting_bytes += framed.length;
+    this.withStream((stream) => {
+      if (framed.length > 0) stream.write(message, written);
+      else written();
+      if (end) stream.end();
+    });
+  }
+
+  cancel(): void {
+    this.end(new RpcError(Code.CANCELLED, "the call was cancelled"));
+  }
+
+  pause(): void {
+    this.withStream((stream) => stream.pause());
+  }
+
+  resume(): void {
+    this.withStream((stream) => stream.resume());
+  }
+
+  /** Ends the call at once. If it is still running, the server sees it as canceled. */
+  end(error: RpcError | undefined): void {
+    if (this.ended) return;
+    this.ended = true;
+    this.stream?.cancel();
+    for (const written of [...this.unwritten]) written();
+    this.owner.ended();
+    this.events.ended(error);
+  }
+
+  private withStream(action: (stream: Stream) => void): void {
+    if (this.stream) action(this.stream);
+    else this.early.push(action);
+  }
+
+  private listenTo(stream: Stream): void {
+    this.stream = stream;
+    let error: RpcError | undefined;
+    stream.on("metadata", () => this.owner.heard());
+    stream.on("data", (message: Buffer) => this.receive(message));
+    // The status event repeats the error.
+    stream.on("error", () => {});
+    stream.on("status", (status: grpc.StatusObject) => {
+      if (status.code !== Code.OK) error = this.owner.errorOf(status);
+    });
+    // The status may overtake messages that wait in a paused stream, but this event follows both.
+    stream.on("end", () => this.end(error));
+    for (const action of this.early.splice(0)) action(stream);
+  }
+
+  private receive(message: Buffer): void {
+    if (this.ended) return;
+    this.owner.heard();
+    try {
+      this.events.message(message);
+    } catch (error) {
+      this.end(malformedResponse(error));
+    }
+  }
+}

@@ -1,0 +1,11 @@
+import type * as grpc from "@grpc/grpc-js";
+
+export type GrpcJs = typeof grpc;
+
+let loading: Promise<GrpcJs> | undefined;
+
+/** Loads grpc-js on first use. It takes about 50 ms and 10 MB, which processes that never use it don't pay. */
+export const loadGrpcJs = (): Promise<GrpcJs> => (loading ??= import("@grpc/grpc-js"));
+
+/** The serializer and deserializer of every method: messages are encoded and decoded above the transport. */
+export const unchanged = (message: Buffer): Buffer => message;
