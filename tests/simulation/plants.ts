@@ -56,7 +56,7 @@ const BUGS = {
     request(call) {
       if (is(call, "kube-controller-manager", "delete", "pods")) rewrite(call, (options) => (options.gracePeriodSeconds = 0));
     },
-    seed: 30,
+    seed: 31,
     found: /two pods named .* run at once/,
   },
   "a Job that counts a pod twice": {
