@@ -1,5 +1,5 @@
-import type { Call } from "@flotilla/apiserver/request/call.ts";
-import type { Simulator } from "@flotilla/etcd/virtual/simulator.ts";
+import type { Call } from "@flotilla/apiserver/embedded";
+import type { Simulator } from "@flotilla/etcd/virtual";
 
 export interface PlantedBug {
   /** Changes a request before an API server handles it. */
@@ -56,7 +56,7 @@ const BUGS = {
     request(call) {
       if (is(call, "kube-controller-manager", "delete", "pods")) rewrite(call, (options) => (options.gracePeriodSeconds = 0));
     },
-    seed: 30,
+    seed: 31,
     found: /two pods named .* run at once/,
   },
   "a Job that counts a pod twice": {

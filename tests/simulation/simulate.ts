@@ -1,7 +1,6 @@
-import { flushAllMicrotasks, Simulator } from "@flotilla/etcd/virtual/simulator.ts";
-import { connect } from "@flotilla/playground/parts/access.ts";
-import { SimProcess } from "@flotilla/playground/world/process.ts";
-import { ViolationError } from "@flotilla/raft/testing/checker.ts";
+import { allTurns, Simulator } from "@flotilla/etcd/virtual";
+import { connect, SimProcess } from "@flotilla/playground/simulation";
+import { Violation } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
 import { unfinished } from "./checks/converged.ts";
 import { checkJobs } from "./checks/jobs.ts";
@@ -61,7 +60,7 @@ class ClusterSimulation {
   readonly simulator: Simulator;
   private readonly cluster: Cluster;
   private readonly written: ObjectHistory;
-  private readonly running = new Running();
+  private readonly running: Running;
   private readonly users: readonly User[];
   private readonly watcher: Watcher;
   private readonly nemesis: Nemesis;
@@ -72,7 +71,8 @@ class ClusterSimulation {
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
     const onWrong = (what: string) => (this.wrong ??= what);
-    this.cluster = new Cluster(simulator, { witness: this.running, onWrong, bug: plant && PLANTS[plant] });
+    this.running = new Running(onWrong);
+    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: plant && PLANTS[plant] });
     const { network, members, machines, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(

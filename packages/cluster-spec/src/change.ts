@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterFile } from "./cluster-file.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
+import type { GrpcTransport } from "./spec.ts";
 import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withMachine, workersOf } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
@@ -14,6 +15,7 @@ export interface ChangeRequest {
   apiPort?: number;
   servicesPort?: number;
   etcdProgram?: string;
+  grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   federation?: true;
   flags: readonly FlagChange[];
@@ -57,9 +59,10 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   fixed("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
   fixed("--runtime", before.runtime, request.runtime);
   fixed("runtime", before.runtime, file?.runtime);
-  fixed("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
-  if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
+  fixed("--etcd-program", before.etcd?.program ?? "not set", asked.etcdProgram);
+  fixed("--grpc-transport", before.grpcTransport ?? "builtin", asked.grpcTransport);
+  if (before.federation && asked.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
+  if (asked.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   fixed("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
   const families = familiesOf(before.network);

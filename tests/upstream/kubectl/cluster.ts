@@ -1,15 +1,16 @@
 import { createServer, type Server } from "node:http";
-import { Front } from "@flotilla/apiserver/http/front.ts";
-import { SimMember } from "@flotilla/etcd/virtual/member.ts";
-import { SimNetwork } from "@flotilla/etcd/virtual/network.ts";
-import { flushAllMicrotasks, Simulator, SimulatorClock } from "@flotilla/etcd/virtual/simulator.ts";
-import { apiServer } from "@flotilla/playground/parts/api-server.ts";
-import { controllerManager } from "@flotilla/playground/parts/controller-manager.ts";
-import { hollowContents } from "@flotilla/playground/parts/kubelet/hollow-contents.ts";
-import { kubelet } from "@flotilla/playground/parts/kubelet/kubelet.ts";
-import { HollowRuntime } from "@flotilla/playground/parts/kubelet/runtime.ts";
-import { scheduler } from "@flotilla/playground/parts/scheduler.ts";
-import { Machine, type Program } from "@flotilla/playground/world/machine.ts";
+import { Front } from "@flotilla/apiserver/embedded";
+import { allTurns, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
+import {
+  apiServer,
+  controllerManager,
+  hollowContainers,
+  kubelet,
+  Machine,
+  type Program,
+  SimulatedRuntime,
+  scheduler,
+} from "@flotilla/playground/simulation";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
 /** How much virtual time passes between two looks at the commands. */
@@ -48,9 +49,8 @@ export class MemoryCluster {
     });
     const machine = (name: string, program: Program) => new Machine(simulator, network, name, program);
     const api = machine("api", server);
-    const witness = { started() {}, ended() {} };
     const kubelets = nodes.map((node, at) => {
-      const runtime = new HollowRuntime(simulator, node, `10.244.${at}`, witness, hollowContents(simulator));
+      const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator) });
       return machine(node, kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }));
     });
     member.start();

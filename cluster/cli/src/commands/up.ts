@@ -39,6 +39,12 @@ export function upCommand(program: Command, context: Context): void {
       ]),
     )
     .option("--etcd-program <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
+    .addOption(
+      new Option("--grpc-transport <name>", "gRPC transport for etcd and the API server (default: builtin, which is faster)").choices([
+        "builtin",
+        "grpc-js",
+      ]),
+    )
     .option(
       "--cloud [zones]",
       "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
@@ -63,6 +69,7 @@ const zonesOf = (cloud: string | true | undefined): string[] =>
   cloud === undefined ? [] : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
 
 /** Converts the options of the command line into the configuration that flotillad expects. A new option gets a field here. */
+// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 function configOf(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
   return {
     name: clusterName,
@@ -73,7 +80,8 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     apiPort: options.apiPort ?? 0,
     servicesPort: options.servicesPort ?? 0,
     etcdProgram: options.etcdProgram ?? "",
-    dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
+    grpcTransport: options.grpcTransport ?? "",
+    dockerEndpoint: context.around.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",
     folder: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
@@ -82,6 +90,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
   };
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
 async function up(context: Context, options: any, clusterFile: ConfigFile | undefined): Promise<void> {
   if (options.driver === "compose") {
     throw new UsageError(

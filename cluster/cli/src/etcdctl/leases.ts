@@ -1,7 +1,7 @@
 import { sleep, untilAborted } from "@flotilla/base";
 import { KVService, LeaseService, RangeRequest } from "@flotilla/rpc/etcd";
 import { LockService } from "@flotilla/rpc/etcd/lock";
-import type { Command } from "commander";
+import type { Command, OptionValues } from "commander";
 import type { Add, Session } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, leaseHex, pairs } from "./output.ts";
 
@@ -75,8 +75,8 @@ export function addLeaseCommands(program: Command, add: Add): void {
   add(program, "lock <lockname> [command...]", "Acquires a named lock", lock).option("--ttl <seconds>", "timeout for session", "10");
 }
 
-/** Holds a lock until interrupted, the command exits, or the lease expires. */
-async function lock(session: Session, [name = "", ...command]: string[], { ttl }: Record<string, any>): Promise<void> {
+/** Holds a lock until it is interrupted, the command has ended, or the lease has expired. */
+async function lock(session: Session, [name = "", ...command]: string[], { ttl }: OptionValues): Promise<void> {
   const { client, print } = session;
   const interrupted = session.interruption();
   const { ID } = await client.call(LeaseService.leaseGrant, { TTL: Number(ttl), ID: "0" });

@@ -40,6 +40,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
     etcdProgram: config.etcdProgram || file?.etcdProgram,
+    grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
     flags: config.flags.map(({ component, name, value, remove }) => {
@@ -47,6 +48,12 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
       return { component: component as ComponentName, name, value: remove ? undefined : value };
     }),
   };
+}
+
+function grpcTransportOf(name: string): Asked["grpcTransport"] {
+  if (name === "builtin" || name === "grpc-js") return name;
+  if (name !== "") throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
+  return undefined;
 }
 
 /**
@@ -74,11 +81,12 @@ export function initialSpec(
     name: config.name,
     machines: inSubnet(staying, network.machineSubnet),
     runtime,
-    failover: requested.failover ?? file?.failover ?? "default",
-    apiPort: requested.apiPort ?? DEFAULT_API_PORT,
-    ...(requested.servicesPort && { servicesPort: requested.servicesPort }),
-    ...(requested.cloud ? { cloud: requested.cloud } : {}),
-    ...(requested.federation ? { federation: true } : {}),
+    failover: asked.failover ?? file?.failover ?? "default",
+    apiPort: asked.apiPort ?? DEFAULT_API_PORT,
+    ...(asked.servicesPort && { servicesPort: asked.servicesPort }),
+    ...(asked.grpcTransport && { grpcTransport: asked.grpcTransport }),
+    ...(asked.cloud ? { cloud: asked.cloud } : {}),
+    ...(asked.federation ? { federation: true } : {}),
     loadBalancer: gatewayOf(network),
     dockerEndpoint: config.dockerEndpoint,
     network,

@@ -55,15 +55,14 @@ export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
 export function configOf(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdProgram = spec.etcd?.program ?? "";
-  const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint } = spec;
-  const controlPlanes = controlPlanesOf(spec).length;
-  const workers = workersOf(spec).length;
+  const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
+  const [controlPlanes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
   const given = { configFile: "", folder: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
-  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, ...given };
+  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...given };
 }
 
 /** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */

@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { flushAllMicrotasks } from "@flotilla/etcd/virtual/simulator.ts";
-import { LoggingSimulator } from "../machines/logs.ts";
-import { forwardFrom } from "../page/control/forward.ts";
-import { webPrograms } from "../page/control/inside-machine.ts";
-import { Site } from "../page/site.ts";
-import type { Process, System } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
-import { laptop, loginOn } from "../terminal/laptop.ts";
+import { allTurns } from "@flotilla/etcd/virtual";
+import { Input, type Process, type System, shellOf } from "@flotilla/shell";
+import { forwardFrom } from "../dashboard/control/forward.ts";
+import { webPrograms } from "../dashboard/control/node-shell.ts";
+import { Site } from "../dashboard/site.ts";
+import { LoggingSimulator } from "../nodes/logs.ts";
+import { laptop, loginOn } from "../terminal/host.ts";
 
 /** One cluster for all tests, whose time only passes while a command runs. */
 const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
@@ -40,6 +38,8 @@ after(() => {});
 test("a web server answers by its address and its Service, and writes a log", async () => {
   await run("kubectl create deployment web --image=nginx --replicas=2; kubectl expose deployment web --port=80");
   await run("kubectl run box --image=busybox --command -- sleep 100000; kubectl wait --for=condition=Ready pod --all --timeout=60s");
+  // Without a readiness probe, a pod is ready a moment before its server listens.
+  await run("sleep 1");
   assert.match(await run("kubectl exec box -- wget -qO- http://web | grep title"), /Welcome to nginx!/);
   assert.match(await run("kubectl exec box -- wget -qO- $(kubectl get pods -l app=web -o jsonpath='{.items[0].status.podIP}')"), /nginx/);
   assert.match(await run("kubectl logs -l app=web"), /"GET \/ HTTP\/1.1" 200/);

@@ -1,9 +1,4 @@
-import type { Process } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input, type Output } from "../shell/streams.ts";
-import { InteractiveShell } from "../terminal/interactive-shell.ts";
-import { keysOf } from "../terminal/line-editor.ts";
-import { LineInput } from "../terminal/line-input.ts";
+import { Input, InteractiveShell, keysOf, LineInput, type Output, type Process, shellOf } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 
 const SHELLS = /^(\/bin\/)?(sh|bash|ash)$/;

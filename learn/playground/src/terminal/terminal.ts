@@ -1,8 +1,5 @@
-import type { Program } from "../shell/process.ts";
-import { shellOf } from "../shell/programs/index.ts";
-import { Input } from "../shell/streams.ts";
-import { InteractiveShell } from "./interactive-shell.ts";
-import { type LaptopPorts, laptop, loginOn } from "./laptop.ts";
+import { Input, InteractiveShell, type Program, shellOf } from "@flotilla/shell";
+import { type LaptopPorts, laptop, loginOn } from "./host.ts";
 
 const WELCOME = `This terminal has kubectl. Try:
   kubectl get nodes

@@ -23,7 +23,7 @@ export async function registerComponentImages(dir: string, install: Install, spe
   const tools = writeEtcdTools(join(dirname(dir), "tools"), install);
   await Promise.all(
     COMPONENTS.map((component) => {
-      const env = componentEnv(install, component);
+      const env = componentEnv(install, component, spec);
       if (component === "etcd") env["PATH"] = `${tools}:${env["PATH"]}`;
       return addImage(dir, {
         name: componentImage(component, spec),

@@ -1,9 +1,10 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
 import type { Message } from "@flotilla/raft";
 import type { TlsOptions } from "@flotilla/rpc";
-import type { OpenStream } from "@flotilla/rpc/transport";
-import { callHeaders, FRAME_HEADER_BYTES, Http2Connection, sealFrame, startCall, Writer } from "@flotilla/rpc/transport";
-import { isMemberRemovedError } from "../errors.ts";
+import { hotPathDial } from "@flotilla/rpc";
+import type { Connection, OpenStream } from "@flotilla/rpc/transport";
+import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
+import { isExpulsion } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { BufferPool } from "./buffer-pool.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
@@ -43,8 +44,8 @@ export interface PeerEvents {
 }
 
 type State =
-  | { kind: "connecting"; connection: Http2Connection; since_ms: number }
-  | { kind: "up"; connection: Http2Connection; stream: OpenStream; since_ms: number; heard_ms: number }
+  | { kind: "connecting"; connection: Connection; since_ms: number }
+  | { kind: "up"; connection: Connection; stream: OpenStream; since_ms: number; heard_ms: number }
   | { kind: "waiting"; timer: Timer }
   | { kind: "closed" };
 
@@ -135,7 +136,7 @@ export class Peer {
 
   private connect(): void {
     const url = this.urls[this.next++ % this.urls.length]!;
-    const connection = new Http2Connection(url, this.options.tls(), {
+    const connection: Connection = hotPathDial(url, this.options.tls(), {
       up: () => this.opened(connection),
       ended: (error) => this.onClosed(connection, error),
     });
@@ -143,26 +144,29 @@ export class Peer {
     this.checkIn(CONNECT_TIMEOUT_MS);
   }
 
-  private opened(connection: Http2Connection): void {
+  private opened(connection: Connection): void {
     if (this.state.kind !== "connecting" || this.state.connection !== connection) return connection.close();
-    const stream = startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.options.headers), {
-      message() {},
-      ended: (error) => {
-        if (error) this.options.log.debug("peer stream ended", { error: error.message });
-        if (error && isMemberRemovedError(error)) {
-          this.options.log.error("peer permanently rejected this member", { error });
-          this.options.events.removed();
-        }
-        connection.close();
+    const stream = connection.call(
+      { path: `${PEER_PATH}/Exchange`, metadata: this.options.headers },
+      {
+        message() {},
+        ended: (error) => {
+          if (error) this.options.log.debug("peer stream ended", { error: error.message });
+          if (error && isExpulsion(error)) {
+            this.options.log.error("peer refuses this member for good", { error });
+            this.options.events.expelled();
+          }
+          connection.close();
+        },
       },
-    });
+    );
     const now_ms = this.options.clock.monotonic();
     this.state = { kind: "up", connection, stream, since_ms: now_ms, heard_ms: now_ms };
     this.checkIn(PING_INTERVAL_MS);
     this.options.events.up();
   }
 
-  private onClosed(connection: Http2Connection, error: Error): void {
+  private ended(connection: Connection, error: Error): void {
     connection.close();
     const { state } = this;
     if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;

@@ -1,7 +1,7 @@
 import type { Message, NodeId } from "@flotilla/raft";
-import { callHeaders, startCall, Writer } from "@flotilla/rpc/transport";
-import type { InitialState } from "../bootstrap.ts";
-import { isMemberRemovedError } from "../errors.ts";
+import { Writer } from "@flotilla/rpc/transport";
+import type { Start } from "../bootstrap.ts";
+import { isExpulsion } from "../errors.ts";
 import type { Member } from "../members.ts";
 import { readBatch, writeBatch } from "../peer/codec.ts";
 import { PEER_HEADERS, PEER_PATH } from "../peer/peer.ts";
@@ -155,14 +155,17 @@ export class SimTransport implements PeerTransport {
     link.waiting = [];
     // Opens the real Exchange call for its handshake. The messages themselves are sent separately, so that they can be
     // reordered.
-    startCall(connection, callHeaders(connection, `${PEER_PATH}/Exchange`, this.headers), {
-      message() {},
-      ended: (error) => {
-        if (error && isMemberRemovedError(error)) this.events.removed(id);
-        this.broken(id, link, connection);
+    connection.call(
+      { path: `${PEER_PATH}/Exchange`, metadata: this.headers },
+      {
+        message() {},
+        ended: (error) => {
+          if (error && isExpulsion(error)) this.events.expelled(id);
+          this.broken(id, link, connection);
+        },
       },
-    });
-    // The ping returns after any rejection of the Exchange call, which closes the connection.
+    );
+    // The answer comes after a refusal of the Exchange call, which closes the connection.
     connection.ping(() => {
       if (link.connection !== connection) return;
       const waiting = link.waiting ?? [];

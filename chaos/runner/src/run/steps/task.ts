@@ -1,5 +1,5 @@
 import { isNotFound, type Pod, Pods } from "@flotilla/api";
-import { errorMessage, sleep } from "@flotilla/base";
+import { assert, errorMessage, sleep } from "@flotilla/base";
 import { holds } from "../../flow/branches.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
 import type { Template } from "../../flow/types.ts";
@@ -25,8 +25,9 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
 export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
   const { requests, say, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
-  const metadata = { name: pod, namespace: NAMESPACE, ...(task!.labels ? { labels: task!.labels } : {}) };
-  await requests.api.create(Pods, { metadata, spec: taskPodSpec(task!) } as Pod);
+  assert(task, "a validated step of type Task has a task");
+  const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
+  await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
     const end = await untilEnded(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
     if (end.state !== "exited") {
@@ -35,7 +36,7 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
       return [];
     }
     const { exitCode } = end;
-    const log = await readLog(pod, task!.container.name, ports);
+    const log = await readLog(pod, task.container.name, ports);
     if ("error" in log) {
       const reason = `task ${name} exited with code ${exitCode}, and its log can't be read: ${log.error}`;
       report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });

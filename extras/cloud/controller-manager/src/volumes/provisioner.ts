@@ -79,16 +79,16 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       // This deletes data for good, and the cache may not show yet that somebody wants to keep the volume.
       const volume = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       const removal = volume ? planRemoval(volume) : "none";
-      if (removal === "none") return;
-      if (removal === "let-go") return letGo(volume!);
+      if (removal === "none" || !volume) return;
+      if (removal === "let-go") return letGo(volume);
       try {
-        await cloud.delete("volumes", volume!.spec.csi!.volumeHandle);
+        await cloud.delete("volumes", volume.spec.csi!.volumeHandle);
       } catch (error) {
-        recorder.event(volume!, "Warning", "VolumeFailedDelete", (error as Error).message);
+        recorder.event(volume, "Warning", "VolumeFailedDelete", (error as Error).message);
         throw error;
       }
-      await letGo(volume!);
-      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid: volume!.metadata.uid } }));
+      await letGo(volume);
+      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
     },
   });
   controller.watch(volumes, ownKey);

@@ -1,0 +1,50 @@
+import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
+import type { Host } from "@flotilla/kubelet/core";
+import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
+
+type Reach = Omit<Host["reach"], "execSync">;
+
+const nobody = async (): Promise<never> => {
+  throw new Error("the simulated containers run no processes");
+};
+
+/** For containers without programs. */
+export const NO_REACH: Reach = { httpGet: nobody, tcpConnect: nobody, checkHealth: nobody };
+
+/** How the kubelet of a node reaches its containers for probes and lifecycle hooks. */
+export function reachFrom(clock: Clock, place: Place, network: PodNetwork): Reach {
+  const within = async <T>(what: string, limit: number | AbortSignal, work: Promise<T>): Promise<T> => {
+    try {
+      return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, work)) : raceAbort(limit, work));
+    } catch (error) {
+      throw (error as Error).name === "TimeoutError" ? new Error(`${what}: context deadline exceeded`) : error;
+    }
+  };
+  const connect = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> =>
+    network.reach(place, host, port, use).catch((error: unknown) => {
+      const why = error instanceof NetworkError ? error.message.toLowerCase() : String(error);
+      throw new Error(`dial tcp ${host}:${port}: connect: ${why}`, { cause: error });
+    });
+  return {
+    async httpGet({ scheme, host, port, path, headers }, limit) {
+      const url = `${scheme}://${host}:${port}${path}`;
+      const lower = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+      const request = { method: "GET", path, headers: lower, body: "" };
+      const asked = connect(host, port, (server, client) => {
+        if (!server.http) throw new NetworkError("EOF");
+        return server.http(request, client);
+      });
+      const failed = (error: Error) => Promise.reject(new Error(`Get "${url}": ${error.message}`));
+      return within(`Get "${url}"`, limit, asked.catch(failed));
+    },
+    tcpConnect: (host, port, timeout_ms) =>
+      within(
+        `dial tcp ${host}:${port}`,
+        timeout_ms,
+        connect(host, port, () => {}),
+      ),
+    checkHealth: async () => {
+      throw new Error("simulated containers do not support gRPC");
+    },
+  };
+}
