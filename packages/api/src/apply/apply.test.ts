@@ -100,7 +100,7 @@ test("an empty object in the configuration is no conflict with its defaults", ()
 const container = { ".": {}, "f:image": {}, "f:name": {}, "f:resources": {} };
 const written: [name: string, subresource: string | undefined, before: object | undefined, after: object, fields: object][] = [
   [
-    "a new object: what Go always writes is nobody's, all else counts with what holds it",
+    "a new object: Go's zero values have no owner, and other fields are owned with their parents",
     undefined,
     undefined,
     {

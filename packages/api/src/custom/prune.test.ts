@@ -17,8 +17,8 @@ const list = (items: JsonSchema, rest: JsonSchema = {}): JsonSchema => ({ type: 
 type Row = [what: string, schema: JsonSchema, sent: unknown, stored: unknown];
 
 const PRUNING: Row[] = [
-  ["an object keeps what it knows", object({ a: text }), { a: "1", b: "2" }, { a: "1" }],
-  ["an object may keep all", object({ a: text }, KEEP), { a: "1", b: { c: 1 } }, { a: "1", b: { c: 1 } }],
+  ["an object keeps only declared fields", object({ a: text }), { a: "1", b: "2" }, { a: "1" }],
+  ["an object may preserve unknown fields", object({ a: text }, KEEP), { a: "1", b: { c: 1 } }, { a: "1", b: { c: 1 } }],
   ["but not for its known members", object({ a: object({}) }, KEEP), { a: { x: 1 }, b: 1 }, { a: {}, b: 1 }],
   ["which may keep theirs again", object({ a: object({}, KEEP) }), { a: { x: 1 }, b: 1 }, { a: { x: 1 } }],
   ["a list does not keep its items' members", list(object()), [{ x: 1 }], [{}]],
@@ -54,7 +54,7 @@ const PRUNING: Row[] = [
     { kind: "K", metadata: { name: "n" }, spec: { x: 1 } },
   ],
   [
-    "embedded resources in a list that keeps all",
+    "embedded resources in a list that preserves unknown fields",
     list(object({}, EMBEDDED), KEEP),
     [{ metadata: { wrong: 1 }, x: 1 }],
     [{ metadata: {}, x: 1 }],
@@ -69,7 +69,7 @@ const DEFAULTING: Row[] = [
   ["a null that may be stays", object({ a: { ...DEFAULTED, nullable: true } }), { a: null }, { a: null }],
   ["a null without a default goes", object({ a: text }), { a: null }, {}],
   ["unless it may be", object({ a: NULLABLE }), { a: null }, { a: null }],
-  ["a null that nobody describes stays", object({}, KEEP), { a: null }, { a: null }],
+  ["a null without a schema is preserved", object({}, KEEP), { a: null }, { a: null }],
   ["defaults may be null", object({ a: { ...NULLABLE, default: null } }), {}, {}],
   ["no default is made for what is not there", object({ a: object({ b: DEFAULTED }) }), {}, {}],
   ["a default gets defaults of its own", object({ a: object({ b: DEFAULTED }, { default: {} }) }), {}, { a: { b: "d" } }],

@@ -20,7 +20,11 @@ test("parts of a custom resource's schema that v2 can't express are left out", (
       { properties: { a: { type: "object", properties: { b: ITEM }, ...PRESERVE } } },
       { properties: { a: PRESERVE } },
     ],
-    ["lists of nobody knows what", { properties: { a: { type: "array", items: ITEM, ...PRESERVE } } }, { properties: { a: PRESERVE } }],
+    [
+      "lists that preserve unknown fields",
+      { properties: { a: { type: "array", items: ITEM, ...PRESERVE } } },
+      { properties: { a: PRESERVE } },
+    ],
     [
       "deep inside",
       { properties: { a: { items: { items: { nullable: true, type: "string" } } } } },

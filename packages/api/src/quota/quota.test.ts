@@ -58,7 +58,7 @@ uses(
     "limits.memory": "1Gi",
   },
 );
-uses("a pod that has ended", PODS, { spec: containers([{ cpu: "1" }]), status: { phase: "Failed" } }, { "count/pods": "1" });
+uses("a terminal pod", PODS, { spec: containers([{ cpu: "1" }]), status: { phase: "Failed" } }, { "count/pods": "1" });
 uses(
   "a load balancer",
   SERVICES,
