@@ -1,6 +1,6 @@
-import { allTurns, Simulator } from "@flotilla/etcd/virtual";
+import { flushAllMicrotasks, Simulator } from "@flotilla/etcd/virtual";
 import { connect, SimProcess } from "@flotilla/playground/simulation";
-import { Violation } from "@flotilla/raft/testing/checker.ts";
+import { ViolationError } from "@flotilla/raft/testing/checker.ts";
 import { checkAcknowledged } from "./checks/acknowledged.ts";
 import { unfinished } from "./checks/converged.ts";
 import { checkJobs } from "./checks/jobs.ts";
@@ -44,7 +44,7 @@ const CONVERGE_MS_MAX = 420_000;
 /**
  * Runs a whole control plane in virtual time. All components are the real ones, while their clocks, networks and disks are
  * simulated. Users work with it, and faults are injected for a while and then repaired.
- * @throws Violation with the end of the trace
+ * @throws ViolationError with the end of the trace
  */
 export async function simulateCluster(options: ClusterSimOptions): Promise<ClusterSimResult> {
   const run = new ClusterSimulation(options);
@@ -111,7 +111,7 @@ class ClusterSimulation {
     };
   }
 
-  /** Lets time pass until nothing is left to do. @throws Violation if that takes too long */
+  /** Lets time pass until nothing is left to do. @throws ViolationError if that takes too long */
   private async converge(): Promise<number> {
     for (let waited_ms = 0; ; waited_ms += CHECK_MS) {
       await this.pass(CHECK_MS);

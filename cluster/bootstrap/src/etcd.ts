@@ -17,9 +17,9 @@ export function etcdCredentials(): { ca: string; cert: string; key: string } {
   return { ca: read("etcd/ca.crt"), cert: read("apiserver-etcd-client.crt"), key: read("apiserver-etcd-client.key") };
 }
 
-/** Connects to the member of the store at an address, with the certificate of this host's API server. */
-export const storeChannel = (clock: Clock, address: string): Channel =>
-  new Channel(`https://${address}:2379`, { clock, dial: hotPathDial, tls: storeCredentials() });
+/** Connects to the etcd member at an address, with the API server's client certificate. */
+export const etcdChannel = (clock: Clock, address: string): Channel =>
+  new Channel(`https://${address}:2379`, { clock, dial: hotPathDial, tls: etcdCredentials() });
 
 /** Runs `work` against each etcd member in turn until it succeeds. */
 async function call<T>(clock: Clock, addresses: readonly string[], work: (channel: Channel) => Promise<T>): Promise<T> {

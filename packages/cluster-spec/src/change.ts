@@ -59,10 +59,10 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   fixed("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
   fixed("--runtime", before.runtime, request.runtime);
   fixed("runtime", before.runtime, file?.runtime);
-  fixed("--etcd-program", before.etcd?.program ?? "not set", asked.etcdProgram);
-  fixed("--grpc-transport", before.grpcTransport ?? "builtin", asked.grpcTransport);
-  if (before.federation && asked.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  if (asked.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
+  fixed("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
+  fixed("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
+  if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
+  if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   fixed("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
   const families = familiesOf(before.network);

@@ -89,7 +89,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     failover: doc.failover,
     apiPort: apiServerPort,
     servicesPort,
-    ...(doc.etcdProgram ? { etcdProgram: resolve(host.folder, doc.etcdProgram) } : {}),
+    ...(doc.etcdProgram ? { etcdProgram: resolve(host.dir, doc.etcdProgram) } : {}),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),

@@ -244,8 +244,11 @@ async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remot
   let response: Remote | undefined;
   const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
   for (const url of others) {
-    const connection = (ports.dial ?? hotPathDial)(url, ports.peerTls(), { ended() {} });
-    const timer = ports.clock?.setTimeout(() => connection.close(new Error(`no answer within ${ASK_MS_MAX} ms`)), ASK_MS_MAX);
+    const connection = (deps.dial ?? hotPathDial)(url, deps.peerTls(), { ended() {} });
+    const timer = deps.clock?.setTimeout(
+      () => connection.close(new Error(`no response within ${MEMBER_LIST_TIMEOUT_MS} ms`)),
+      MEMBER_LIST_TIMEOUT_MS,
+    );
     try {
       response = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
       if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) return response;

@@ -2,7 +2,7 @@
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { frame, Writer } from "@flotilla/rpc/transport";
-import type { StoreClient } from "../../../services/etcd/src/testing/client.ts";
+import type { EtcdClient } from "../../../services/etcd/src/testing/client.ts";
 
 const COMPARE_MOD = 2;
 

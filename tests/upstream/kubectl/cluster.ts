@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:http";
 import { Front } from "@flotilla/apiserver/embedded";
-import { allTurns, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
+import { flushAllMicrotasks, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
 import {
   apiServer,
   controllerManager,

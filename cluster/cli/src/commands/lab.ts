@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import type { Command, OptionValues } from "commander";
-import { fromOutside } from "../container-hints.ts";
-import { type Context, isOverHosts, withControl } from "../context.ts";
+import { containerCommands } from "../container-hints.ts";
+import { type Context, isMultiHost, withControl } from "../context.ts";
 import { contextFiles } from "../context-files.ts";
 import { UsageError } from "../errors.ts";
 import { languageOf } from "../language.ts";
@@ -62,10 +62,10 @@ export function labCommands(program: Command, context: Context): void {
   }
 }
 
-/** Runs the tutor on the user's terminal. Resolves to its exit code. */
-function runTutor({ around }: Context, command: string, args: readonly string[], options: OptionValues): Promise<number> {
-  const settings = settingsOf(options as Parameters<typeof settingsOf>[0], around);
-  // The last file is the one that terminals on the live page use.
+/** Spawns the lab runner on the user's terminal. Resolves to its exit code. */
+function spawnLabRunner({ hostEnv }: Context, command: string, args: readonly string[], options: OptionValues): Promise<number> {
+  const settings = settingsOf(options as Parameters<typeof settingsOf>[0], hostEnv);
+  // The dashboard's terminals use the last file.
   const kubeconfigs = [settings.kubeconfigFiles.join(":"), ...contextFiles(settings), join(settings.stateDir, "admin.conf")];
   const flags = {
     command,

@@ -81,7 +81,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     servicesPort: options.servicesPort ?? 0,
     etcdProgram: options.etcdProgram ?? "",
     grpcTransport: options.grpcTransport ?? "",
-    dockerEndpoint: context.around.dockerHost ?? DEFAULT_DOCKER,
+    dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",
     folder: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),

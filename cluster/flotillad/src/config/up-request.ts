@@ -50,7 +50,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
   };
 }
 
-function grpcTransportOf(name: string): Asked["grpcTransport"] {
+function grpcTransportOf(name: string): ChangeRequest["grpcTransport"] {
   if (name === "builtin" || name === "grpc-js") return name;
   if (name !== "") throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
   return undefined;
@@ -81,12 +81,12 @@ export function initialSpec(
     name: config.name,
     machines: inSubnet(staying, network.machineSubnet),
     runtime,
-    failover: asked.failover ?? file?.failover ?? "default",
-    apiPort: asked.apiPort ?? DEFAULT_API_PORT,
-    ...(asked.servicesPort && { servicesPort: asked.servicesPort }),
-    ...(asked.grpcTransport && { grpcTransport: asked.grpcTransport }),
-    ...(asked.cloud ? { cloud: asked.cloud } : {}),
-    ...(asked.federation ? { federation: true } : {}),
+    failover: requested.failover ?? file?.failover ?? "default",
+    apiPort: requested.apiPort ?? DEFAULT_API_PORT,
+    ...(requested.servicesPort && { servicesPort: requested.servicesPort }),
+    ...(requested.grpcTransport && { grpcTransport: requested.grpcTransport }),
+    ...(requested.cloud ? { cloud: requested.cloud } : {}),
+    ...(requested.federation ? { federation: true } : {}),
     loadBalancer: gatewayOf(network),
     dockerEndpoint: config.dockerEndpoint,
     network,

@@ -4,7 +4,7 @@ import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel, hotPathDial } from "@flotilla/rpc";
-import type { StoreAccess } from "../certificates/index.ts";
+import type { EtcdCredentials } from "../certificates/index.ts";
 
 /** The peer port also serves the fault API. */
 const PORTS = { peer: 2380, client: 2379 } as const;

@@ -77,11 +77,11 @@ function processSpec(
 ): ProcessSpec {
   return {
     component,
-    argv: () => [...facts.hosts.enter(facts.machine, view), ...command()],
-    env: componentEnv(facts.install, component, facts.spec),
-    logFile: join(folder.logs, `${component}.log`),
-    recordFile: join(folder.run, `${component}.json`),
-    started: (pid) => joinDaemons(facts.layout.cgroup, pid),
+    argv: () => [...context.hosts.enter(context.machine, view), ...command()],
+    env: componentEnv(context.install, component, context.spec),
+    logFile: join(paths.logs, `${component}.log`),
+    recordFile: join(paths.run, `${component}.json`),
+    started: (pid) => joinDaemons(context.layout.cgroup, pid),
   };
 }
 

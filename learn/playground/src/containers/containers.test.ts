@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { allTurns } from "@flotilla/etcd/virtual";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { Input, type Process, type System, shellOf } from "@flotilla/shell";
 import { forwardFrom } from "../dashboard/control/forward.ts";
 import { webPrograms } from "../dashboard/control/node-shell.ts";

@@ -1,5 +1,5 @@
-import type { Answer } from "@flotilla/dashboard-server/http/handler.ts";
-import { allTurns } from "@flotilla/etcd/virtual";
+import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { runScenario } from "../scenario/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";

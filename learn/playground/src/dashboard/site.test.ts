@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { allTurns } from "@flotilla/etcd/virtual";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { entriesOf, type FromWorker, type ToWorker } from "@flotilla/recording";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { leaderOfStore } from "../nodes/targets.ts";

@@ -2,7 +2,7 @@ import { type Clock, type Logger, type Random, silentLogger } from "@flotilla/ba
 import type { ApiClient } from "@flotilla/client";
 import { FaultLeases, pinTarget } from "@flotilla/control";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
-import { Observation } from "@flotilla/dashboard-server/core.ts";
+import { Observer } from "@flotilla/dashboard-server/core.ts";
 import { FileTree, loadFolder } from "@flotilla/shell";
 import { connectFromOutside, tokenOf } from "../components/access.ts";
 import type { RunningServer } from "../components/api-server.ts";

@@ -1,4 +1,4 @@
-import { atOnce, type Enter, type SimNetwork } from "@flotilla/etcd/virtual";
+import { type Enter, runInline, type SimNetwork } from "@flotilla/etcd/virtual";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
 /** Says why something can't be reached, in the words of Linux. */

@@ -1,4 +1,4 @@
-import { allTurns } from "@flotilla/etcd/virtual";
+import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { Site } from "../dashboard/site.ts";
 import { LoggingSimulator } from "../nodes/logs.ts";
 

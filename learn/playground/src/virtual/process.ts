@@ -1,8 +1,8 @@
 import type { Logger, Random } from "@flotilla/base";
 import {
+  CLOSE_DELAY_MS,
   Gate,
-  HANG_UP_MS,
-  SILENT_MS,
+  HALF_OPEN_TIMEOUT_MS,
   type SimConnection,
   type SimNetwork,
   type Simulator,

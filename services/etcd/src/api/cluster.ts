@@ -33,9 +33,9 @@ export function serveCluster(router: Router, c: ApiContext): void {
       }),
     );
 
-  /** Answers with the members as they are now. The header's revision is 0, as in etcd, because membership has no revision. */
+  /** Responds with the current members. The header's revision is 0, as in etcd, because membership has no revision. */
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-  const answer = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
+  const respond = (call: UnaryCall, message: MessageFns<any>, more: object = {}) =>
     reply(c, call, message, { header: headerOf(c, 0), members: members(), ...more });
 
   method("MemberList", async (request, call) => {

@@ -136,13 +136,13 @@ export class Snapshots {
     if (!connection) throw new Error("not connected");
     const { promise, resolve, reject } = deferred<void>();
     promise.catch(() => {}); // prevents an unhandled rejection, since the promise is awaited only at the end
-    let over = false;
+    let closed = false;
     const call = connection.call(
       { path: `${PEER_PATH}/InstallSnapshot`, metadata: { "flotilla-cluster-id": clusterId } },
       {
         message() {},
         ended(error) {
-          over = true;
+          closed = true;
           error ? reject(error) : resolve();
         },
       },

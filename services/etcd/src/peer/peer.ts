@@ -4,7 +4,7 @@ import type { TlsOptions } from "@flotilla/rpc";
 import { hotPathDial } from "@flotilla/rpc";
 import type { Connection, OpenStream } from "@flotilla/rpc/transport";
 import { FRAME_HEADER_BYTES, sealFrame, Writer } from "@flotilla/rpc/transport";
-import { isExpulsion } from "../errors.ts";
+import { isMemberRemovedError } from "../errors.ts";
 import { Traffic } from "../metrics/traffic.ts";
 import { BufferPool } from "./buffer-pool.ts";
 import { sizeOf, writeBatch } from "./codec.ts";
@@ -152,9 +152,9 @@ export class Peer {
         message() {},
         ended: (error) => {
           if (error) this.options.log.debug("peer stream ended", { error: error.message });
-          if (error && isExpulsion(error)) {
-            this.options.log.error("peer refuses this member for good", { error });
-            this.options.events.expelled();
+          if (error && isMemberRemovedError(error)) {
+            this.options.log.error("peer permanently rejected this member", { error });
+            this.options.events.removed();
           }
           connection.close();
         },
@@ -166,7 +166,7 @@ export class Peer {
     this.options.events.up();
   }
 
-  private ended(connection: Connection, error: Error): void {
+  private onClosed(connection: Connection, error: Error): void {
     connection.close();
     const { state } = this;
     if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) return;

@@ -169,7 +169,7 @@ export class SimWatcher {
           ended: () => resolve(),
         },
       );
-      const askForProgress = () => {
+      const requestProgress = () => {
         if (!connection.usable) return;
         call.write(frame(rpc.WatchRequest.encode({ requestUnion: { $case: "progressRequest", value: {} } }).finish()), false);
         simulator.after(simulator.between(...PROGRESS_MS), requestProgress);

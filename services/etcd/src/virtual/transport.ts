@@ -1,7 +1,7 @@
 import type { Message, NodeId } from "@flotilla/raft";
 import { Writer } from "@flotilla/rpc/transport";
-import type { Start } from "../bootstrap.ts";
-import { isExpulsion } from "../errors.ts";
+import type { InitialState } from "../bootstrap.ts";
+import { isMemberRemovedError } from "../errors.ts";
 import type { Member } from "../members.ts";
 import { readBatch, writeBatch } from "../peer/codec.ts";
 import { PEER_HEADERS, PEER_PATH } from "../peer/peer.ts";
@@ -160,12 +160,12 @@ export class SimTransport implements PeerTransport {
       {
         message() {},
         ended: (error) => {
-          if (error && isExpulsion(error)) this.events.expelled(id);
+          if (error && isMemberRemovedError(error)) this.events.removed(id);
           this.broken(id, link, connection);
         },
       },
     );
-    // The answer comes after a refusal of the Exchange call, which closes the connection.
+    // The ping returns after any rejection of the Exchange call, which closes the connection.
     connection.ping(() => {
       if (link.connection !== connection) return;
       const waiting = link.waiting ?? [];

@@ -8,7 +8,7 @@ import {
   statusCommands,
   whyCommand,
 } from "@flotilla/cli/portable-commands.ts";
-import { atOnce } from "@flotilla/etcd/virtual";
+import { runInline } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
 import type { Program } from "@flotilla/shell";
 import type { Command } from "commander";

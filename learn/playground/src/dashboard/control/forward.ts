@@ -1,4 +1,4 @@
-import { atOnce } from "@flotilla/etcd/virtual";
+import { runInline } from "@flotilla/etcd/virtual";
 import type { Environment } from "@flotilla/kubectl";
 import { NetworkError, type Server } from "../../network/pod-network.ts";
 import type { Site } from "../site.ts";

@@ -1,5 +1,5 @@
 import { UsageError } from "@flotilla/control/errors.ts";
-import { atOnce } from "@flotilla/etcd/virtual";
+import { runInline } from "@flotilla/etcd/virtual";
 import { File, FileTree, type Mount, type Program } from "@flotilla/shell";
 import { Container } from "../../containers/container.ts";
 import type { Place } from "../../network/pod-network.ts";

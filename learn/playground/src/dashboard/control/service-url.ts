@@ -1,7 +1,7 @@
 import { Services } from "@flotilla/api";
 import { withTimeout } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { atOnce } from "@flotilla/etcd/virtual";
+import { runInline } from "@flotilla/etcd/virtual";
 import { NetworkError, type Place, type Server } from "../../network/pod-network.ts";
 import type { Site } from "../site.ts";
 
