@@ -12,29 +12,26 @@ const LEFT_OUT: readonly [names: RegExp, reason: string][] = [
   ],
   [
     /\[sig-cloud-provider|\[Driver: (azure|cinder|gce|pd\.csi|vsphere|aws)|gce-localssd|\[Feature:(ClusterSizeAutoscaling|ClusterScaleUp|GKE)/,
-    "They need the services of a certain cloud.",
+    "They need a specific cloud provider.",
   ],
   [
     /\[Feature:\w*(Upgrade|Downgrade)\]|upgrade should maintain|\[Feature:KubeProxyDaemonSetMigration\]/,
     "They upgrade a cluster that upstream's scripts have set up.",
   ],
-  [/\[Feature:GPUDevicePlugin\]/, "They need a graphics processor."],
+  [/\[Feature:GPUDevicePlugin\]/, "They need a GPU."],
   [/\[Feature:KubeletCredentialProviders\]/, "They pull a private image with the account of a virtual machine in Google's cloud."],
   [/\[Feature:SELinux/, "They need nodes with SELinux."],
   [/\[Driver: (nfs3?|iscsi)\]|\bNFS/, "They need the kernel's server for NFS or iSCSI on the nodes."],
-  [
-    /\[Feature:volumegroupsnapshot\]|-groupsnapshot\]/i,
-    "Snapshots of groups of volumes are no part of Kubernetes, but an extra that is off by default.",
-  ],
+  [/\[Feature:volumegroupsnapshot\]|-groupsnapshot\]/i, "Volume group snapshots are an optional addon that is off by default."],
   [
     /\[Driver: (emptydir|hostPath|hostPathSymlink)\] \[Testpattern: (?!Inline-volume)/,
     "The suite combines each driver with each kind of volume. These drivers only have volumes that a pod declares itself.",
   ],
   [
     /\[Driver: local\].*\[Testpattern: (?!Pre-provisioned PV)/,
-    "The suite combines each driver with each kind of volume. Local volumes always have a PersistentVolume that somebody made before.",
+    "The suite combines each driver with each kind of volume. Local volumes always have a PersistentVolume that is pre-provisioned.",
   ],
-  [/\[Flaky\]/, "Upstream itself says that they sometimes fail on a correct cluster."],
+  [/\[Flaky\]/, "Upstream marks them as flaky."],
 ];
 
 /** Returns why a cluster without a cloud can't run the spec, or undefined if it can. */

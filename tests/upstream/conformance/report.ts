@@ -7,30 +7,30 @@ import { logName, type Spec } from "./suite.ts";
 /** Failures whose reason is known. The pattern is matched with the spec's name, and with the suite's message in a second line. */
 const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
   // What the machine lacks.
-  [/^\[sig-node\] PrivilegedPod /, "It makes a network card of the type dummy, for which the machine's kernel needs a module."],
+  [/^\[sig-node\] PrivilegedPod /, "It creates a dummy network interface, which needs a kernel module."],
   [/^\[sig-node\] ImageVolume /, "With containerd, it needs version 2.1, the first that can mount images."],
-  [/not equal to expected -997/, "They expect a negative oom_score_adj, which this machine refuses: it lacks CAP_SYS_RESOURCE."],
+  [/not equal to expected -997/, "They expect a negative oom_score_adj, which needs CAP_SYS_RESOURCE on the test host."],
   [/SCTP|: sctp/, "They need the kernel's module for SCTP."],
   [/^\[sig-network\] Networking should provider? Internet/, "They need the internet."],
   [/ should run iperf2\n/, "Debian's iperf prints other columns than upstream's image."],
   [/ configurable pod resolv\.conf\n| DNS configMap nameserver /, "They start CoreDNS, which images made from Debian's packages lack."],
   [
     / Deploy clustered applications | DynamicProvisioner External | any volume data source |"example.com\/resource" to be allocatable/,
-    "They need images from upstream's registry that can't be made from its programs alone, or whose registry the suite can't change.",
+    "They need images from upstream's registry that can't be built from its binaries alone, or whose registry the suite can't change.",
   ],
   // What the suite expects of a cluster.
   [/error reading SSH key/, "It logs in to the node by SSH."],
-  [/No such container: kind-control-plane/, "It only works in a cluster of kind."],
+  [/No such container: kind-control-plane/, "It only works in a kind cluster."],
   [/RuntimeClass with scheduling with taints/, "It needs the runtime handler `test-handler` of upstream's own test clusters."],
   [/ no default IngressClass /, "Flotilla's clusters have a default IngressClass."],
   [
     / resource tracking for \d+ pods per node\n.*is not ready yet/,
-    "They get no samples, because the suite ends its own collector of them before the spec begins.",
+    "They get no samples, because the suite stops its collector before the spec begins.",
   ],
   // What is different in Flotilla.
   [
     /^\[sig-node\] Mount propagation /,
-    "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own folders.",
+    "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own directories.",
   ],
   [
     / pull from private registry with secret /,
