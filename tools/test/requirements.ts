@@ -41,6 +41,10 @@ const REQUIREMENTS: Record<string, Requirement> = {
     packages: { chromium: "chromium" },
     optional: { "chromium-headless-shell": "chromium-headless-shell", "firefox-esr": "firefox-esr" },
   },
+  curl: {
+    files: [/^tests\/e2e\/getting-started\//],
+    packages: { curl: "curl" },
+  },
   baseImages: {
     files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/],
     packages: { mmdebstrap: "mmdebstrap" },

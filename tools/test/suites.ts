@@ -5,12 +5,13 @@
  * tests/e2e/cluster already exercises have no smoke test.
  */
 export const SUITES = {
-  browsers: "the playground in Chromium and Firefox, with all of its labs",
+  browsers: "the playground with all of its labs, and the documentation site, in Chromium and Firefox",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
   cloud: "a cluster with the simulated cloud provider",
   compose: "docker-compose.yml, with all experiments and five labs",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
   federation: "several clusters under one API",
+  "getting-started": "the commands of docs/getting-started.md",
   helm: "the Helm chart, installed in a Flotilla cluster",
   hosts: "init, join and reset on several hosts",
   image: "deploy/Dockerfile, built without Docker Hub",
