@@ -15,7 +15,7 @@ import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
 import { groupCommands } from "./help.ts";
 import { spellHints } from "./hints.ts";
-import { runCommands } from "./run-commands.ts";
+import { createProgram, runCommands } from "./run-commands.ts";
 import { DEFAULT_NAME } from "./select-cluster.ts";
 import { withApi } from "./why/with-api.ts";
 
@@ -40,8 +40,9 @@ function addCommands(program: Command, context: Context): void {
   groupCommands(program);
 }
 
-/** Runs one command line and resolves to the exit code. */
-export function runProgram(given: Omit<Context, "spell" | "meant" | "withCluster">, argv: readonly string[]): Promise<number> {
+type BaseContext = Omit<Context, "spell" | "meant" | "withCluster">;
+
+function createContext(given: BaseContext): Context {
   const meant = { cluster: DEFAULT_NAME };
   const spell = (text: string) => spellHints(text, given.around.command, meant.cluster);
   const context: Context = {
@@ -49,5 +50,17 @@ export function runProgram(given: Omit<Context, "spell" | "meant" | "withCluster
     tell: (text) => given.tell(spell(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };
+  return context;
+}
+
+/** Returns all commands without running any. The CLI reference is generated from them. */
+export function commandTree(given: BaseContext): Command {
+  const context = createContext(given);
+  return createProgram(context, (program) => addCommands(program, context));
+}
+
+/** Runs one command line and resolves to the exit code. */
+export function runProgram(given: BaseContext, argv: readonly string[]): Promise<number> {
+  const context = createContext(given);
   return runCommands(context, (program) => addCommands(program, context), argv);
 }

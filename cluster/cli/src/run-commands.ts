@@ -7,7 +7,7 @@ import { UsageError } from "./errors.ts";
 /** Exit codes: 0 for success, 1 for a failure, 2 for wrong usage. */
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
-function createProgram(context: CommandContext, add: (program: Command) => void): Command {
+export function createProgram(context: CommandContext, add: (program: Command) => void): Command {
   const program = new Command(context.around.command)
     .description("Run a multi-node Kubernetes cluster of small, real processes on this host.")
     .version(FLOTILLA_VERSION)

@@ -1,4 +1,4 @@
-import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
+import { choice, described, list, object } from "@flotilla/api/custom/schema-parts.ts";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { COMPONENTS } from "./flags.ts";
 
@@ -9,67 +9,137 @@ const port = { type: "integer", minimum: 1, maximum: 65535 };
 const flags: JsonSchema = { type: "object", additionalProperties: {} };
 
 // The kubelet gets the mounts in one flag of the form path=hostPath,path=hostPath, so neither path may contain a comma.
-const mount = object({ hostPath: { type: "string", pattern: "^[^,]+$" }, containerPath: { type: "string", pattern: "^/[^,=]+$" } }, [
-  "hostPath",
-  "containerPath",
-]);
-const portMapping = object({ containerPort: port, hostPort: port, listenAddress: text, protocol: choice("TCP") }, [
-  "containerPort",
-  "hostPort",
-]);
-const taint = object({ key: text, value: { type: "string" }, effect: choice("NoSchedule", "PreferNoSchedule", "NoExecute") }, [
-  "key",
-  "effect",
-]);
+const mount = object(
+  {
+    hostPath: described("A file or directory on the host. A relative path starts at the directory of the cluster file.", {
+      type: "string",
+      pattern: "^[^,]+$",
+    }),
+    containerPath: described("The absolute path under which the node sees it.", { type: "string", pattern: "^/[^,=]+$" }),
+  },
+  ["hostPath", "containerPath"],
+);
+const portMapping = object(
+  {
+    containerPort: described("The port on the node.", port),
+    hostPort: described("The port on the host. It must be unique in the cluster.", port),
+    listenAddress: described("The host address to listen on. Defaults to 127.0.0.1.", text),
+    protocol: described("The protocol to forward.", choice("TCP")),
+  },
+  ["containerPort", "hostPort"],
+);
+const taint = object(
+  {
+    key: described("The taint's key.", text),
+    value: described("The taint's value.", { type: "string" }),
+    effect: described("The effect on pods that don't tolerate the taint.", choice("NoSchedule", "PreferNoSchedule", "NoExecute")),
+  },
+  ["key", "effect"],
+);
 
 const node = object(
   {
-    role: choice("control-plane", "worker"),
-    name: { type: "string", pattern: "^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$" },
-    labels: { type: "object", additionalProperties: { type: "string" } },
-    taints: list(taint),
-    extraMounts: list(mount),
-    extraPortMappings: list(portMapping),
-    kubeletFlags: flags,
+    role: described("Whether the node runs the control plane. At least one node must.", choice("control-plane", "worker")),
+    name: described("The node's name, of up to 12 characters. Defaults to `cp1`, `cp2`, `worker1` and so on.", {
+      type: "string",
+      pattern: "^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$",
+    }),
+    labels: described("The labels that the node registers with. Change them later with `kubectl label`.", {
+      type: "object",
+      additionalProperties: { type: "string" },
+    }),
+    taints: described(
+      "The taints that the node registers with. With `[]`, a control plane node runs ordinary pods too. Change them later with `kubectl taint`.",
+      list(taint),
+    ),
+    extraMounts: described(
+      "Host paths for the hostPath volumes of the node's pods. On a control plane node, the API server, scheduler and controller manager see them too.",
+      list(mount),
+    ),
+    extraPortMappings: described("Host ports that are forwarded to the node.", list(portMapping)),
+    kubeletFlags: described("Flags for this node's kubelet, which take precedence over `flags.kubelet`.", flags),
   },
   ["role"],
 );
 
-/** The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1). docs/guides/configuration.md explains every field. */
+/** The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1). docs/reference/cluster-file.md is generated from it. */
 export const CLUSTER_SCHEMA: JsonSchema = object(
   {
-    kind: choice("Cluster"),
-    apiVersion: choice("flotilla.dev/v1alpha1"),
-    name: text,
-    runtime: choice("docker", "process", "containerd"),
-    failover: choice("default", "fast"),
-    etcdProgram: text,
-    grpcTransport: choice("builtin", "grpc-js"),
-    cloud: object({
-      region: text,
-      zones: { ...list(text), minItems: 1 },
-      nodeGroups: list(
-        object(
-          {
-            name: { type: "string", pattern: "^[a-z][a-z0-9]{0,5}$" },
-            min: { type: "integer", minimum: 0 },
-            max: { type: "integer", minimum: 1 },
-            type: choice("small", "medium", "large", "host"),
-          },
-          ["name", "max"],
+    kind: described("The kind of this file.", choice("Cluster")),
+    apiVersion: described("The version of the file format.", choice("flotilla.dev/v1alpha1")),
+    name: described("The cluster's name. `--name` takes precedence.", text),
+    runtime: described(
+      "The container runtime for pods outside the control plane. It can't be changed later.",
+      choice("docker", "process", "containerd"),
+    ),
+    failover: described(
+      "With `fast`, the pods of a failed node are replaced after 30 seconds instead of 5 minutes.",
+      choice("default", "fast"),
+    ),
+    etcdProgram: described("The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.", text),
+    grpcTransport: described(
+      "The gRPC transport for etcd and for the components' calls to the API server. Defaults to `builtin`, and can't be changed later.",
+      choice("builtin", "grpc-js"),
+    ),
+    cloud: described(
+      "Creates the cluster with the simulated cloud provider (experimental).",
+      object({
+        region: described(
+          "The region's name. Defaults to the first zone without its final letter, such as `eu-1`, or else to `region-1`.",
+          text,
+        ),
+        zones: described("The zones that nodes are spread over. Defaults to `eu-1a`, `eu-1b` and `eu-1c`.", { ...list(text), minItems: 1 }),
+        nodeGroups: described(
+          "The node groups that the cluster autoscaler resizes. Defaults to one group, `pool`, of 0 to 5 small nodes.",
+          list(
+            object(
+              {
+                name: described("The group's name, of up to 6 characters.", { type: "string", pattern: "^[a-z][a-z0-9]{0,5}$" }),
+                min: described("The minimum number of nodes. Defaults to 0.", { type: "integer", minimum: 0 }),
+                max: described("The maximum number of nodes.", { type: "integer", minimum: 1 }),
+                type: described(
+                  "The instance type, which sets the node's capacity: 1 CPU and 1 GiB (`small`, the default), 2 and 4 (`medium`), 4 and 8 (`large`), or that of the host.",
+                  choice("small", "medium", "large", "host"),
+                ),
+              },
+              ["name", "max"],
+            ),
+          ),
+        ),
+      }),
+    ),
+    networking: described(
+      "The cluster's ports and CIDRs.",
+      object({
+        apiServerPort: described("The port of the Kubernetes API on 127.0.0.1. If it is in use, the next free port is chosen.", port),
+        servicesPort: described(
+          "The port on 127.0.0.1 that proxies to all Services. Defaults to 7080. If it is in use, the next free port is chosen.",
+          port,
+        ),
+        ipFamily: described("The IP families of pods and Services. Defaults to `ipv4`.", choice("ipv4", "ipv6", "dual")),
+        podSubnet: described(
+          "The pod CIDR. Defaults to 10.244.0.0/16 or the next CIDR that is free on the host, and to fd00:10:244::/56 for IPv6. With `dual`, separate one CIDR of each family with a comma.",
+          text,
+        ),
+        serviceSubnet: described(
+          "The Service CIDR, in the same format. Defaults to 10.96.0.0/12 or the next free CIDR, and to fd00:10:96::/112 for IPv6.",
+          text,
+        ),
+      }),
+    ),
+    featureGates: described("Feature gates by name, for every component except etcd.", {
+      type: "object",
+      additionalProperties: { type: "boolean" },
+    }),
+    flags: described(
+      "Command-line flags of the components. Flags for addresses, ports and data directories are rejected, because the cluster sets them.",
+      object(
+        Object.fromEntries(
+          Object.entries(COMPONENTS).map(([name, { field }]) => [field, described(`Flags of ${name} by name, without dashes.`, flags)]),
         ),
       ),
-    }),
-    networking: object({
-      apiServerPort: port,
-      servicesPort: port,
-      ipFamily: choice("ipv4", "ipv6", "dual"),
-      podSubnet: text,
-      serviceSubnet: text,
-    }),
-    featureGates: { type: "object", additionalProperties: { type: "boolean" } },
-    flags: object(Object.fromEntries(Object.values(COMPONENTS).map(({ field }) => [field, flags]))),
-    nodes: { ...list(node), minItems: 1 },
+    ),
+    nodes: described("The cluster's nodes. Defaults to three control plane nodes and three workers.", { ...list(node), minItems: 1 }),
   },
   ["kind", "apiVersion"],
 );

@@ -1,41 +1,93 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
-import { choice, duration, list, object, text, texts } from "../kinds/schema.ts";
+import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
 const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });
 
-const service = object({ namespace: withDefault(text, "default"), name: text, path: withDefault(text, "/") }, ["name"]);
-const http = object({ url: text, service, status: { type: "integer", default: 200 } });
+const service = described(
+  "A Service to send the request to, instead of `url`.",
+  object(
+    {
+      namespace: described("The Service's namespace.", withDefault(text, "default")),
+      name: described("The Service's name.", text),
+      path: described("The URL path.", withDefault(text, "/")),
+    },
+    ["name"],
+  ),
+);
+const http = object({
+  url: described("The URL to request. Set either this or `service`.", text),
+  service,
+  status: described("The expected status code.", { type: "integer", default: 200 }),
+});
 /** As in `kubectl get deployments.v1.apps`. */
 const resource: JsonSchema = { type: "string", pattern: "^[a-z0-9]+\\.v[0-9][a-z0-9]*(\\.[-a-z0-9.]+)?$" };
 
 const probe = object(
   {
-    name: text,
-    interval: withDefault(duration, "500ms"),
-    timeout: withDefault(duration, "2s"),
-    when: withDefault({ ...list(choice("before", "after", "continuous")), minItems: 1 }, ["before", "after"]),
-    http,
-    tcp: object({ host: text, port }, ["host", "port"]),
-    command: { ...texts, minItems: 1 },
-    ready: object(
-      {
-        kind: choice("Node", "Pod", "Deployment", "StatefulSet", "DaemonSet"),
-        namespace: withDefault(text, "default"),
-        name: text,
-        labelSelector: text,
-      },
-      ["kind"],
+    name: described("A unique name, which reports show.", text),
+    interval: described("The time between two attempts.", withDefault(duration, "500ms")),
+    timeout: described("The time after which an attempt fails.", withDefault(duration, "2s")),
+    when: described(
+      "When the probe must succeed: before the faults, after them, or also while they last (`continuous`).",
+      withDefault({ ...list(choice("before", "after", "continuous")), minItems: 1 }, ["before", "after"]),
     ),
-    dns: object({ name: text, type: withDefault(choice("A", "AAAA", "SRV"), "A"), server: text }, ["name"]),
-    condition: object({ resource, namespace: text, name: text, labelSelector: text, type: text, status: withDefault(text, "True") }, [
-      "resource",
-      "type",
-    ]),
-    prometheus: object(
-      { url: text, service, query: text, criteria: withDefault(choice("==", "!=", "<", "<=", ">", ">="), "=="), value: { type: "number" } },
-      ["query", "value"],
+    http: described("Succeeds if an HTTP request returns the expected status code.", http),
+    tcp: described(
+      "Succeeds if a port accepts connections.",
+      object({ host: described("The hostname or IP address.", text), port: described("The TCP port.", port) }, ["host", "port"]),
+    ),
+    command: described("A command and its arguments. Succeeds if it exits with 0.", { ...texts, minItems: 1 }),
+    ready: described(
+      "Succeeds if nodes, pods or workloads are ready.",
+      object(
+        {
+          kind: described("The kind of the objects.", choice("Node", "Pod", "Deployment", "StatefulSet", "DaemonSet")),
+          namespace: described("Their namespace. Ignored for nodes.", withDefault(text, "default")),
+          name: described("Checks only the object with this name.", text),
+          labelSelector: described("Checks only the objects that match this selector, such as `app=web`.", text),
+        },
+        ["kind"],
+      ),
+    ),
+    dns: described(
+      "Succeeds if a name resolves.",
+      object(
+        {
+          name: described("The name to resolve.", text),
+          type: described("The record type.", withDefault(choice("A", "AAAA", "SRV"), "A")),
+          server: described("The DNS server to query. Defaults to the cluster DNS.", text),
+        },
+        ["name"],
+      ),
+    ),
+    condition: described(
+      "Succeeds if objects have a condition, as with `kubectl wait`.",
+      object(
+        {
+          resource: described("The resource with its version and group, such as `deployments.v1.apps`.", resource),
+          namespace: described("The namespace of the objects.", text),
+          name: described("Checks only the object with this name.", text),
+          labelSelector: described("Checks only the objects that match this selector.", text),
+          type: described("The condition's type, such as `Available`.", text),
+          status: described("The expected status of the condition.", withDefault(text, "True")),
+        },
+        ["resource", "type"],
+      ),
+    ),
+    prometheus: described(
+      "Succeeds if every value that a Prometheus query returns satisfies a comparison.",
+      object(
+        {
+          url: described("The URL of the Prometheus server. Set either this or `service`.", text),
+          service,
+          query: described("The PromQL query.", text),
+          criteria: described("The comparison operator.", withDefault(choice("==", "!=", "<", "<=", ">", ">="), "==")),
+          value: described("The right-hand side of the comparison.", { type: "number" }),
+        },
+        ["query", "value"],
+      ),
     ),
   },
   ["name"],
@@ -43,50 +95,108 @@ const probe = object(
 
 const load = object(
   {
-    name: text,
-    perSecond: { type: "number", minimum: 0.1, maximum: 1000, default: 20 },
-    clients: { type: "integer", minimum: 1, maximum: 100, default: 2 },
-    timeout: withDefault(duration, "2s"),
-    api: object({ verb: choice("read", "write"), resourceVersion: choice("0") }, ["verb"]),
-    http,
-    store: object({ reads: withDefault(choice("linearizable", "serializable"), "linearizable") }),
+    name: described("A unique name, which reports show.", text),
+    perSecond: described("The number of requests per second.", { type: "number", minimum: 0.1, maximum: 1000, default: 20 }),
+    clients: described("The number of concurrent clients.", { type: "integer", minimum: 1, maximum: 100, default: 2 }),
+    timeout: described("The time after which a request fails.", withDefault(duration, "2s")),
+    api: described(
+      "Sends requests to the Kubernetes API.",
+      object(
+        {
+          verb: described(
+            "Whether to read or write. Writers increment counters in ConfigMaps to detect lost writes.",
+            choice("read", "write"),
+          ),
+          resourceVersion: described("Makes reads accept stale data from the watch cache, and measures its age.", choice("0")),
+        },
+        ["verb"],
+      ),
+    ),
+    http: described("Sends HTTP requests.", http),
+    store: described(
+      "Reads, writes and compare-and-swaps keys directly in etcd, and records the history for the consistency checks.",
+      object({
+        reads: described(
+          "The consistency level of reads. Serializable reads may return stale data.",
+          withDefault(choice("linearizable", "serializable"), "linearizable"),
+        ),
+      }),
+    ),
   },
   ["name"],
 );
 
 const expectations = object({
-  detection: duration,
-  election: duration,
-  endpoints: duration,
-  firstWrite: duration,
-  firstGoodRequest: duration,
-  rescheduling: duration,
-  recovery: withDefault(duration, "2m"),
-  longestGap: duration,
-  oldestAnswer: duration,
-  failedRequests: { type: "integer", minimum: 0 },
-  linearizable: { type: "boolean", enum: [true] },
-  watches: choice("complete"),
+  detection: described("The time until a failed node is NotReady.", duration),
+  election: described("The time until a new leader is elected.", duration),
+  endpoints: described("The time until no Service sends traffic to a lost pod.", duration),
+  firstWrite: described("The time until API writes succeed again after the outage.", duration),
+  firstGoodRequest: described("The time until HTTP requests succeed again after the outage.", duration),
+  rescheduling: described("The time until every deleted or lost pod has a ready replacement.", duration),
+  recovery: described(
+    "The time until the steady state is restored. It is also how long the experiment waits after its last fault.",
+    withDefault(duration, "2m"),
+  ),
+  longestGap: described("The longest period in which a load had no successful request.", duration),
+  oldestAnswer: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
+  failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
+  linearizable: described("Requires a linearizable etcd history. Needs a load with `store`.", { type: "boolean", enum: [true] }),
+  watches: described(
+    "Requires that watches deliver every change once and in order. Needs a load that writes to etcd or the API.",
+    choice("complete"),
+  ),
 });
 
 export const EXPERIMENT_SCHEMA: JsonSchema = object(
   {
-    apiVersion: choice("flotilla.dev/v1alpha1"),
-    kind: choice("Experiment"),
-    metadata: object({ name: { type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" } }, ["name"]),
-    spec: object(
-      {
-        description: text,
-        steadyState: withDefault(list(probe), [{ name: "nodes", ready: { kind: "Node" } }]),
-        load: withDefault(list(load), [{ name: "writes", api: { verb: "write" } }]),
-        faults: WORKFLOW,
-        expect: withDefault(expectations, {}),
-        abortWhen: object({ failingFor: duration, probes: { ...texts, minItems: 1 } }, ["failingFor"]),
-        restartBackOff: withDefault(choice("default", "none"), "default"),
-        runs: { type: "integer", minimum: 1, maximum: 100, default: 1 },
-        seed: { type: "integer", minimum: 0 },
-      },
-      ["faults"],
+    apiVersion: described("The version of the file format.", choice("flotilla.dev/v1alpha1")),
+    kind: described("The kind of this file.", choice("Experiment")),
+    metadata: described(
+      "Identifies the experiment.",
+      object(
+        {
+          name: described("The experiment's name, a DNS label. Reports are named after it.", {
+            type: "string",
+            pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$",
+          }),
+        },
+        ["name"],
+      ),
+    ),
+    spec: described(
+      "The faults to inject, and how to judge the result.",
+      object(
+        {
+          description: described("A summary, which the output and the reports show.", text),
+          steadyState: described(
+            "Probes that define a healthy system. Each sets exactly one of `http`, `tcp`, `command`, `ready`, `dns`, `condition` and `prometheus`.",
+            withDefault(list(probe), [{ name: "nodes", ready: { kind: "Node" } }]),
+          ),
+          load: described(
+            "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `store`.",
+            withDefault(list(load), [{ name: "writes", api: { verb: "write" } }]),
+          ),
+          faults: described("The faults to inject, as the spec of a Chaos Mesh Workflow.", WORKFLOW),
+          expect: described("Limits that every run must meet. Times count from the first fault.", withDefault(expectations, {})),
+          abortWhen: described(
+            "Aborts the experiment if probes keep failing.",
+            object(
+              {
+                failingFor: described("How long a probe must fail continuously.", duration),
+                probes: described("The names of the probes that count. Defaults to all.", { ...texts, minItems: 1 }),
+              },
+              ["failingFor"],
+            ),
+          ),
+          restartBackOff: described(
+            "With `none`, kubelets restart crashed containers without exponential backoff during the experiment.",
+            withDefault(choice("default", "none"), "default"),
+          ),
+          runs: described("The number of runs. Reports show the median.", { type: "integer", minimum: 1, maximum: 100, default: 1 }),
+          seed: described("The seed for choosing targets. The same seed chooses the same targets.", { type: "integer", minimum: 0 }),
+        },
+        ["faults"],
+      ),
     ),
   },
   ["apiVersion", "kind", "metadata", "spec"],

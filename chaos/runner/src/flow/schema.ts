@@ -1,7 +1,7 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { needs, refuses } from "../kinds/rules.ts";
-import { choice, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
+import { choice, described, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
 
 const count = (minimum: number, value: number, maximum?: number): JsonSchema => ({
   type: "integer",
@@ -14,24 +14,41 @@ const anyObject: JsonSchema = { type: "object", "x-kubernetes-preserve-unknown-f
 
 export const STATUS_CHECK: JsonSchema = object(
   {
-    mode: { ...choice("Synchronous", "Continuous"), default: "Synchronous" },
-    type: choice("HTTP"),
-    http: object(
-      {
-        url: text,
-        method: { ...choice("GET", "POST"), default: "GET" },
-        headers: { type: "object", additionalProperties: texts },
-        body: { type: "string" },
-        criteria: object({ statusCode: { type: "string", pattern: "^[1-5][0-9]{2}(-[1-5][0-9]{2})?$" } }, ["statusCode"]),
-      },
-      ["url", "criteria"],
+    mode: described(
+      "A `Synchronous` check completes when it reaches either threshold. A `Continuous` one runs until it fails or its time is up.",
+      { ...choice("Synchronous", "Continuous"), default: "Synchronous" },
     ),
-    duration,
-    timeoutSeconds: count(1, 1),
-    intervalSeconds: count(1, 10),
-    failureThreshold: count(1, 3),
-    successThreshold: count(1, 1),
-    recordsHistoryLimit: count(1, 100, 1000),
+    type: described("The type of the check.", choice("HTTP")),
+    http: described(
+      "The HTTP request to send.",
+      object(
+        {
+          url: described("The URL to request.", text),
+          method: described("The request method.", { ...choice("GET", "POST"), default: "GET" }),
+          headers: described("The request headers, with a list of values for each name.", { type: "object", additionalProperties: texts }),
+          body: described("The request body.", { type: "string" }),
+          criteria: described(
+            "What a successful response looks like.",
+            object(
+              {
+                statusCode: described("A status code such as `200`, or a range such as `200-299`.", {
+                  type: "string",
+                  pattern: "^[1-5][0-9]{2}(-[1-5][0-9]{2})?$",
+                }),
+              },
+              ["statusCode"],
+            ),
+          ),
+        },
+        ["url", "criteria"],
+      ),
+    ),
+    duration: described("The maximum duration of the check.", duration),
+    timeoutSeconds: described("The timeout of each request.", count(1, 1)),
+    intervalSeconds: described("The time between two requests.", count(1, 10)),
+    failureThreshold: described("The number of consecutive failures after which the check fails.", count(1, 3)),
+    successThreshold: described("The number of consecutive successes after which a `Synchronous` check succeeds.", count(1, 1)),
+    recordsHistoryLimit: described("The number of results to keep in the status of a StatusCheck object.", count(1, 100, 1000)),
   },
   ["type", "http"],
 );
@@ -52,12 +69,18 @@ const CRON: Rule = {
 const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): JsonSchema =>
   object(
     {
-      schedule: { ...text, maxLength: 100 },
-      type: choice(...types),
-      concurrencyPolicy: { ...choice("Forbid", "Allow"), default: "Forbid" },
-      historyLimit: { type: "integer", minimum: 1 },
-      startingDeadlineSeconds: { type: "integer", minimum: 1 },
-      ...faults({ duration }),
+      schedule: described("A cron expression with five fields (six with seconds), or a descriptor such as `@hourly` or `@every 5m`.", {
+        ...text,
+        maxLength: 100,
+      }),
+      type: described("The kind to start. Its spec goes into the field of that kind.", choice(...types)),
+      concurrencyPolicy: described("Whether a new run may start while the previous one is active.", {
+        ...choice("Forbid", "Allow"),
+        default: "Forbid",
+      }),
+      historyLimit: described("The number of finished objects to keep.", { type: "integer", minimum: 1 }),
+      startingDeadlineSeconds: described("Skips a run that would start later than this.", { type: "integer", minimum: 1 }),
+      ...faults({ duration: described("How long each fault lasts.", duration) }),
       ...items,
     },
     ["schedule", "type"],
@@ -83,12 +106,37 @@ const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9
 
 /** What a step of a workflow has, besides its name and type. */
 export const STEP_FIELDS: Record<string, JsonSchema> = {
-  children: { ...list(NAME), minItems: 1, maxItems: CHILDREN_MAX },
-  task: object({ container: anyObject, volumes: list(anyObject), labels: textMap }, ["container"]),
-  conditionalBranches: { ...list(object({ target: NAME, expression: { type: "string" } }, ["target"])), maxItems: CHILDREN_MAX },
-  schedule: schedule({}, KIND_NAMES),
-  statusCheck: STATUS_CHECK,
-  abortWithStatusCheck: { type: "boolean" },
+  children: described("For `Serial` and `Parallel`: the names of the templates to run.", {
+    ...list(NAME),
+    minItems: 1,
+    maxItems: CHILDREN_MAX,
+  }),
+  task: described(
+    "For `Task`: a pod that runs to completion. It must exit with 0, unless a conditional branch handles the failure.",
+    object(
+      {
+        container: described("The pod's container, as in a pod spec.", anyObject),
+        volumes: described("The pod's volumes, as in a pod spec.", list(anyObject)),
+        labels: described("The pod's labels.", textMap),
+      },
+      ["container"],
+    ),
+  ),
+  conditionalBranches: described("For `Task`: the templates to run next, depending on its result.", {
+    ...list(
+      object(
+        {
+          target: described("The name of the template to run.", NAME),
+          expression: described("A CEL expression over `exitCode` and `stdout`. Without it, the branch always runs.", { type: "string" }),
+        },
+        ["target"],
+      ),
+    ),
+    maxItems: CHILDREN_MAX,
+  }),
+  schedule: described("For `Schedule`: a fault to start repeatedly.", schedule({}, KIND_NAMES)),
+  statusCheck: described("For `StatusCheck`: an HTTP health check. If it fails, the experiment fails.", STATUS_CHECK),
+  abortWithStatusCheck: described("For `StatusCheck`: also aborts the workflow if the check fails.", { type: "boolean" }),
   ...faults(),
 };
 
@@ -105,9 +153,15 @@ const FIELDS_OF_TYPES: readonly { field: string; types: readonly string[]; optio
 
 export const TEMPLATE: JsonSchema = object(
   {
-    name: NAME,
-    templateType: choice(...["Serial", "Parallel", "Suspend", "Task", "StatusCheck", "Schedule", ...KIND_NAMES].sort()),
-    deadline: duration,
+    name: described("A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.", NAME),
+    templateType: described(
+      "What the step does. A fault's spec goes into the field of its kind.",
+      choice(...["Serial", "Parallel", "Suspend", "Task", "StatusCheck", "Schedule", ...KIND_NAMES].sort()),
+    ),
+    deadline: described(
+      "How long a fault or `Suspend` lasts. For other steps, the time after which they and their children are stopped.",
+      duration,
+    ),
     ...STEP_FIELDS,
   },
   ["name", "templateType"],
@@ -140,7 +194,10 @@ function mustExist(field: string, name: string): Rule {
 const byName = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 
 export const WORKFLOW: JsonSchema = object(
-  { entry: NAME, templates: { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: TEMPLATES_MAX } },
+  {
+    entry: described("The name of the template to run first.", NAME),
+    templates: described("The steps of the workflow.", { ...list(TEMPLATE), ...byName, minItems: 1, maxItems: TEMPLATES_MAX }),
+  },
   ["entry", "templates"],
   [
     { rule: "self.templates.exists(t, t.name == self.entry)", message: "must be the name of a template", fieldPath: ".entry" },

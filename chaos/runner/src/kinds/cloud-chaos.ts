@@ -2,7 +2,7 @@ import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/c
 import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { hitsOf, stop } from "./machine-chaos.ts";
 import { needs, refuses } from "./rules.ts";
-import { choice, object, text } from "./schema.ts";
+import { choice, described, object, text } from "./schema.ts";
 
 interface CloudChaos {
   action: "zone-outage" | "throttle" | "stuck-detach";
@@ -22,19 +22,25 @@ const FIELDS = { zone: "zone-outage", requestsPerMinute: "throttle", volume: "st
 export const cloudChaos: FaultKind<CloudChaos> = {
   name: "CloudChaos",
   field: "cloudChaos",
-  schema: object(
-    {
-      action: choice("zone-outage", "throttle", "stuck-detach"),
-      zone: text,
-      requestsPerMinute: { type: "integer", minimum: 0 },
-      volume: text,
-    },
-    ["action"],
-    [
-      needs("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
-      needs("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
-      ...Object.entries(FIELDS).map(([field, action]) => refuses(field, `self.action != '${action}'`, "does not apply to this action")),
-    ],
+  schema: described(
+    "Injects a fault into the simulated cloud provider. This kind is specific to Flotilla.",
+    object(
+      {
+        action: described(
+          "`zone-outage` powers off all nodes of a zone, `throttle` rate limits the cloud API, and `stuck-detach` keeps volumes attached.",
+          choice("zone-outage", "throttle", "stuck-detach"),
+        ),
+        zone: described("The zone, for `zone-outage`.", text),
+        requestsPerMinute: described("The rate limit, for `throttle`.", { type: "integer", minimum: 0 }),
+        volume: described("The volume, for `stuck-detach`. Defaults to all volumes.", text),
+      },
+      ["action"],
+      [
+        needs("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
+        needs("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
+        ...Object.entries(FIELDS).map(([field, action]) => refuses(field, `self.action != '${action}'`, "does not apply to this action")),
+      ],
+    ),
   ),
   isInstant: () => false,
   strikes(spec, context) {

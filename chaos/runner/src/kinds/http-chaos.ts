@@ -5,7 +5,7 @@ import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 import { ordinaryPods } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { refuses } from "./rules.ts";
-import { choice, duration, list, object, text, textMap } from "./schema.ts";
+import { choice, described, duration, list, object, text, textMap } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface HttpChaos extends PodTargets {
@@ -45,40 +45,73 @@ const inner = (change: "replace" | "patch", field: string, target: HttpChaos["ta
 export const httpChaos: FaultKind<HttpChaos> = {
   name: "HTTPChaos",
   field: "httpChaos",
-  schema: object(
-    {
-      ...POD_TARGETS,
-      target: choice("Request", "Response"),
-      port: { type: "integer", minimum: 1, maximum: 65535 },
-      path: text,
-      method: text,
-      code,
-      request_headers: textMap,
-      response_headers: textMap,
-      abort: { type: "boolean" },
-      delay: duration,
-      replace: object({ path: text, method: text, code, body: { type: "string" }, queries: textMap, headers: textMap }),
-      patch: object({ body: object({ type: choice("JSON"), value: text }, ["type", "value"]), queries: pairs, headers: pairs }),
-      tls: object({ secretName: text, secretNamespace: text, certName: text, keyName: text, caName: text }, [
-        "secretName",
-        "secretNamespace",
-        "certName",
-        "keyName",
-      ]),
-    },
-    ["target", "port", "mode", "selector"],
-    [
-      ...CHOICE_RULES,
+  schema: described(
+    "Aborts, delays or modifies the HTTP requests to a port of a pod, or its responses.",
+    object(
       {
-        rule: "(has(self.abort) && self.abort) || has(self.delay) || has(self.replace) || has(self.patch)",
-        message: "abort, delay, replace or patch must be set",
-        reason: "FieldValueRequired",
+        ...POD_TARGETS,
+        target: described("Whether the fault applies to requests or to responses.", choice("Request", "Response")),
+        port: described("The pod's port.", { type: "integer", minimum: 1, maximum: 65535 }),
+        path: described("Matches only requests with this path, which may contain `*`.", text),
+        method: described("Matches only requests with this method.", text),
+        code: described("Matches only responses with this status code.", code),
+        request_headers: described("Matches only requests with these headers.", textMap),
+        response_headers: described("Matches only responses with these headers.", textMap),
+        abort: described("Aborts the connection.", { type: "boolean" }),
+        delay: described("Delays the request or response.", duration),
+        replace: described(
+          "Replaces parts of the request or response.",
+          object({
+            path: described("The new path of a request.", text),
+            method: described("The new method of a request.", text),
+            code: described("The new status code of a response.", code),
+            body: described("The new body.", { type: "string" }),
+            queries: described("Query parameters to set in a request.", textMap),
+            headers: described("Headers to set.", textMap),
+          }),
+        ),
+        patch: described(
+          "Adds to the request or response.",
+          object({
+            body: described(
+              "A patch for the body.",
+              object({ type: described("The format of the patch.", choice("JSON")), value: described("The patch, as JSON text.", text) }, [
+                "type",
+                "value",
+              ]),
+            ),
+            queries: described("Query parameters to append to a request, as pairs of name and value.", pairs),
+            headers: described("Headers to append, as pairs of name and value.", pairs),
+          }),
+        ),
+        tls: described(
+          "A certificate and key for decrypting connections. Without it, TLS traffic passes unchanged.",
+          object(
+            {
+              secretName: described("The name of the Secret that contains them.", text),
+              secretNamespace: described("The namespace of the Secret.", text),
+              certName: described("The Secret's key for the certificate.", text),
+              keyName: described("The Secret's key for the private key.", text),
+              caName: described("The Secret's key for the CA that verifies the pod's certificate. Defaults to the public CAs.", text),
+            },
+            ["secretName", "secretNamespace", "certName", "keyName"],
+          ),
+        ),
       },
-      // For example, requests have no status code, so a fault of requests that names one would never match.
-      ...["code", "response_headers"].map((field) => refuses(field, "self.target == 'Request'", "only applies to responses")),
-      ...[inner("replace", "code", "Request"), inner("replace", "path", "Response"), inner("replace", "method", "Response")],
-      ...[inner("replace", "queries", "Response"), inner("patch", "queries", "Response")],
-    ],
+      ["target", "port", "mode", "selector"],
+      [
+        ...CHOICE_RULES,
+        {
+          rule: "(has(self.abort) && self.abort) || has(self.delay) || has(self.replace) || has(self.patch)",
+          message: "abort, delay, replace or patch must be set",
+          reason: "FieldValueRequired",
+        },
+        // For example, requests have no status code, so a fault of requests that names one would never match.
+        ...["code", "response_headers"].map((field) => refuses(field, "self.target == 'Request'", "only applies to responses")),
+        ...[inner("replace", "code", "Request"), inner("replace", "path", "Response"), inner("replace", "method", "Response")],
+        ...[inner("replace", "queries", "Response"), inner("patch", "queries", "Response")],
+      ],
+    ),
   ),
   validate({ patch }, path, errors) {
     if (patch?.body) checkJson(patch.body.value, `${path}.patch.body.value`, errors);

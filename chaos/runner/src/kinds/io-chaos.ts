@@ -2,7 +2,7 @@ import { parseDuration } from "@flotilla/base";
 import { describe, hitsOf, idOf, podTargets } from "./components.ts";
 import { type FaultKind, NoTargetError } from "./fault-kind.ts";
 import { needs } from "./rules.ts";
-import { choice, duration, object, text, texts } from "./schema.ts";
+import { choice, described, duration, object, text, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
@@ -30,39 +30,50 @@ interface IoChaos extends PodTargets {
 export const ioChaos: FaultKind<IoChaos> = {
   name: "IOChaos",
   field: "ioChaos",
-  schema: object(
-    {
-      ...POD_TARGETS,
-      action: choice("latency", "fault", "attrOverride", "mistake"),
-      volumePath: text,
-      path: text,
-      attr: anything,
-      mistake: anything,
-      methods: { ...texts, maxItems: METHODS_MAX },
-      percent: { type: "integer", minimum: 1, maximum: 100, default: 100 },
-      delay: duration,
-      errno: { type: "integer" },
-    },
-    ["action", "volumePath", "mode", "selector"],
-    [
-      ...CHOICE_RULES,
+  schema: described(
+    "Makes the disk of an etcd member slow, failing or full. Other pods can't be targeted.",
+    object(
       {
-        rule: "self.action in ['latency', 'fault']",
-        message: "only slow, failing and full disks of etcd members are supported",
-        fieldPath: ".action",
+        ...POD_TARGETS,
+        action: described(
+          "`latency` delays fsync, and `fault` returns an error. The other actions are rejected.",
+          choice("latency", "fault", "attrOverride", "mistake"),
+        ),
+        volumePath: described("Required by Chaos Mesh. The fault always applies to the member's data directory.", text),
+        path: described("Not supported: the fault affects all files of the member.", text),
+        attr: described("For `attrOverride`, which is not supported.", anything),
+        mistake: described("For `mistake`, which is not supported.", anything),
+        methods: described("The affected operation: `write` if `errno` is 28, and `fsync` otherwise.", { ...texts, maxItems: METHODS_MAX }),
+        percent: described("The percentage of fsync calls that fail with EIO. Must be 100 for `latency`.", {
+          type: "integer",
+          minimum: 1,
+          maximum: 100,
+          default: 100,
+        }),
+        delay: described("The delay of each fsync, for `latency`.", duration),
+        errno: described("The error for `fault`: 5 (EIO) or 28 (ENOSPC).", { type: "integer" }),
       },
-      needs("delay", "self.action == 'latency'", "for the action latency"),
-      {
-        rule: `self.action != 'fault' || (has(self.errno) && self.errno in [${EIO}, ${ENOSPC}])`,
-        message: `etcd supports only ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,
-        fieldPath: ".errno",
-      },
-      {
-        rule: `!has(self.methods) || self.methods.all(m, m == (has(self.errno) && self.errno == ${ENOSPC} ? 'write' : 'fsync'))`,
-        message: `etcd supports this fault only in "write" if errno is ${ENOSPC}, and otherwise in "fsync"`,
-        fieldPath: ".methods",
-      },
-    ],
+      ["action", "volumePath", "mode", "selector"],
+      [
+        ...CHOICE_RULES,
+        {
+          rule: "self.action in ['latency', 'fault']",
+          message: "only slow, failing and full disks of etcd members are supported",
+          fieldPath: ".action",
+        },
+        needs("delay", "self.action == 'latency'", "for the action latency"),
+        {
+          rule: `self.action != 'fault' || (has(self.errno) && self.errno in [${EIO}, ${ENOSPC}])`,
+          message: `etcd supports only ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,
+          fieldPath: ".errno",
+        },
+        {
+          rule: `!has(self.methods) || self.methods.all(m, m == (has(self.errno) && self.errno == ${ENOSPC} ? 'write' : 'fsync'))`,
+          message: `etcd supports this fault only in "write" if errno is ${ENOSPC}, and otherwise in "fsync"`,
+          fieldPath: ".methods",
+        },
+      ],
+    ),
   ),
   isInstant: () => false,
   strikes(spec, context) {

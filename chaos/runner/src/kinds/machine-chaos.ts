@@ -2,7 +2,7 @@ import { type Fault, type Machine, ProcessFault_State } from "@flotilla/rpc/cont
 import { type FaultContext, type FaultKind, type Hits, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { type MachineNetwork, NETWORK_ACTIONS, NETWORK_FIELDS, networkFault } from "./machine-network.ts";
 import { needs, refuses } from "./rules.ts";
-import { choice, object, text, texts } from "./schema.ts";
+import { choice, described, object, text, texts } from "./schema.ts";
 import { CHOICE_FIELDS, CHOICE_RULES, type Choice, choose } from "./selector.ts";
 
 const SIGKILL = 9;
@@ -27,23 +27,45 @@ const LOST = new Set<PhysicalMachineChaos["action"]>(["power-off", "pause", "net
 export const machineChaos: FaultKind<PhysicalMachineChaos> = {
   name: "PhysicalMachineChaos",
   field: "physicalmachineChaos",
-  schema: object(
-    {
-      ...CHOICE_FIELDS,
-      action: choice("power-off", "pause", "process", "certificate-expired", "stale-reads", "network-down", ...NETWORK_ACTIONS),
-      address: { ...texts, minItems: 1 },
-      process: object({ process: text, signal: { type: "integer", enum: [SIGKILL, SIGSTOP], default: SIGKILL } }, ["process"]),
-      "certificate-expired": object({ process: choice("kube-apiserver", "etcd") }, ["process"]),
-      ...NETWORK_FIELDS,
-    },
-    ["action", "mode", "address"],
-    [
-      ...CHOICE_RULES,
-      ...["process", "certificate-expired", ...NETWORK_ACTIONS].flatMap((action) => [
-        needs(action, `self.action == '${action}'`, `for the action ${action}`),
-        refuses(action, `self.action != '${action}'`, "does not apply to this action"),
-      ]),
-    ],
+  schema: described(
+    "Injects a fault into whole nodes.",
+    object(
+      {
+        ...CHOICE_FIELDS,
+        action: described(
+          "`power-off` simulates a power failure, `pause` freezes the node, `network-down` disconnects it, and `stale-reads` stops its API server from receiving changes from etcd. The other actions have a field of the same name.",
+          choice("power-off", "pause", "process", "certificate-expired", "stale-reads", "network-down", ...NETWORK_ACTIONS),
+        ),
+        address: described("The names of the nodes to target.", { ...texts, minItems: 1 }),
+        process: described(
+          "Kills or freezes a component on the node.",
+          object(
+            {
+              process: described("The component, such as `kubelet`.", text),
+              signal: described("9 (SIGKILL) kills it, and 19 (SIGSTOP) freezes it.", {
+                type: "integer",
+                enum: [SIGKILL, SIGSTOP],
+                default: SIGKILL,
+              }),
+            },
+            ["process"],
+          ),
+        ),
+        "certificate-expired": described(
+          "Makes a component serve an expired certificate.",
+          object({ process: described("The component whose certificate expires.", choice("kube-apiserver", "etcd")) }, ["process"]),
+        ),
+        ...NETWORK_FIELDS,
+      },
+      ["action", "mode", "address"],
+      [
+        ...CHOICE_RULES,
+        ...["process", "certificate-expired", ...NETWORK_ACTIONS].flatMap((action) => [
+          needs(action, `self.action == '${action}'`, `for the action ${action}`),
+          refuses(action, `self.action != '${action}'`, "does not apply to this action"),
+        ]),
+      ],
+    ),
   ),
   isInstant: ({ process }) => process?.signal === SIGKILL,
   strikes(spec, context) {

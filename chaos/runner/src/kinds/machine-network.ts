@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { Fault, Flow } from "@flotilla/rpc/control";
 import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, shareRule } from "./network/packets.ts";
-import { choice, object, texts } from "./schema.ts";
+import { choice, described, object, texts } from "./schema.ts";
 
 /** What happens on the network of a machine. */
 interface Effect {
@@ -29,18 +29,33 @@ export const NETWORK_ACTIONS = [
 ] as const;
 
 const fieldsOf = (field: string): Record<string, JsonSchema> => (PACKET_FIELDS[field]!["properties"] ?? {}) as Record<string, JsonSchema>;
-const where = { address: { ...texts, minItems: 1 }, direction: { ...choice("to", "from", "both"), default: "both" } };
+const where = {
+  address: described("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
+  direction: described("Whether the fault affects packets to those nodes, from them, or both.", {
+    ...choice("to", "from", "both"),
+    default: "both",
+  }),
+};
 const share = { ...where, percent: fieldsOf("loss")["loss"]!, correlation: fieldsOf("loss")["correlation"]! };
 const { latency, jitter, correlation } = fieldsOf("delay");
 const { rate, limit, buffer } = fieldsOf("bandwidth");
 
 export const NETWORK_FIELDS: Record<string, JsonSchema> = {
-  "network-partition": object(where, ["address"]),
-  "network-delay": object({ ...where, latency: latency!, jitter: jitter!, correlation: correlation! }, ["latency"], [LATENCY_RULE]),
-  "network-loss": object(share, ["percent"], [shareRule("percent")]),
-  "network-duplicate": object(share, ["percent"], [shareRule("percent")]),
-  "network-corrupt": object(share, ["percent"], [shareRule("percent")]),
-  "network-bandwidth": object({ ...where, rate: rate!, limit: limit!, buffer: buffer! }, ["rate"]),
+  "network-partition": described("Drops all packets between nodes.", object(where, ["address"])),
+  "network-delay": described(
+    "Delays packets between nodes.",
+    object({ ...where, latency: latency!, jitter: jitter!, correlation: correlation! }, ["latency"], [LATENCY_RULE]),
+  ),
+  "network-loss": described("Drops a percentage of the packets between nodes.", object(share, ["percent"], [shareRule("percent")])),
+  "network-duplicate": described(
+    "Duplicates a percentage of the packets between nodes.",
+    object(share, ["percent"], [shareRule("percent")]),
+  ),
+  "network-corrupt": described("Corrupts a percentage of the packets between nodes.", object(share, ["percent"], [shareRule("percent")])),
+  "network-bandwidth": described(
+    "Limits the bandwidth between nodes.",
+    object({ ...where, rate: rate!, limit: limit!, buffer: buffer! }, ["rate"]),
+  ),
 };
 
 /** The same in the words of NetworkChaos. */

@@ -3,7 +3,7 @@ import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Str
 import { type End, endOf, outsideEnd, serviceAddresses } from "./network/ends.ts";
 import { type Direction, type Flows, flowsBetween, podFlows, reverse } from "./network/flows.ts";
 import { PACKET_FIELDS, PACKET_RULES, type PacketSpec, packetsOf } from "./network/packets.ts";
-import { choice, object, texts } from "./schema.ts";
+import { choice, described, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface NetworkChaos extends PodTargets, PacketSpec {
@@ -21,18 +21,30 @@ const CARD = "eth0";
 export const networkChaos: FaultKind<NetworkChaos> = {
   name: "NetworkChaos",
   field: "networkChaos",
-  schema: object(
-    {
-      ...POD_TARGETS,
-      ...PACKET_FIELDS,
-      direction: { ...choice("to", "from", "both"), default: "to" },
-      target: object(POD_TARGETS, ["mode", "selector"], CHOICE_RULES),
-      externalTargets: { ...texts, minItems: 1 },
-      device: choice(CARD),
-      targetDevice: choice(CARD),
-    },
-    ["action", "mode", "selector"],
-    [...CHOICE_RULES, ...PACKET_RULES],
+  schema: described(
+    "Drops, delays, duplicates, corrupts or rate limits the packets of pods, including those of open connections.",
+    object(
+      {
+        ...POD_TARGETS,
+        ...PACKET_FIELDS,
+        direction: described("Whether the fault affects packets to the other end, from it, or both.", {
+          ...choice("to", "from", "both"),
+          default: "to",
+        }),
+        target: described(
+          "The pods at the other end. Without this and `externalTargets`, all traffic is affected.",
+          object(POD_TARGETS, ["mode", "selector"], CHOICE_RULES),
+        ),
+        externalTargets: described("IP addresses, CIDRs or hostnames at the other end. Names of Services and StatefulSet pods work too.", {
+          ...texts,
+          minItems: 1,
+        }),
+        device: described("The network interface of the selected pods.", choice(CARD)),
+        targetDevice: described("The network interface of the pods in `target`.", choice(CARD)),
+      },
+      ["action", "mode", "selector"],
+      [...CHOICE_RULES, ...PACKET_RULES],
+    ),
   ),
   isInstant: () => false,
   strikes(spec, context) {

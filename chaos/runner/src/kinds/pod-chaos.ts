@@ -14,7 +14,7 @@ import {
 } from "./components.ts";
 import { type Done, type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { needs, refuses } from "./rules.ts";
-import { choice, object, texts } from "./schema.ts";
+import { choice, described, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface PodChaos extends PodTargets {
@@ -27,25 +27,34 @@ interface PodChaos extends PodTargets {
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",
-  schema: object(
-    {
-      ...POD_TARGETS,
-      action: choice("pod-kill", "pod-failure", "pod-pause", "container-kill"),
-      gracePeriod: { type: "integer", minimum: 0, default: 0 },
-      containerNames: { ...texts, minItems: 1 },
-    },
-    ["action", "mode", "selector"],
-    [
-      ...CHOICE_RULES,
-      refuses("containerNames", "self.action == 'pod-kill'", "pod-kill deletes the whole pod"),
-      needs("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
+  schema: described(
+    "Kills, stops or freezes pods or their containers.",
+    object(
       {
-        rule: "self.action == 'pod-kill' || !has(self.gracePeriod) || self.gracePeriod == 0",
-        message: "only applies to pod-kill",
-        fieldPath: ".gracePeriod",
-        reason: "FieldValueForbidden",
+        ...POD_TARGETS,
+        action: described(
+          "`pod-kill` deletes the pod, `container-kill` kills containers once, `pod-failure` keeps them stopped, and `pod-pause` (specific to Flotilla) freezes them.",
+          choice("pod-kill", "pod-failure", "pod-pause", "container-kill"),
+        ),
+        gracePeriod: described("The grace period for `pod-kill`, in seconds.", { type: "integer", minimum: 0, default: 0 }),
+        containerNames: described(
+          "The containers to target. Required for `container-kill`, and not allowed for `pod-kill`. Defaults to all containers.",
+          { ...texts, minItems: 1 },
+        ),
       },
-    ],
+      ["action", "mode", "selector"],
+      [
+        ...CHOICE_RULES,
+        refuses("containerNames", "self.action == 'pod-kill'", "pod-kill deletes the whole pod"),
+        needs("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
+        {
+          rule: "self.action == 'pod-kill' || !has(self.gracePeriod) || self.gracePeriod == 0",
+          message: "only applies to pod-kill",
+          fieldPath: ".gracePeriod",
+          reason: "FieldValueForbidden",
+        },
+      ],
+    ),
   ),
   isInstant: ({ action }) => action === "pod-kill" || action === "container-kill",
   strikes(spec, context) {

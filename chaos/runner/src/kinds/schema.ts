@@ -1,6 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 
-export { choice, list } from "@flotilla/api/custom/schema-parts.ts";
+export { choice, described, list } from "@flotilla/api/custom/schema-parts.ts";
 
 /** Small schemas from which those of all kinds are made. */
 export const text: JsonSchema = { type: "string", minLength: 1 };

@@ -3,7 +3,7 @@ import { matchesLabelSelector, matchesLabels } from "@flotilla/api";
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type Random, randomInt } from "@flotilla/base";
 import { needs } from "./rules.ts";
-import { choice, list, object, text, textMap, texts } from "./schema.ts";
+import { choice, described, list, object, text, textMap, texts } from "./schema.ts";
 
 /** How many of the found targets are hit. */
 export interface Choice {
@@ -30,9 +30,16 @@ export interface PodTargets extends Choice {
 }
 
 const CHOICE = {
-  mode: choice("one", "all", "fixed", "fixed-percent", "random-max-percent"),
+  mode: described(
+    "How many of the matching targets are chosen at random: one, all, `value` of them, `value` percent, or up to `value` percent.",
+    choice("one", "all", "fixed", "fixed-percent", "random-max-percent"),
+  ),
   // The modes one and all ignore it. Chaos Mesh's dashboard writes an empty one for them.
-  value: { type: "string", maxLength: 9, pattern: "^[0-9]*$" },
+  value: described("The number or percentage of targets, for the modes that need one.", {
+    type: "string",
+    maxLength: 9,
+    pattern: "^[0-9]*$",
+  }),
 };
 
 /** Rules for objects with the fields `mode` and `value`. */
@@ -66,29 +73,45 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
 const EXPRESSIONS_MAX = 100;
 
 const SELECTOR = object({
-  namespaces: texts,
-  labelSelectors: textMap,
-  annotationSelectors: textMap,
-  expressionSelectors: {
+  namespaces: described("The namespaces to search. Defaults to the namespace of the fault.", texts),
+  labelSelectors: described(
+    'Labels that a pod must have. `flotilla.dev/leader: "true"` selects the leader of etcd, the scheduler or the controller manager.',
+    textMap,
+  ),
+  annotationSelectors: described("Annotations that a pod must have.", textMap),
+  expressionSelectors: described("Label requirements, as in `matchExpressions`.", {
     maxItems: EXPRESSIONS_MAX,
     ...list(
       object(
-        { key: text, operator: choice("In", "NotIn", "Exists", "DoesNotExist"), values: { ...texts, minItems: 1 } },
+        {
+          key: described("The label's key.", text),
+          operator: described("How the label relates to `values`.", choice("In", "NotIn", "Exists", "DoesNotExist")),
+          values: described("The values for `In` and `NotIn`.", { ...texts, minItems: 1 }),
+        },
         ["key", "operator"],
         // NotIn would find every pod without them.
         [needs("values", "self.operator in ['In', 'NotIn']", "for this operator")],
       ),
     ),
-  },
-  fieldSelectors: object(Object.fromEntries(Object.keys(FIELDS).map((field) => [field, text]))),
-  nodes: texts,
-  nodeSelectors: textMap,
-  podPhaseSelectors: list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
-  pods: { type: "object", additionalProperties: texts },
+  }),
+  fieldSelectors: described(
+    "Values that a pod's fields must have.",
+    object(Object.fromEntries(Object.keys(FIELDS).map((field) => [field, described(`The value of the pod's ${field}.`, text)]))),
+  ),
+  nodes: described("Selects pods on the nodes with these names.", texts),
+  nodeSelectors: described("Selects pods on the nodes with these labels, in addition to `nodes`.", textMap),
+  podPhaseSelectors: described(
+    "The phases that a pod may be in. A leading `!` excludes a phase.",
+    list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
+  ),
+  pods: described("Pod names by namespace. If set, all other fields are ignored.", { type: "object", additionalProperties: texts }),
 });
 
 /** The fields `mode`, `value` and `selector` in the schema of a kind. */
-export const POD_TARGETS: Record<string, JsonSchema> = { ...CHOICE, selector: SELECTOR };
+export const POD_TARGETS: Record<string, JsonSchema> = {
+  ...CHOICE,
+  selector: described("Selects the pods to target. A pod must match every field that is set.", SELECTOR),
+};
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
 /** The namespaces in which a selector finds pods. objects/authorization.ts checks the same ones. @param own used if it names none */

@@ -3,7 +3,7 @@ import { parseDuration } from "@flotilla/base";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
-import { choice, list, object, texts } from "./schema.ts";
+import { choice, described, list, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 interface TimeChaos extends PodTargets {
@@ -16,22 +16,28 @@ interface TimeChaos extends PodTargets {
 export const timeChaos: FaultKind<TimeChaos> = {
   name: "TimeChaos",
   field: "timeChaos",
-  schema: object(
-    {
-      ...POD_TARGETS,
-      timeOffset: { type: "string", pattern: "^-?(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$" },
-      clockIds: list(choice("CLOCK_REALTIME")),
-      containerNames: { ...texts, minItems: 1 },
-    },
-    ["timeOffset", "mode", "selector"],
-    [
-      ...CHOICE_RULES,
+  schema: described(
+    "Shifts the wall clock of the processes in containers.",
+    object(
       {
-        rule: "duration(self.timeOffset) >= duration('1ms') || duration(self.timeOffset) <= duration('-1ms')",
-        message: "must be at least a millisecond",
-        fieldPath: ".timeOffset",
+        ...POD_TARGETS,
+        timeOffset: described("The offset, such as `10m` or `-1h30m`.", {
+          type: "string",
+          pattern: "^-?(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$",
+        }),
+        clockIds: described("The clocks to shift.", list(choice("CLOCK_REALTIME"))),
+        containerNames: described("The containers to target. Defaults to the pod's first container.", { ...texts, minItems: 1 }),
       },
-    ],
+      ["timeOffset", "mode", "selector"],
+      [
+        ...CHOICE_RULES,
+        {
+          rule: "duration(self.timeOffset) >= duration('1ms') || duration(self.timeOffset) <= duration('-1ms')",
+          message: "must be at least a millisecond",
+          fieldPath: ".timeOffset",
+        },
+      ],
+    ),
   ),
   isInstant: () => false,
   strikes: (spec, context) => runningTargets(spec, context).map((target) => shift(spec, target)),

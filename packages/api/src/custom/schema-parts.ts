@@ -9,3 +9,5 @@ export const object = (properties: Record<string, JsonSchema>, required: string[
 export const list = (items: JsonSchema): JsonSchema => ({ type: "array", items });
 /** A text that has one of these values. */
 export const choice = (...values: string[]): JsonSchema => ({ type: "string", enum: values });
+/** Adds a field's description, which `kubectl explain` and the generated reference pages show. It may contain Markdown. */
+export const described = (description: string, schema: JsonSchema): JsonSchema => ({ ...schema, description });

@@ -2,7 +2,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { parseDuration } from "@flotilla/base";
 import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { needs, refuses } from "../rules.ts";
-import { choice, duration, object } from "../schema.ts";
+import { choice, described, duration, object } from "../schema.ts";
 
 /** What happens to packets, as Chaos Mesh writes it. Percentages are texts. */
 export interface PacketSpec {
@@ -31,11 +31,20 @@ const BYTES: Record<string, number> = {
   gbps: 1e9,
   tbps: 1e12,
 };
-const percent: JsonSchema = { type: "string", pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$" };
-const correlation: JsonSchema = { ...percent, default: "0" };
+const percent: JsonSchema = described('The percentage of packets to affect, as a string such as "12.5".', {
+  type: "string",
+  pattern: "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$",
+});
+const correlation: JsonSchema = described("How much the outcome for a packet depends on that for the previous one, in percent.", {
+  ...percent,
+  default: "0",
+});
 /** Chaos Mesh ignores the case of units, so "1Mbps" is a megabyte per second, as for tc. */
 const anyCase = (unit: string): string => [...unit].map((letter) => `[${letter}${letter.toUpperCase()}]`).join("");
-const rate: JsonSchema = { type: "string", pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$` };
+const rate: JsonSchema = described("The rate with a unit of tc, such as `10mbit` (bits per second) or `1mbps` (bytes per second).", {
+  type: "string",
+  pattern: `^[1-9][0-9]* ?(${Object.keys(BYTES).map(anyCase).join("|")})$`,
+});
 const bytes: JsonSchema = { type: "integer", minimum: 1 };
 
 /** Delays are set in whole milliseconds, so a shorter one would have no effect. Zero asks for none, as in the first step of a series. */
@@ -51,25 +60,50 @@ export const shareRule = (field: string): Rule => ({
 });
 
 export const PACKET_FIELDS: Record<string, JsonSchema> = {
-  action: choice(...ACTIONS),
-  delay: object(
-    {
-      latency: duration,
-      jitter: { ...duration, default: "0ms" },
-      correlation,
-      reorder: object({ reorder: percent, correlation, gap: { type: "integer", minimum: 0, default: 0 } }, ["reorder"]),
-    },
-    ["latency"],
-    [LATENCY_RULE],
+  action: described(
+    "What happens to packets. `partition` drops all of them, and `netem` combines `delay`, `loss`, `duplicate`, `corrupt` and `rate`. The other actions have a field of the same name.",
+    choice(...ACTIONS),
   ),
-  loss: object({ loss: percent, correlation }, ["loss"], [shareRule("loss")]),
-  duplicate: object({ duplicate: percent, correlation }, ["duplicate"], [shareRule("duplicate")]),
-  corrupt: object({ corrupt: percent, correlation }, ["corrupt"], [shareRule("corrupt")]),
-  rate: object({ rate }, ["rate"]),
-  bandwidth: object(
-    { rate, limit: bytes, buffer: bytes, peakrate: bytes, minburst: bytes },
-    ["rate"],
-    [{ rule: "has(self.peakrate) == has(self.minburst)", message: "peakrate and minburst only work together" }],
+  delay: described(
+    "Delays packets.",
+    object(
+      {
+        latency: described("The delay of each packet: zero, or at least 1 ms.", duration),
+        jitter: described("The random variation of the delay.", { ...duration, default: "0ms" }),
+        correlation,
+        reorder: described(
+          "Reorders packets by sending some without delay.",
+          object(
+            {
+              reorder: percent,
+              correlation,
+              gap: described("The reordering distance in packets, as in tc-netem.", { type: "integer", minimum: 0, default: 0 }),
+            },
+            ["reorder"],
+          ),
+        ),
+      },
+      ["latency"],
+      [LATENCY_RULE],
+    ),
+  ),
+  loss: described("Drops packets.", object({ loss: percent, correlation }, ["loss"], [shareRule("loss")])),
+  duplicate: described("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [shareRule("duplicate")])),
+  corrupt: described("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [shareRule("corrupt")])),
+  rate: described("Limits the rate, for `netem`.", object({ rate }, ["rate"])),
+  bandwidth: described(
+    "Limits the bandwidth with a token bucket.",
+    object(
+      {
+        rate,
+        limit: described("The number of bytes that can wait in the queue.", bytes),
+        buffer: described("The size of the bucket, in bytes.", bytes),
+        peakrate: described("The maximum rate of a burst, in bytes per second. Requires `minburst`.", bytes),
+        minburst: described("The size of the peak rate bucket, in bytes. Requires `peakrate`.", bytes),
+      },
+      ["rate"],
+      [{ rule: "has(self.peakrate) == has(self.minburst)", message: "peakrate and minburst only work together" }],
+    ),
   ),
 };
 
