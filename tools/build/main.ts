@@ -4,7 +4,8 @@ import { exitWithUsage, run } from "../lib/command.ts";
 const USAGE = `Usage:
   npm run build                                     all components and the dashboard, into dist/
   npm run build -- COMPONENT...                     only these, such as etcd or dashboard
-  npm run build -- playground [DIRECTORY]           the playground's static files, by default into site/
+  npm run build -- playground [--base PATH] [DIR]   the playground and the documentation, by default into site/. PATH is the site's URL path
+  npm run build -- docs [--base PATH] [DIR]         only the documentation, by default into site/docs/
   npm run build -- packages [--to DIR] [NAME...]    the npm packages, by default into releases/. @flotilla means all libraries
   npm run build -- image [NAME]                     the container image, from this host's binaries instead of base images`;
 
@@ -12,6 +13,7 @@ const args = process.argv.slice(2);
 const [target, ...targetArgs] = args;
 if (args.includes("--help")) console.log(USAGE);
 else if (target === "playground") await (await import("./playground.ts")).main(targetArgs);
+else if (target === "docs") await (await import("./docs.ts")).main(targetArgs);
 else if (target === "packages") (await import("../package/pack.ts")).main(targetArgs);
 else if (target === "image") run("sh", ["deploy/build-image.sh", ...targetArgs]);
 else {

@@ -39,6 +39,11 @@ export class Bundler {
     return outputFiles;
   }
 
+  /** Records a source file that another bundler has put into the output. */
+  addInput(path: string): void {
+    this.inputs.add(path);
+  }
+
   /** Bundles an entry point that produces a single file. */
   async bundleFile(options: BuildOptions): Promise<Buffer> {
     const [file, ...others] = await this.bundle(options);

@@ -6,8 +6,8 @@ import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import type { Plugin } from "esbuild";
 import { glob, ROOT, readText } from "../lib/repository.ts";
-import { documentPages } from "../site-documents.mjs";
 import { assetName, bundlePage, bundleStandalonePage, contentHash, type Files, fillTemplate, type Page, writeSite } from "./dashboard.ts";
+import { docsBase, docsFiles } from "./docs.ts";
 import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
 const CLUSTER = "learn/playground/src/main.ts";
@@ -99,7 +99,8 @@ function bundleScript(bundler: Bundler, entry: string, define: Record<string, st
   return bundler.bundleFile({ entryPoints: [entry], format: "esm", target: "es2022", minify: true, define });
 }
 
-async function playgroundFiles(bundler: Bundler, quality?: number): Promise<Files> {
+/** @param base the URL path of the site, which the documentation needs. Without it, the documentation is left out */
+async function playgroundFiles(bundler: Bundler, base: string | undefined, quality?: number): Promise<Files> {
   const cluster = await bundleWithShims(bundler, CLUSTER);
   const files = await bundlePage(bundler, PLAYGROUND, { CLUSTER: cluster }, quality);
   const labs = labsJson();
@@ -107,12 +108,12 @@ async function playgroundFiles(bundler: Bundler, quality?: number): Promise<File
   const embedded = { PROGRAM: compressed(`(() => {"use strict";${cluster}\n})();`), LABS: compressed(labs) };
   files.set("saved.html", await bundleStandalonePage(bundler, SAVED, embedded));
   files.set("labs.json", labs);
-  const css = await bundler.bundleFile({ entryPoints: ["learn/dashboard/src/style/documents.css"], minify: true });
-  const style = `documents-${contentHash(css)}.css`;
+  const css = await bundler.bundleFile({ entryPoints: ["learn/dashboard/src/embed/example.css"], minify: true });
+  const style = `example-${contentHash(css)}.css`;
   files.set(`assets/${style}`, css);
   const icon = assetName(files, "icon", ".svg");
-  for (const [path, contents] of documentPages(ROOT, { style, icon })) files.set(path, contents);
-  files.set("example.html", Buffer.from(fillTemplate(readText("learn/dashboard/src/embed/example.html"), { ICON: icon, DOCS: style })));
+  if (base !== undefined) for (const [path, contents] of await docsFiles(bundler, docsBase(base))) files.set(`docs/${path}`, contents);
+  files.set("example.html", Buffer.from(fillTemplate(readText("learn/dashboard/src/embed/example.html"), { ICON: icon, STYLE: style })));
   files.set("flotilla-cluster.js", await bundleScript(bundler, "learn/dashboard/src/embed/flotilla-cluster.ts"));
   files.set("offline.js", await bundleServiceWorker(bundler, files));
   files.set(NOTICES_FILE, formatNotices(bundler.notices()));
@@ -127,8 +128,11 @@ function bundleServiceWorker(bundler: Bundler, files: Files): Promise<Buffer> {
   return bundleScript(bundler, "learn/dashboard/src/offline.ts", { VERSION: JSON.stringify(version), FILES: JSON.stringify(paths) });
 }
 
-/** The flags are for tests. */
+/** All flags except --base are for tests. */
 const FLAGS = {
+  /** The URL path under which the site will be served. Only the documentation depends on it. */
+  base: { type: "string", default: "/" },
+  "no-docs": { type: "boolean" },
   /** Compresses faster. */
   fast: { type: "boolean" },
   /** Bundles only this entry point, into a file instead of a directory. */
@@ -142,7 +146,7 @@ export async function main(args: string[]): Promise<void> {
   const bundler = new Bundler();
   if (values["list-missing-apis"]) return console.log((await missingNodeApis(bundler)).join("\n"));
   if (values.entry) return writeFileSync(output, await bundleWithShims(bundler, resolve(values.entry)));
-  const files = await playgroundFiles(bundler, values.fast ? 10 : undefined);
+  const files = await playgroundFiles(bundler, values["no-docs"] ? undefined : values.base, values.fast ? 10 : undefined);
   writeSite(output, files);
   const bytes = [...files].filter(([path]) => path.endsWith(".js.br")).reduce((sum, [, { length }]) => sum + length, 0);
   console.log(`Built the playground in ${output}. Its scripts are ${Math.round(bytes / 1000)} kB compressed.`);

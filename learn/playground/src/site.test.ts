@@ -235,8 +235,6 @@ test("after the first visit, the site opens without a server", async () => {
   await page.context().setOffline(true);
   await page.goto(`${site.address}example.html`);
   await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
-  await page.getByRole("link", { name: "The documentation" }).click();
-  await page.getByRole("heading", { name: "Scenarios" }).waitFor();
   await page.context().close();
 });
 
@@ -247,10 +245,8 @@ test("nothing on the site's pages keeps anybody with a keyboard or a screen read
   await page.getByRole("button", { name: "Create link" }).click();
   await page.getByRole("textbox", { name: "Share" }).waitFor();
   assert.deepEqual(await barriersIn(page), []);
-  for (const path of ["example.html", "docs/index.html", "docs/guides/playground.html"]) {
-    await page.goto(site.address + path);
-    assert.deepEqual(await barriersIn(page), [], path);
-  }
+  await page.goto(`${site.address}example.html`);
+  assert.deepEqual(await barriersIn(page), []);
   await page.context().close();
 });
 
@@ -268,7 +264,7 @@ test("with a seed, a scenario ends in the same states on the page as with `npm r
   const simulated = execFileSync(process.execPath, [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"], {
     encoding: "utf8",
   });
-  const { page } = await open("docs/index.html");
+  const { page } = await open("THIRD_PARTY_NOTICES.txt");
   await page.addInitScript(KEEP_WORKERS);
   await page.goto(`${site.address}#scenario=${encodeURIComponent(scenario)}`);
   let states: string[] = [];

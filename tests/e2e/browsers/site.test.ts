@@ -6,8 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
+import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
-import { buildSite } from "@flotilla/testing/programs.ts";
+import { buildSiteWithDocs } from "@flotilla/testing/programs.ts";
 import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
 import { openTab, type Tab } from "../../../learn/playground/src/testing/tab.ts";
 
@@ -16,7 +18,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 const LIMIT_MS = 180_000;
 
 const folder = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
-before(() => void buildSite(folder));
+before(() => void buildSiteWithDocs(folder, "/below/"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Waits until a part of the page has a text. */
@@ -45,6 +47,31 @@ const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(data.text));
   cluster.postMessage({ kind: "request", id: -1, method: "GET", path: "states" });
 })`;
+
+test("the documentation has no accessibility violations", async (t) => {
+  const site = await serveFolder(folder, "/below/");
+  t.after(() => site.close());
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const page = await browser.newPage();
+  for (const path of ["docs/index.html", "docs/guides/playground.html"]) {
+    await page.goto(site.address + path, { timeout: LIMIT_MS });
+    assert.deepEqual(await barriersIn(page), [], path);
+  }
+});
+
+/** Searches the documentation and opens a result. Each evaluation advances as far as the page is ready. */
+const SEARCH = `(() => {
+  const input = document.querySelector("#localsearch-input");
+  if (!input) document.querySelector("#local-search button")?.click();
+  else if (input.value === "") {
+    input.value = "extraPortMappings";
+    input.dispatchEvent(new Event("input"));
+  }
+  const result = document.querySelector("a.result[href*=cluster-file]");
+  result?.click();
+  return result !== null;
+})()`;
 
 for (const browser of ["chromium", "firefox"] as const)
   describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
@@ -97,6 +124,14 @@ for (const browser of ["chromium", "firefox"] as const)
         LIMIT_MS,
       );
       assert.deepEqual(["seed 5", ...states.slice(0, 2)], simulated.trim().split("\n"));
+    });
+
+    test("the documentation has a sidebar and copy buttons, and its search leads to a page", async () => {
+      await tab.open(`${site.address}docs/getting-started.html`);
+      await shows(tab, ".VPSidebar", /Chaos experiments/);
+      assert.equal(await tab.evaluate(`document.querySelector("button.copy ~ pre") !== null`), "true");
+      await eventually("the search has found the field", async () => (await tab.evaluate(SEARCH)) === "true", LIMIT_MS);
+      await shows(tab, "h1", /Cluster file/);
     });
 
     test("after the first visit, the site opens without a server", async () => {

@@ -77,7 +77,7 @@ async function opened(browser: Browser, address: string, openings: number, devic
     const context = await browser.newContext(device);
     const page = await context.newPage();
     // From this page on, the browser keeps the process that draws the site.
-    await page.goto(`${address}docs/index.html`);
+    await page.goto(`${address}THIRD_PARTY_NOTICES.txt`);
     const renderer = await newestRenderer(browser);
     const faster = slowDown(renderer.id, slowness);
     await page.addInitScript(MARK_READY);
