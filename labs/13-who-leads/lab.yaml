@@ -7,7 +7,7 @@ spec:
   steps:
     - name: find
       record:
-        - {name: first, value: storeLeader, when: storeLeader != ''}
+        - {name: first, value: etcdLeader, when: etcdLeader != ''}
       ask:
         - {name: leader, is: seen.first}
       solution: |
@@ -22,10 +22,10 @@ spec:
     - name: kill
       probes: [{name: writes, every_ms: 20, write: true}]
       record:
-        - {name: oldLeader, value: storeLeader, when: storeLeader != '' && probe.writes.ok > 0}
-        - {name: oldTerm, value: term, when: storeLeader == seen.oldLeader}
-        - {name: newLeader, value: storeLeader, when: storeLeader != '' && term > seen.oldTerm}
-        - {name: newTerm, value: term, when: storeLeader == seen.newLeader}
+        - {name: oldLeader, value: etcdLeader, when: etcdLeader != '' && probe.writes.ok > 0}
+        - {name: oldTerm, value: term, when: etcdLeader == seen.oldLeader}
+        - {name: newLeader, value: etcdLeader, when: etcdLeader != '' && term > seen.oldTerm}
+        - {name: newTerm, value: term, when: etcdLeader == seen.newLeader}
         # The gap is over when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
       solution: flotilla kill etcd-leader
@@ -33,8 +33,8 @@ spec:
     - name: return
       record:
         - name: role
-          value: "storeLeader == seen.oldLeader ? ['leader', 'líder'] : ['follower', 'seguidor']"
-          when: storeLeader != '' && components.exists(c, c.component == 'etcd' && c.machine == seen.oldLeader && c.state == 'running')
+          value: "etcdLeader == seen.oldLeader ? ['leader', 'líder'] : ['follower', 'seguidor']"
+          when: etcdLeader != '' && components.exists(c, c.component == 'etcd' && c.machine == seen.oldLeader && c.state == 'running')
       ask:
         - {name: now, is: seen.role}
       solution: |

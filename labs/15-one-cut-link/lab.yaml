@@ -7,7 +7,7 @@ spec:
   steps:
     - name: find
       record:
-        - {name: leader, value: storeLeader, when: storeLeader != ''}
+        - {name: leader, value: etcdLeader, when: etcdLeader != ''}
         - {name: near, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[0].machine"}
         - {name: far, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[1].machine"}
       ask:
@@ -39,7 +39,7 @@ spec:
         - {name: next, is: seen.next}
       record:
         - {name: alone, value: "true", when: "cuts.exists(c, c.from == seen.leader && c.to == seen.far)"}
-        - {name: next, value: storeLeader, when: storeLeader != '' && storeLeader != seen.leader}
+        - {name: next, value: etcdLeader, when: etcdLeader != '' && etcdLeader != seen.leader}
         - {name: gap, value: probe.writes.gap, when: now > at.next + 1.0 && probe.writes.silence < 0.5}
       solution: |
         answer next=cp2
@@ -51,7 +51,7 @@ spec:
     - name: repair
       record:
         - {name: whole, value: "true", when: cuts.size() == 0}
-        - {name: last, value: storeLeader, when: storeLeader != '' && now > at.whole + 1.0}
+        - {name: last, value: etcdLeader, when: etcdLeader != '' && now > at.whole + 1.0}
       ask:
         - {name: last, is: seen.last}
       solution: |

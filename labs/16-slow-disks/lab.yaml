@@ -7,7 +7,7 @@ spec:
   steps:
     - name: find
       record:
-        - {name: leader, value: storeLeader, when: storeLeader != ''}
+        - {name: leader, value: etcdLeader, when: etcdLeader != ''}
         - {name: follower, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[0].machine"}
       ask:
         - {name: leader, is: seen.leader}
@@ -37,7 +37,7 @@ spec:
         - {name: bothSlow, value: "true", when: seen.leader in slowDisks && seen.follower in slowDisks}
         - {name: twoWrites, value: probe.writes.ok, when: now > at.bothSlow + 1.0}
         - {name: twoTime, value: 8.0 / double(probe.writes.ok - seen.twoWrites), when: now > at.twoWrites + 8.0 && probe.writes.ok > seen.twoWrites}
-        - {name: replaced, value: storeLeader != seen.leader, when: storeLeader != ''}
+        - {name: replaced, value: etcdLeader != seen.leader, when: etcdLeader != ''}
       solution: |
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         follower="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"

@@ -141,7 +141,7 @@ function joinCommand(program: Command, ports: HostPorts): void {
     .command("join")
     .argument("<api-server-endpoint>", "address of the API Server, host:port", endpointOf)
     .description(
-      "Run this on any machine you wish to join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
+      "Run this on any host that should join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
     )
     .option(
       "--token <token>",

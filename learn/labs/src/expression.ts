@@ -41,7 +41,7 @@ export interface Observation {
   machines?: readonly { name: string; role: string; state: string }[];
   components?: readonly { name: string; component: string; machine: string; state: string; restarts: number }[];
   /** The machines of the leaders. "" if there is none. */
-  storeLeader?: string;
+  etcdLeader?: string;
   schedulerLeader?: string;
   controllerManagerLeader?: string;
   /** Raft's term of the store's leader. */
@@ -60,7 +60,7 @@ const RECORDED: Record<string, CelType> = { my: DYN, seen: DYN, at: mapOf(STRING
 const OBSERVED: Record<string, CelType> = {
   /** Seconds since the start of the lab. */
   now: DOUBLE,
-  storeLeader: DYN,
+  etcdLeader: DYN,
   schedulerLeader: DYN,
   controllerManagerLeader: DYN,
   term: DYN,

@@ -42,7 +42,7 @@ function experimentCommands(chaos: Command, context: Context): void {
     common(command)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
       .option("--seed <n>", "random seed, to repeat the choices of an earlier run", wholeNumber)
-      .option("--report <folder>", "directory for reports (default: .reports next to the cluster directories)");
+      .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
   const conduct = async (settings: Settings, files: readonly string[], options: { report?: string; runs?: number; seed?: number }) => {
     const reports = reportsOf(settings, options.report);
     const code = await runChaos(context.around.dist, [
@@ -119,7 +119,7 @@ function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("report [experiment]"))
     .summary("List previous reports")
     .description("Lists the reports of all experiments, or shows how the results of one have changed over time.")
-    .option("--report <folder>", "directory of the reports (default: .reports next to the cluster directories)")
+    .option("--report <dir>", "directory of the reports (default: .reports next to the cluster directories)")
     .option("--open", "open the latest HTML report in the browser")
     .action(async (experiment: string | undefined, options: CommonOptions & { report?: string; open?: boolean }) => {
       const settings = settingsOf(options, context.around);
@@ -135,7 +135,7 @@ function reportCommands(chaos: Command, context: Context): void {
   common(chaos.command("compare <a> <b>"))
     .summary("Compare two reports")
     .description("Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.")
-    .option("--report <folder>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
+    .option("--report <dir>", "directory for the HTML comparison (default: .reports next to the cluster directories)")
     .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
       const missing = [a, b].find((report) => !existsSync(report));
       if (missing) throw new UsageError(`${missing}: no such file`);

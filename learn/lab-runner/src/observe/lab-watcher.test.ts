@@ -17,7 +17,7 @@ spec:
   observe: [pods]
   steps:
   - name: find
-    record: [{name: first, value: storeLeader, when: storeLeader != ''}]
+    record: [{name: first, value: etcdLeader, when: etcdLeader != ''}]
     solution: "true"
 `,
   "lab.yaml",
@@ -43,10 +43,10 @@ test("what doesn't answer is named, until it answers", async () => {
   labWatcher.follow(LAB.spec.steps[0]!);
   assert.equal(labWatcher.hasBegun, false);
   await clock.advanceAsync(100);
-  assert.deepEqual(labWatcher.unseen, ["storeLeader: flotillad ended meanwhile"]);
+  assert.deepEqual(labWatcher.unseen, ["etcdLeader: flotillad ended meanwhile"]);
   assert.ok(labWatcher.hasBegun, "a failure also shows how the cluster is");
   answer = async () => "cp2_5";
   await clock.advanceAsync(100);
-  assert.deepEqual([labWatcher.unseen, labWatcher.look().storeLeader], [[], "cp2"]);
+  assert.deepEqual([labWatcher.unseen, labWatcher.look().etcdLeader], [[], "cp2"]);
   labWatcher.close();
 });

@@ -94,10 +94,10 @@ export class LabWatcher {
       );
     };
     const machineOf = (identity: string) => beforeFirst(identity, "_");
-    if (uses("storeLeader") || uses("term")) {
-      poll("storeLeader", STORE_MS, async () => {
-        const [storeLeader = "", term] = (await control.leader("etcd")).split("_");
-        return { storeLeader, ...(term && { term: Number(term) }) };
+    if (uses("etcdLeader") || uses("term")) {
+      poll("etcdLeader", STORE_MS, async () => {
+        const [etcdLeader = "", term] = (await control.leader("etcd")).split("_");
+        return { etcdLeader, ...(term && { term: Number(term) }) };
       });
     }
     if (uses("schedulerLeader"))
