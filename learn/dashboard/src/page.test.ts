@@ -173,7 +173,7 @@ test("an experiment is started, followed and judged in the page", () =>
 test("a lab is played in the page, beside the terminal", () =>
   visit("en-US", async (page) => {
     const writes = { ok: 1, failed: 0, gap: 0, silence: 0, answers: {}, rates: {}, seconds: 1 };
-    server.labs.see({ storeLeader: "cp3", term: 2, probe: { writes } });
+    server.labs.see({ etcdLeader: "cp3", term: 2, probe: { writes } });
     await page.getByRole("button", { name: "Labs", exact: true }).click();
     await page.getByRole("button", { name: "Start: etcd leader election" }).click();
     await shows(page, ".present h4", /^Step 1 of 4: Find the leader/);
@@ -195,7 +195,7 @@ test("a lab is played in the page, beside the terminal", () =>
     await page.getByRole("button", { name: "Answer" }).click();
     await shows(page, ".present h4", /^Step 3 of 4: Kill the leader/);
     // Another terminal does the rest, and the page notices.
-    server.labs.see({ storeLeader: "cp1", term: 3, probe: { writes: { ...writes, gap: 0.42 } } });
+    server.labs.see({ etcdLeader: "cp1", term: 3, probe: { writes: { ...writes, gap: 0.42 } } });
     await shows(page, ".present h4", /^Step 4 of 4: The old leader comes back/);
     const shown = page.locator(".done[open]").last();
     const text = (await shown.textContent())!;

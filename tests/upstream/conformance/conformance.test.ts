@@ -95,8 +95,8 @@ test("a run ends with a table by area and the reasons", () => {
 test("a failure that depends on the machine is explained", () => {
   const name = "[sig-node] PrivilegedPod [NodeConformance] should enable privileged commands [LinuxOnly]";
   const failed = { ...docker, specs: { [name]: { ...docker.specs[JOB.name]! } } };
-  assert.match(summary([spec(name)], failed, "logs"), /It makes a network card/);
-  assert.match(intoPage("", [spec(name)], [failed]), /\(docker: failed\)\. It makes a network card/);
+  assert.match(summary([spec(name)], failed, "logs"), /It creates a dummy network interface/);
+  assert.match(intoPage("", [spec(name)], [failed]), /\(docker: failed\)\. It creates a dummy network interface/);
 });
 
 test("what no cluster without a cloud can run is left out, with the reason, but nothing of Conformance", () => {
