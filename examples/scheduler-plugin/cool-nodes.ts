@@ -1,5 +1,4 @@
-// A plug-in for Flotilla's scheduler: keeps pods away from nodes that are hot.
-// docs/guides/scheduler.md says how to run it.
+// A plugin for Flotilla's scheduler that keeps pods off overheated nodes. See docs/guides/scheduler.md for how to run it.
 import type { Plugin } from "@flotilla/scheduler";
 
 const LABEL = "example.com/celsius";
@@ -7,13 +6,13 @@ const HOT = 80;
 
 const coolNodes: Plugin = {
   name: "CoolNodes",
-  // A pod that found only hot nodes is tried again when a node changes or comes.
+  // A pod that this plugin rejected is requeued when a node is added or updated.
   retryOn: ["node-added", "node-changed"],
   begin: () => ({
     filter({ labels }) {
       return Number(labels[LABEL] ?? 0) >= HOT ? { reasons: ["node(s) were too hot"], unresolvable: true } : undefined;
     },
-    // 0 to 100, as all scores: the cooler, the better.
+    // Scores range from 0 to 100. Cooler nodes score higher.
     score: ({ labels }) => 100 - Math.min(Number(labels[LABEL] ?? 0), 100),
   }),
 };

@@ -1,6 +1,6 @@
 import type { Pod } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
-import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
+import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 
 /** Everything that a command can touch. A web page, a terminal and a test each bring their own. */
 export interface Environment {
@@ -71,7 +71,7 @@ export interface Context {
   readonly user: Readonly<Record<string, unknown>>;
 }
 
-export interface Connection extends Pick<HttpPort, "request" | "close"> {
+export interface Connection extends Pick<HttpTransport, "request" | "close"> {
   /** Opens a WebSocket for exec, attach and port-forward. */
   upgrade?(path: string, headers: Record<string, string | string[]>, protocols: readonly string[]): Promise<Channel>;
 }

@@ -77,7 +77,7 @@ export interface GetOptions {
   namespace?: string;
   /** The subresource "scale" returns an autoscaling/v1 Scale for every resource. */
   subresource?: string;
-  /** "0" lets the server answer from its watch cache. */
+  /** "0" lets the server respond from its watch cache. */
   resourceVersion?: string;
   signal?: AbortSignal;
 }
@@ -87,7 +87,7 @@ export interface ListOptions {
   namespace?: string;
   labelSelector?: string;
   fieldSelector?: string;
-  /** "0" lets the server answer from its watch cache. */
+  /** "0" lets the server respond from its watch cache. */
   resourceVersion?: string;
   limit?: number;
   continue?: string;

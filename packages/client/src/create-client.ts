@@ -4,23 +4,23 @@ import type { Dial } from "@flotilla/rpc";
 import type { ApiClient } from "./client.ts";
 import type { TokenSource } from "./credentials.ts";
 import { createGrpcClient } from "./grpc/api-client.ts";
-import type { Servers } from "./grpc/servers.ts";
+import type { ServerPool } from "./grpc/servers.ts";
 import type { ClientConfig, ReadFile } from "./kubeconfig.ts";
 import { createRestClient } from "./rest/api-client.ts";
-import type { HttpPort } from "./rest/http-port.ts";
+import type { HttpTransport } from "./rest/http-transport.ts";
 import { createNodeHttp } from "./rest/node-http.ts";
 
-export interface ClientPorts {
+export interface ClientDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   readFile: ReadFile;
   /** Defaults to node:http or node:https with `config.server`. */
-  http?: HttpPort;
+  http?: HttpTransport;
   /** Opens the connections for gRPC. By default they use real sockets. */
   dial?: Dial;
   /** Connections for gRPC that several clients share. By default a client has its own. */
-  servers?: Servers | undefined;
+  servers?: ServerPool | undefined;
   /** Replaces the token of the kubeconfig. */
   tokens?: TokenSource;
 }
@@ -29,9 +29,9 @@ export interface ClientPorts {
  * Creates a gRPC client if the kubeconfig names gRPC servers, otherwise a REST client. Kinds of extension servers always use
  * REST.
  */
-export function createClient(ports: ClientPorts, config: ClientConfig): ApiClient {
-  const rest = () => createRestClient({ ...ports, http: ports.http ?? createNodeHttp(config.server, config.tls) }, config);
-  return config.grpcServers.length > 0 ? withExtensions(createGrpcClient(ports, config), rest) : rest();
+export function createClient(deps: ClientDeps, config: ClientConfig): ApiClient {
+  const rest = () => createRestClient({ ...deps, http: deps.http ?? createNodeHttp(config.server, config.tls) }, config);
+  return config.grpcServers.length > 0 ? withExtensions(createGrpcClient(deps, config), rest) : rest();
 }
 
 /**

@@ -5,13 +5,13 @@ import type { Credentials, ReadFile } from "./kubeconfig.ts";
 export interface TokenSource {
   /** Returns undefined if the client has no token, for example because it has a certificate. */
   current(): string | undefined | Promise<string>;
-  /** Called when the server hasn't accepted the token, so that the next call can use a new one. */
+  /** Called when the server has rejected the token, so that the next call can use a new one. */
   refused(): void;
 }
 
 /**
- * Returns a function that tells the age of a credential that is new now. It takes the clock that has advanced more, because the monotonic
- * clock stops while the host sleeps, and the wall clock may be set back.
+ * Returns a function that gives the age in milliseconds of a credential issued now. It uses whichever clock has advanced more, because the
+ * monotonic clock stops while the host sleeps, and the wall clock may be set back.
  */
 export function startAging(clock: Clock): () => number {
   const wall_ms = clock.now();
@@ -26,7 +26,7 @@ const REREAD_MS = 60_000;
  * Returns a function that yields the current bearer token, or undefined. If the token file cannot be read, the last token stays
  * in use.
  */
-export function bearerToken(credentials: Credentials, ports: { clock: Clock; readFile: ReadFile }): () => string | undefined {
+export function bearerToken(credentials: Credentials, deps: { clock: Clock; readFile: ReadFile }): () => string | undefined {
   if (credentials.kind === "none") return () => undefined;
   if (credentials.kind === "token") return () => credentials.token;
   let token: string | undefined;
@@ -34,8 +34,8 @@ export function bearerToken(credentials: Credentials, ports: { clock: Clock; rea
   return () => {
     if (age_ms() >= REREAD_MS) {
       try {
-        token = ports.readFile(credentials.path).trim();
-        age_ms = startAging(ports.clock);
+        token = deps.readFile(credentials.path).trim();
+        age_ms = startAging(deps.clock);
       } catch (error) {
         if (token === undefined) throw error;
       }

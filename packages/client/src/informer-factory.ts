@@ -1,13 +1,13 @@
 import type { ResourceType } from "@flotilla/api";
 import type { Informer, InformerFactory, InformerOptions } from "./informer.ts";
-import type { ReflectorPorts } from "./reflector.ts";
+import type { ReflectorDeps } from "./reflector.ts";
 import { SharedInformer } from "./shared-informer.ts";
 
 /**
  * Creates a factory that shares informers. Informers requested after `start` start at once, and indexers of all requests are
  * combined.
  */
-export function createInformerFactory(ports: ReflectorPorts): InformerFactory {
+export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   const informers = new Map<string, SharedInformer<any>>();
   let running: AbortSignal | undefined;
@@ -18,7 +18,7 @@ export function createInformerFactory(ports: ReflectorPorts): InformerFactory {
       let informer = informers.get(key);
       if (informer) informer.addIndexers(options.indexers ?? {});
       else {
-        informer = new SharedInformer<T>(ports, type, options);
+        informer = new SharedInformer<T>(deps, type, options);
         informers.set(key, informer);
         if (running) informer.start(running);
       }

@@ -53,8 +53,8 @@ interface Entry extends Partial<Record<FileField | `${FileField}-data`, string>>
 }
 
 /**
- * Loads a context from a kubeconfig file, by default the current one. Relative paths in the file are relative to its folder, as
- * in client-go.
+ * Loads a context from a kubeconfig file, by default the current one. Relative paths in the file are relative to its directory, as in
+ * client-go.
  * @throws KubeconfigError that names the file and what is missing
  */
 export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: string): ClientConfig {
@@ -97,13 +97,13 @@ export function parseKubeconfig(text: string, readFile: ReadFile, directory: str
 
 /** Returns the configuration for a client inside a pod, with the service account credentials that every container gets. */
 export function inClusterConfig(
-  ports: { readFile: ReadFile },
+  deps: { readFile: ReadFile },
   paths: { server: string; caFile: string; tokenFile: string; grpcServers?: string[] },
 ): ClientConfig {
   return {
     server: paths.server,
     grpcServers: paths.grpcServers ?? [],
-    tls: { ca: ports.readFile(paths.caFile) },
+    tls: { ca: deps.readFile(paths.caFile) },
     credentials: { kind: "tokenFile", path: paths.tokenFile },
   };
 }

@@ -2,7 +2,7 @@ import { isExpired, type ResourceType, type Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "./client.ts";
 
-export interface ReflectorPorts {
+export interface ReflectorDeps {
   client: ApiClient;
   clock: Clock;
   random: Random;
@@ -17,8 +17,8 @@ export interface Filter {
 
 export interface ReflectOptions extends Filter {
   /**
-   * Whether the first list must show the newest state, as with upstream's feature gate WatchListClient. Otherwise the server may
-   * answer from a cache that is behind the store.
+   * Whether the initial list must be a consistent read, as with upstream's feature gate WatchListClient. Otherwise the server may respond
+   * from a watch cache that lags behind etcd.
    */
   newest?: boolean;
 }
@@ -32,25 +32,26 @@ export interface Sink<T> {
 const PAGE_ITEMS = 1_000;
 /** Upstream uses a random time between five and ten minutes, to spread the watches over restarted servers. */
 const WATCH_TIMEOUT_S = 300;
-/** If a watch ends sooner than this without events, the next attempt waits (back-off). */
+/** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
 /** Restarted servers are available again within a second or two, and controllers should notice that soon. */
 const BACKOFF = { initial_ms: 50, max_ms: 1_500, jitter: 0.5 };
 
 /**
- * Keeps a sink equal to the server's state: it lists the objects and then watches from that version on. A watch that ends is
- * opened again from the last version seen. Only if the server no longer has that version (Expired) are the objects listed again.
+ * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the objects and then watching from that
+ * resourceVersion. A closed watch is resumed from the last version seen. It relists only if the server no longer has that version
+ * (Expired).
  */
 export async function reflect<T>(
-  ports: ReflectorPorts,
+  deps: ReflectorDeps,
   type: ResourceType<T>,
   { newest = false, ...filter }: ReflectOptions,
   sink: Sink<T>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, log } = ports;
-  const backoff = new Backoff(BACKOFF, ports.random);
-  // With version "0" the server may answer from its cache. After Expired we don't trust that cache and ask for the newest state.
+  const { clock, log } = deps;
+  const backoff = new Backoff(BACKOFF, deps.random);
+  // With version "0" the server may respond from its watch cache. After Expired we relist with a consistent read.
   let from = newest ? "" : "0";
   let version: string | undefined;
   while (!signal.aborted) {
@@ -59,15 +60,15 @@ export async function reflect<T>(
     let progressed = false;
     try {
       if (version === undefined) {
-        version = await listAll(ports.client, type, filter, from, sink, signal);
+        version = await listAll(deps.client, type, filter, from, sink, signal);
         if (signal.aborted) return;
         backoff.reset("");
       }
-      const events = ports.client.watch(type, {
+      const events = deps.client.watch(type, {
         ...filter,
         resourceVersion: version,
         allowBookmarks: true,
-        timeout_seconds: WATCH_TIMEOUT_S + Math.floor(ports.random.next() * WATCH_TIMEOUT_S),
+        timeout_seconds: WATCH_TIMEOUT_S + Math.floor(deps.random.next() * WATCH_TIMEOUT_S),
         signal,
       });
       for await (const event of events) {
@@ -80,7 +81,7 @@ export async function reflect<T>(
         }
       }
       backoff.reset("");
-      // The server closed the watch normally. We open it again at once, unless it ended too soon.
+      // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
       if (!progressed && clock.monotonic() - opened_ms < HOT_LOOP_MS) await sleep(clock, backoff.next(""), signal);
     } catch (error) {
       if (signal.aborted) return;
@@ -89,8 +90,7 @@ export async function reflect<T>(
         log.debug("watch expired, listing again", { resource: type.resource });
         version = undefined;
         from = "";
-        // A restarted server doesn't know old versions, so we list again without waiting. We do wait if it refuses the version of
-        // its own list.
+        // A restarted server doesn't know old versions, so we relist immediately. We back off if it rejects the version of its own list.
         if (!listed) continue;
       } else log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
       await sleep(clock, backoff.next(""), signal);
@@ -100,7 +100,7 @@ export async function reflect<T>(
 
 async function listAll<T>(client: ApiClient, type: ResourceType<T>, filter: Filter, from: string, sink: Sink<T>, signal: AbortSignal) {
   const items: Stored<T>[] = [];
-  // A list from the server's cache cannot be paged, so the first list comes as a whole.
+  // A list from the watch cache cannot be paginated, so the initial list is one response.
   const limit = from === "0" ? undefined : PAGE_ITEMS;
   let page = await client.list(type, { ...filter, resourceVersion: from, limit, signal });
   const version = page.resourceVersion;

@@ -45,7 +45,7 @@ test("an informer lists, watches and keeps its indexes up to date", async () => 
   stop.abort();
 });
 
-test("a watch that ends is resumed without a list, and an expired one lists again without missing a change", async () => {
+test("a closed watch is resumed without a relist, and an expired one relists without missing a change", async () => {
   const { clock, api, factory, stop, seen } = setup();
   factory.start(stop.signal);
   await factory.synced();
@@ -66,7 +66,7 @@ test("a watch that ends is resumed without a list, and an expired one lists agai
   stop.abort();
 });
 
-test("the first list may be old, unless the newest state is asked for", async () => {
+test("the initial list may be stale, unless a consistent read is requested", async () => {
   const { api, factory, stop } = setup();
   const versions: (string | undefined)[] = [];
   const list = api.list.bind(api);

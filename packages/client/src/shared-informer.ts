@@ -2,7 +2,7 @@ import type { ResourceType, Stored } from "@flotilla/api";
 import { deferred } from "@flotilla/base";
 import { Indexer, objectKey } from "./indexer.ts";
 import type { EventHandler, Informer, InformerOptions, Lister } from "./informer.ts";
-import { type ReflectorPorts, reflect } from "./reflector.ts";
+import { type ReflectorDeps, reflect } from "./reflector.ts";
 
 /**
  * An informer with one cache for any number of handlers.
@@ -15,13 +15,13 @@ export class SharedInformer<T> implements Informer<T> {
   readonly type: ResourceType<T>;
   private readonly store = new Indexer<T>();
   private readonly handlers = new Set<EventHandler<T>>();
-  private readonly ports: ReflectorPorts;
+  private readonly ports: ReflectorDeps;
   private readonly options: InformerOptions<T>;
   private readonly firstList = deferred<void>();
   private state: "new" | "started" | "synced" = "new";
 
-  constructor(ports: ReflectorPorts, type: ResourceType<T>, options: InformerOptions<T> = {}) {
-    this.ports = ports;
+  constructor(deps: ReflectorDeps, type: ResourceType<T>, options: InformerOptions<T> = {}) {
+    this.ports = deps;
     this.type = type;
     this.options = options;
     this.addIndexers(options.indexers ?? {});
@@ -60,12 +60,12 @@ export class SharedInformer<T> implements Informer<T> {
   }
 
   private replace(items: Stored<T>[]): void {
-    const gone = new Set(this.store.keys());
+    const removed = new Set(this.store.keys());
     for (const item of items) {
-      gone.delete(objectKey(item.metadata));
+      removed.delete(objectKey(item.metadata));
       this.upsert(item);
     }
-    for (const key of gone) this.drop(key);
+    for (const key of removed) this.drop(key);
     if (this.state === "synced") return;
     this.state = "synced";
     this.firstList.resolve();

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Deployment, Jobs, type KubeObject, matchesLabelSelector, type Pod, type Stored } from "@flotilla/api";
 import { type EventHandler, Indexer } from "@flotilla/client";
-import { controllerKey, keyEvents, keysAround, ownKey } from "./event-keys.ts";
+import { controllerKey, keyEvents, keysInNamespace, ownKey } from "./event-keys.ts";
 
 const pod = (name: string, metadata: object = {}) => ({ metadata: { name, namespace: "a", ...metadata } }) as Stored<Pod>;
 const ownedBy = (kind: string, name: string, apiVersion = "batch/v1") => ({
   ownerReferences: [{ apiVersion, kind, name, uid: name, controller: true }],
 });
 
-/** Creates an event source whose events the test triggers with `said`, which returns the keys that they led to. */
-function rig() {
+/** Creates an event source whose events the test triggers with `emit`, which returns the enqueued keys. */
+function setup() {
   let handler: EventHandler<Pod> = {};
   const keys: string[] = [];
   const source = {
@@ -19,11 +19,11 @@ function rig() {
       return () => (handler = {});
     },
   };
-  const said = (event: (to: EventHandler<Pod>) => void) => {
+  const emit = (event: (to: EventHandler<Pod>) => void) => {
     event(handler);
     return keys.splice(0).join(" ");
   };
-  return { source, keys, said };
+  return { source, keys, said: emit };
 }
 
 test("an event yields the object's own key, its owner's key, or the keys of all objects that select it", () => {
@@ -35,7 +35,7 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
   const deployments = new Indexer<Deployment>();
   deployments.set(web);
   deployments.set({ ...web, metadata: { ...web.metadata, namespace: "b" } });
-  const selecting = keysAround(deployments, ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
+  const selecting = keysInNamespace(deployments, ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
     matchesLabelSelector(spec?.selector, metadata.labels),
   );
   for (const [keysOf, metadata, wanted] of [
@@ -47,50 +47,50 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
     [selecting, { labels: { app: "web" } }, "a/web"],
     [selecting, { labels: { app: "db" } }, ""],
   ] as const) {
-    const { source, keys, said } = rig();
+    const { source, keys, said: emit } = setup();
     keyEvents(source, keysOf, (key) => keys.push(key));
     assert.equal(
-      said((to) => to.add!(pod("x", metadata))),
+      emit((to) => to.add!(pod("x", metadata))),
       wanted,
     );
     assert.equal(
-      said((to) => to.delete!(pod("x", metadata))),
+      emit((to) => to.delete!(pod("x", metadata))),
       wanted,
     );
   }
 });
 
 test("a pod that gets another owner concerns both owners, and some kinds of events can be left out", () => {
-  const { source, keys, said } = rig();
+  const { source, keys, said: emit } = setup();
   const stop = keyEvents(source, controllerKey(Jobs), (key) => keys.push(key), {
     on: ["update"],
     changed: (now, old) => now.metadata.resourceVersion !== old.metadata.resourceVersion,
   });
   const [before, after] = [pod("x", { ...ownedBy("Job", "old"), resourceVersion: "1" }), pod("x", { ...ownedBy("Job", "new") })];
   assert.equal(
-    said((to) => to.update!(after, before)),
+    emit((to) => to.update!(after, before)),
     "a/old a/new",
   );
   assert.equal(
-    said((to) => to.update!(before, before)),
+    emit((to) => to.update!(before, before)),
     "",
   );
   assert.equal(
-    said((to) => to.add?.(before)),
+    emit((to) => to.add?.(before)),
     "",
   );
   stop();
   assert.equal(
-    said((to) => to.update?.(after, before)),
+    emit((to) => to.update?.(after, before)),
     "",
   );
 });
 
 test("an update that leaves the key as it is yields it only once", () => {
-  const { source, keys, said } = rig();
+  const { source, keys, said: emit } = setup();
   keyEvents(source, ownKey, (key) => keys.push(key));
   assert.equal(
-    said((to) => to.update!(pod("x", { labels: { a: "b" } }), pod("x"))),
+    emit((to) => to.update!(pod("x", { labels: { a: "b" } }), pod("x"))),
     "a/x",
   );
 });

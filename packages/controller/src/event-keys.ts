@@ -20,7 +20,7 @@ export interface WatchOptions<T> {
   on?: readonly (keyof EventHandler<T>)[];
   /** Whether an update counts. By default each one does. */
   changed?(object: Stored<T>, old: Stored<T>): boolean;
-  /** Delay before the key is due. Further events within that time are handled together with the first. */
+  /** Debounce delay before the key is enqueued. Further events within that time are batched with the first. */
   settle_ms?: number;
 }
 
@@ -36,7 +36,7 @@ export const controllerKey =
   };
 
 /** Returns the keys of all objects in the same namespace for which `concerns` returns true. */
-export const keysAround =
+export const keysInNamespace =
   <T extends Meta, O extends Meta>(lister: Lister<T>, concerns: (candidate: Stored<T>, object: Stored<O>) => boolean): KeysOf<O> =>
   (object) =>
     lister
@@ -55,7 +55,7 @@ export const claimantKeys =
     adopts: (candidate: Stored<T>, object: Stored<O>) => boolean,
   ): KeysOf<O> =>
   (object) =>
-    controllerOf(object) ? controllerKey(type)(object) : keysAround(lister, adopts)(object);
+    controllerOf(object) ? controllerKey(type)(object) : keysInNamespace(lister, adopts)(object);
 
 /**
  * Turns a source's events into keys. An update also yields the keys for the object's previous state: if a pod gets another owner,
@@ -68,7 +68,7 @@ export function keyEvents<T>(
   { on = ["add", "update", "delete"], changed }: WatchOptions<T> = {},
 ): () => void {
   const add = (...states: Stored<T>[]) => {
-    // A worker may begin with a key at once. If the key came a second time after that, the object would be reconciled twice.
+    // A worker may pick up a key immediately. If the key were enqueued again after that, the object would be reconciled twice.
     const keys = new Set(states.flatMap((object) => listOf(keysOf(object))));
     for (const key of keys) enqueue(key);
   };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import { Expectations } from "./expectations.ts";
+import { ControllerExpectations } from "./expectations.ts";
 import { planClaims } from "./owner-refs.ts";
 import { semanticEqual } from "./semantic-equal.ts";
 import { slowStart } from "./slow-start.ts";
@@ -9,7 +9,7 @@ import { templateHash } from "./template-hash.ts";
 
 test("expectations are fulfilled by observed events, or after a timeout", () => {
   const clock = new FakeClock();
-  const e = new Expectations(clock);
+  const e = new ControllerExpectations(clock);
   e.expectCreations("rs", 2);
   e.expectDeletions("rs", ["p1"]);
   e.creationObserved("rs");
@@ -23,7 +23,7 @@ test("expectations are fulfilled by observed events, or after a timeout", () => 
   assert.equal(e.satisfied("rs"), true);
 });
 
-test("a controller keeps its own objects, adopts matching ones, releases others, and leaves foreign ones alone", () => {
+test("a controller keeps its own objects, adopts matching ones, releases others, and ignores those of other controllers", () => {
   const owner = { metadata: { name: "o", uid: "1" } };
   const object = (name: string, app: string, uid?: string, deletionTimestamp?: string) => ({
     metadata: {

@@ -14,7 +14,7 @@ interface Expected {
  * whose cache is behind would create its pods twice.
  * Invariants: counts are never negative, and a key without open expectations has no entry.
  */
-export class Expectations {
+export class ControllerExpectations {
   private readonly clock: Clock;
   private readonly entries = new Map<string, Expected>();
 
@@ -45,12 +45,12 @@ export class Expectations {
     const entry = this.entries.get(key);
     if (!entry) return;
     entry.creations = Math.max(0, entry.creations - 1);
-    this.settle(key, entry);
+    this.deleteIfFulfilled(key, entry);
   }
 
   deletionObserved(key: string, id: string): void {
     const entry = this.entries.get(key);
-    if (entry?.deletions.delete(id)) this.settle(key, entry);
+    if (entry?.deletions.delete(id)) this.deleteIfFulfilled(key, entry);
   }
 
   forget(key: string): void {
@@ -67,7 +67,7 @@ export class Expectations {
     return entry;
   }
 
-  private settle(key: string, entry: Expected): void {
+  private deleteIfFulfilled(key: string, entry: Expected): void {
     if (entry.creations === 0 && entry.deletions.size === 0) this.entries.delete(key);
   }
 }

@@ -2,7 +2,7 @@ export * from "./conditions.ts";
 export * from "./event-keys.ts";
 export * from "./expectations.ts";
 export * from "./manager.ts";
-export * from "./own-writes.ts";
+export * from "./mutation-cache.ts";
 export * from "./owner-refs.ts";
 export * from "./reconciler.ts";
 export * from "./semantic-equal.ts";

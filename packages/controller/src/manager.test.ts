@@ -57,7 +57,7 @@ test("a manager that loses the lease stops its controllers", async () => {
   assert.deepEqual(steps, ["a started", "a stopped", "no longer leading"]);
 });
 
-test("a controller's health check reports its first unhealthy part", async () => {
+test("a controller's health check reports its first unhealthy runnable", async () => {
   const { create, stop } = setUp();
   const { manager } = create("a");
   const part = (fault: string | undefined) => ({ stopped: async () => {}, fault: () => fault });

@@ -23,7 +23,7 @@ export interface ManagerOptions {
   onStoppedLeading?(): void;
 }
 
-/** A part of a controller that runs in the background, such as a Reconciler. */
+/** A background task of a controller, such as a Reconciler. */
 export interface Runnable {
   /** Resolves when it has stopped, after its signal has aborted. */
   stopped(): Promise<void>;

@@ -31,15 +31,15 @@ export function planClaims<T extends { metadata: KubeObject["metadata"] }>(
   candidates: T[],
 ): Claims<T> {
   const claims: Claims<T> = { owned: [], adopt: [], release: [] };
-  const leaving = owner.metadata.deletionTimestamp !== undefined;
+  const ownerTerminating = owner.metadata.deletionTimestamp !== undefined;
   for (const object of candidates) {
     const controller = controllerOf(object);
     const fits = matches(object.metadata.labels);
     if (controller) {
       if (controller.uid !== owner.metadata.uid) continue;
       if (fits) claims.owned.push(object);
-      else if (!leaving) claims.release.push(object);
-    } else if (fits && !leaving && object.metadata.deletionTimestamp === undefined) claims.adopt.push(object);
+      else if (!ownerTerminating) claims.release.push(object);
+    } else if (fits && !ownerTerminating && object.metadata.deletionTimestamp === undefined) claims.adopt.push(object);
   }
   return claims;
 }

@@ -1,6 +1,6 @@
 import { isApiError } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { FirstLists, type InformerSync } from "@flotilla/client";
+import { CacheSyncWaiter, type InformerSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
 import { type QueueOptions, WorkQueue } from "./work-queue.ts";
 
@@ -12,7 +12,7 @@ export class TerminalError extends Error {
   override name = "TerminalError";
 }
 
-export interface ReconcilerPorts {
+export interface ReconcilerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -22,12 +22,12 @@ export interface ReconcilerPorts {
 export interface ReconcilerMetrics {
   reconciled(controller: string, outcome: "success" | "error" | "requeue" | "terminal", seconds: number): void;
   depth(controller: string, length: number): void;
-  /** Called each time that a key has to wait because it returned at once too often. */
+  /** Called each time a key is throttled because it is in a hot loop. */
   slowed(controller: string): void;
 }
 
-/** The log mentions a key after this many immediate returns in a row (about 20 s), then each time that the number doubles. */
-const REPORTED_RETURNS = 300;
+/** A key is logged after this many consecutive immediate requeues (about 20 s), then each time that the number doubles. */
+const REQUEUES_BEFORE_WARNING = 300;
 /** A reconciliation that takes longer than this is stuck, since all its API calls have deadlines. */
 const STUCK_MS = 10 * 60_000;
 
@@ -35,7 +35,7 @@ export interface ReconcilerOptions {
   name: string;
   workers?: number;
   queue?: QueueOptions;
-  /** Informers whose caches the controller reads. Its workers start once these are filled. */
+  /** Informers whose caches the controller reads. Its workers start once these have synced. */
   reads?: readonly InformerSync[];
   /**
    * Brings the cluster one step closer to the desired state of the object `key`. It must read the current state and not rely on
@@ -54,31 +54,31 @@ export interface ReconcilerOptions {
  */
 export class Reconciler {
   readonly queue: WorkQueue;
-  private readonly ports: ReconcilerPorts;
+  private readonly ports: ReconcilerDeps;
   private readonly options: ReconcilerOptions;
-  private readonly lists: FirstLists;
-  private ended: Promise<void> = Promise.resolve();
+  private readonly cacheSync: CacheSyncWaiter;
+  private finished: Promise<void> = Promise.resolve();
   /** Keys being reconciled, with the time at which that began. */
-  private readonly begun_ms = new Map<string, number>();
+  private readonly startedAt_ms = new Map<string, number>();
 
-  constructor(ports: ReconcilerPorts, options: ReconcilerOptions) {
-    this.ports = ports;
+  constructor(deps: ReconcilerDeps, options: ReconcilerOptions) {
+    this.ports = deps;
     this.options = options;
-    this.lists = new FirstLists(ports, options.reads ?? []);
-    this.queue = new WorkQueue(ports, { slowed: (key, times) => this.slowed(key, times), ...options.queue });
+    this.cacheSync = new CacheSyncWaiter(deps, options.reads ?? []);
+    this.queue = new WorkQueue(deps, { slowed: (key, times) => this.slowed(key, times), ...options.queue });
   }
 
-  /** Adds the keys that each event of `source` concerns to the queue. @returns a function that stops this */
+  /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
   watch<T>(source: EventSource<T>, keysOf: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
     return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.settle_ms ?? 0), options);
   }
 
-  /** Returns what is wrong, or undefined if every worker makes progress or is idle. */
+  /** Health check: returns an error message, or undefined if every worker makes progress or is idle. */
   fault(): string | undefined {
-    const unfilled = this.lists.fault();
-    if (unfilled) return `${this.options.name}: ${unfilled}`;
-    for (const [key, begun_ms] of this.begun_ms) {
-      const took_ms = this.ports.clock.monotonic() - begun_ms;
+    const syncError = this.cacheSync.fault();
+    if (syncError) return `${this.options.name}: ${syncError}`;
+    for (const [key, startedAt_ms] of this.startedAt_ms) {
+      const took_ms = this.ports.clock.monotonic() - startedAt_ms;
       if (took_ms > STUCK_MS) return `${this.options.name} has been working on ${key} for ${Math.round(took_ms / 1000)} s`;
     }
     return undefined;
@@ -87,25 +87,25 @@ export class Reconciler {
   /** Runs the workers until the signal aborts. */
   start(signal: AbortSignal): void {
     signal.addEventListener("abort", () => this.queue.close(), { once: true });
-    this.ended = this.run(signal);
+    this.finished = this.run(signal);
   }
 
   /** Resolves when every worker has finished the reconciliation that it was doing when the signal aborted. */
   stopped(): Promise<void> {
-    return this.ended;
+    return this.finished;
   }
 
   private async run(signal: AbortSignal): Promise<void> {
-    if (this.options.reads) await this.lists.wait(signal);
+    if (this.options.reads) await this.cacheSync.wait(signal);
     if (signal.aborted) return;
     await Promise.all(Array.from({ length: this.options.workers ?? 1 }, () => this.work(signal)));
   }
 
   private async work(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
-      this.begun_ms.set(key, this.ports.clock.monotonic());
-      await this.once(key, signal);
-      this.begun_ms.delete(key);
+      this.startedAt_ms.set(key, this.ports.clock.monotonic());
+      await this.processKey(key, signal);
+      this.startedAt_ms.delete(key);
       this.queue.done(key);
     }
   }
@@ -113,15 +113,18 @@ export class Reconciler {
   private slowed(key: string, times: number): void {
     const { name } = this.options;
     this.ports.metrics?.slowed(name);
-    if (times < REPORTED_RETURNS || !Number.isInteger(Math.log2(times / REPORTED_RETURNS))) return;
-    this.ports.log.warn("an object never comes to rest: something undoes what this controller does, or it causes its own work", {
-      controller: name,
-      key,
-      times,
-    });
+    if (times < REQUEUES_BEFORE_WARNING || !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))) return;
+    this.ports.log.warn(
+      "hot loop: the key keeps being requeued, because another actor reverts this controller's changes or it triggers itself",
+      {
+        controller: name,
+        key,
+        times,
+      },
+    );
   }
 
-  private async once(key: string, signal: AbortSignal): Promise<void> {
+  private async processKey(key: string, signal: AbortSignal): Promise<void> {
     const { log, metrics, clock } = this.ports;
     const { name } = this.options;
     const started_ms = clock.monotonic();
@@ -147,7 +150,7 @@ export class Reconciler {
         this.queue.forget(key);
         return finish("success");
       }
-      // A conflict only means that our cache was behind. The newer object will arrive soon.
+      // A conflict only means that our cache was stale. The newer object will arrive soon.
       const expected = isApiError(error, "Conflict", "AlreadyExists", "NotFound");
       if (expected) log.debug("reconcile again", { controller: name, key, why: (error as Error).message });
       else log.warn("reconcile failed", { controller: name, key, why: (error as Error).message, stack: stackOfBug(error) });

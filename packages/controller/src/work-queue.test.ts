@@ -101,7 +101,7 @@ test("keys that keep requeueing themselves do not block the event loop and are s
     assert.ok(times.length > 100 && times.length < 600, `${key}: ${times.length} times in a minute`);
     assert.ok(times.at(-1)! > 58_000, `${key} goes on`);
   }
-  // Keys that are added from outside are not delayed.
+  // Keys that are added externally are not delayed.
   assert.deepEqual(
     worked["calm"],
     Array.from({ length: 60 }, (_, s) => s * 1_000),
@@ -149,20 +149,20 @@ test("a stop waits for running workers and starts no further keys", async () => 
   assert.deepEqual(log, ["a begins", "a ends", "stopped"]);
 });
 
-test("a cache that is never filled is reported as a fault", async () => {
+test("a cache that never syncs is reported as a fault", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const errors: unknown[] = [];
   const log = { ...silentLogger, error: (_: string, keys?: object) => errors.push(keys) };
-  const ports = { clock, random: seededRandom(1), log, client: api };
+  const deps = { clock, random: seededRandom(1), log, client: api };
   const refuse = api.react("list", "nodes", () => {
     throw apiError("Forbidden", "no");
   });
-  const informers = createInformerFactory(ports);
+  const informers = createInformerFactory(deps);
   const worked: string[] = [];
   const reads = [informers.informer(Pods), informers.informer(Nodes)];
-  const r = new Reconciler(ports, { name: "t", reads, reconcile: async (key) => void worked.push(key) });
+  const r = new Reconciler(deps, { name: "t", reads, reconcile: async (key) => void worked.push(key) });
   r.start(stop.signal);
   informers.start(stop.signal);
   r.queue.add("a");

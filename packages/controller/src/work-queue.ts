@@ -1,11 +1,11 @@
 import { Backoff, type Clock, type Random, type Timer } from "@flotilla/base";
-import { QuickReturns } from "./quick-returns.ts";
+import { HotLoopDetector } from "./hot-loop-detector.ts";
 
 export interface QueueOptions {
-  /** First and longest delay of `addRateLimited`. */
+  /** Initial and maximum backoff of `addRateLimited`. */
   initial_ms?: number;
   max_ms?: number;
-  /** Called if a key has to wait because it returned at once for the `times`th time in a row. */
+  /** Called if a key is throttled after `times` consecutive immediate requeues. */
   slowed?(key: string, times: number): void;
 }
 
@@ -17,33 +17,32 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const BURST = 32;
 
 /**
- * A queue of keys to reconcile, like client-go's workqueue.
- * Owns which keys are due and which are being worked on. Invariants:
+ * A queue of keys to reconcile, like client-go's workqueue. Owns which keys are queued and which are being processed. Invariants:
  * 1. A key is in the queue at most once, so its length is bounded by the number of objects.
- * 2. A key is never given to two workers. If it is added during its work, it is queued again after `done`.
+ * 2. A key is never given to two workers. If it is added while being processed, it is marked dirty and requeued after `done`.
  * 3. If a key is added with several delays, the earliest counts.
  * 4. Keys that keep requeueing themselves cannot block the process: the event loop runs after each burst, and a
- *    key that always returns at once is delayed more and more.
+ *    key in a hot loop is throttled with increasing delays.
  */
 export class WorkQueue {
   private readonly clock: Clock;
   private readonly backoff: Backoff;
-  private readonly returns = new QuickReturns();
+  private readonly hotLoops = new HotLoopDetector();
   private readonly slowed: QueueOptions["slowed"];
   private readonly due = new Set<string>();
-  private readonly working = new Set<string>();
-  private readonly again = new Set<string>();
+  private readonly processing = new Set<string>();
+  private readonly dirty = new Set<string>();
   private readonly delayed = new Map<string, { timer: Timer; at_ms: number }>();
   private readonly waiters: ((key: string | undefined) => void)[] = [];
   /** Number of keys given to workers since the event loop last ran. */
   private burst = 0;
   private closed = false;
 
-  constructor(ports: { clock: Clock; random: Random }, options: QueueOptions = {}) {
-    this.clock = ports.clock;
+  constructor(deps: { clock: Clock; random: Random }, options: QueueOptions = {}) {
+    this.clock = deps.clock;
     const { slowed, ...delays } = options;
     this.slowed = slowed;
-    this.backoff = new Backoff({ ...DEFAULTS, ...delays }, ports.random);
+    this.backoff = new Backoff({ ...DEFAULTS, ...delays }, deps.random);
   }
 
   get length(): number {
@@ -52,13 +51,13 @@ export class WorkQueue {
 
   add(key: string): void {
     if (this.closed || this.due.has(key)) return;
-    if (this.working.has(key)) {
-      this.again.add(key);
+    if (this.processing.has(key)) {
+      this.dirty.add(key);
       return;
     }
-    const { times, wait_ms } = this.returns.came(key, this.clock.monotonic());
-    if (wait_ms === 0) this.give(key);
-    else if (this.delay(key, wait_ms, () => this.give(key))) this.slowed?.(key, times);
+    const { times, wait_ms } = this.hotLoops.added(key, this.clock.monotonic());
+    if (wait_ms === 0) this.enqueue(key);
+    else if (this.delay(key, wait_ms, () => this.enqueue(key))) this.slowed?.(key, times);
   }
 
   addAfter(key: string, delay_ms: number): void {
@@ -85,14 +84,14 @@ export class WorkQueue {
     if (this.closed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       this.waiters.push(resolve);
-      this.handOut();
+      this.dispatch();
     });
   }
 
   done(key: string): void {
-    this.working.delete(key);
-    this.returns.left(key, this.clock.monotonic());
-    if (this.again.delete(key)) this.add(key);
+    this.processing.delete(key);
+    this.hotLoops.processed(key, this.clock.monotonic());
+    if (this.dirty.delete(key)) this.add(key);
   }
 
   close(): void {
@@ -116,25 +115,25 @@ export class WorkQueue {
     return true;
   }
 
-  private give(key: string): void {
+  private enqueue(key: string): void {
     this.due.add(key);
-    this.handOut();
+    this.dispatch();
   }
 
-  private handOut(): void {
+  private dispatch(): void {
     for (const key of this.due) {
       if (this.burst >= BURST) return;
       const waiter = this.waiters.shift();
       if (!waiter) return;
       if (this.burst++ === 0) this.clock.setTimeout(() => this.nextBurst(), 0);
       this.due.delete(key);
-      this.working.add(key);
+      this.processing.add(key);
       waiter(key);
     }
   }
 
   private nextBurst(): void {
     this.burst = 0;
-    if (!this.closed) this.handOut();
+    if (!this.closed) this.dispatch();
   }
 }

@@ -42,7 +42,7 @@ test("the health check names the controller whose worker hangs", async () => {
   void done;
 });
 
-test("of two managers one works, and the other takes over when that stops", async () => {
+test("only one of two managers is active, and the other takes over when it stops", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const times = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };

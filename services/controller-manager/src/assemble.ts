@@ -10,8 +10,8 @@ export interface ManagerPorts extends ApiAccess {
   random: Random;
   log: Logger;
   /**
-   * Returns the API as a service account in kube-system sees it. If this is defined, each controller acts as its own account. The
-   * shared informers and the leader election always act as the manager.
+   * Returns clients authenticated as a service account in kube-system. If this is defined, each controller uses its own account. The shared
+   * informers and the leader election always use the manager's credentials.
    */
   accessOf?: ((account: string) => ApiAccess) | undefined;
 }

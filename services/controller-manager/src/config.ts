@@ -29,13 +29,13 @@ export interface ManagerConfig {
     initialReadinessDelay_ms: number;
   };
   allocateNodeCidrs: boolean;
-  /** The ranges of pod addresses, one for each IP family. */
+  /** The pod CIDRs, one for each IP family. */
   clusterCidrs: string[];
-  /** If they overlap clusterCidrs, nodes get no addresses from these ranges. */
+  /** If they overlap clusterCidrs, they are excluded from allocation to nodes. */
   serviceCidrs: string[];
   /**
-   * The first and the last address for Services of type LoadBalancer, for one IP family or for each. If undefined, another program
-   * gives them addresses.
+   * The first and the last address for Services of type LoadBalancer, for one IP family or for each. If undefined, an external controller
+   * assigns them.
    */
   loadBalancerAddresses?: readonly AddressRange[];
   nodeCidrMaskSizes: Record<IpFamily, number>;

@@ -1,9 +1,9 @@
 import type { ApiClient, EventRecorder, InformerFactory, InformerSync, PathReader } from "@flotilla/client";
-import { Reconciler, type ReconcilerOptions, type ReconcilerPorts } from "@flotilla/controller";
+import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotilla/controller";
 import type { ManagerConfig } from "./config.ts";
 
-/** What the loop of every controller needs. */
-export interface LoopPorts extends ReconcilerPorts {
+/** The dependencies of every controller's reconcile loop. */
+export interface LoopPorts extends ReconcilerDeps {
   /** Aborts when the manager stops or loses its lease. */
   signal: AbortSignal;
   /** Called with every new reconciler, to include it in the controller's health check. */
@@ -20,7 +20,7 @@ export interface ControllerContext extends LoopPorts {
 }
 
 /**
- * The part of the context that one controller uses. Besides what every loop needs, these are the named ports and settings:
+ * The subset of the context that one controller uses: LoopDeps plus the named dependencies and settings:
  *
  *   startDeploymentController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">)
  */

@@ -1,11 +1,11 @@
 import { familyOf, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
-import { leaderElectionFlags, PAGE_ACCESS_FLAGS } from "@flotilla/client";
+import { DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
 import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
 import { defaultConfig, type ManagerConfig } from "./config.ts";
 
 export const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
-  ...PAGE_ACCESS_FLAGS,
+  ...DELEGATED_AUTH_FLAGS,
   "requestheader-client-ca-file": {
     type: "string",
     default: "",

@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
-import { connectPageAccess, createAccountClients, createClient, createPathReader, electionConfig, loadKubeconfig } from "@flotilla/client";
+import {
+  connectDelegatedAuth,
+  createAccountClients,
+  createClient,
+  createPathReader,
+  electionConfig,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BasePorts, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
 import { createControllerManager } from "./assemble.ts";
@@ -27,7 +34,7 @@ await runMain(
     const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], ports);
     const eventLoop = eventLoopCheck(ports.clock);
     const checks = () => [eventLoop, ...manager.checks()];
-    const readers = connectPageAccess({ ...ports, readFile }, flags, "kube-controller-manager");
+    const readers = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-controller-manager");
     const server =
       pair &&
       (await serveSecure({

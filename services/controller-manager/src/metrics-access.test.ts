@@ -3,7 +3,7 @@ import { type RequestOptions, request } from "node:https";
 import { test } from "node:test";
 import { apiError, type SubjectAccessReview, type TokenReview } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import { createPageAccess } from "@flotilla/client";
+import { createAuthFilter } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { createCa, issue } from "@flotilla/pki";
 import { serveSecure, ZPages } from "@flotilla/process";
@@ -30,7 +30,7 @@ test("/metrics requires permission from the API server, /healthz is open to ever
     assert.deepEqual(nonResourceAttributes, { verb: "get", path: "/metrics" });
     return { ...body, status: { allowed: groups!.some((group) => ["system:monitoring", "system:masters"].includes(group)) } };
   });
-  const admit = createPageAccess({ clock, log: silentLogger }, { authentication: api, authorization: api });
+  const admit = createAuthFilter({ clock, log: silentLogger }, { authentication: api, authorization: api });
   const pair = issue(authority, { subject: { commonName: "localhost" }, usages: ["server"] }, env);
   const metrics = async () => "up 1\n";
   const server = await serveSecure({

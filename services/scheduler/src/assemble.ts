@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type ApiClient, type EventRecorder, FirstLists, type InformerFactory } from "@flotilla/client";
+import { type ApiClient, CacheSyncWaiter, type EventRecorder, type InformerFactory } from "@flotilla/client";
 import type { Registry } from "prom-client";
 import { Cache } from "./cache.ts";
 import type { Profile } from "./configuration/profile.ts";
@@ -56,7 +56,7 @@ export function createScheduler(ports: SchedulerPorts, config: SchedulerConfig):
   );
   const parts = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
   const scheduler = new Scheduler(parts, ports);
-  const lists = new FirstLists(ports, sources.required);
+  const lists = new CacheSyncWaiter(ports, sources.required);
   watchCluster(sources, {
     cache,
     nominations,

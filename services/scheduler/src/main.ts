@@ -2,16 +2,16 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
 import {
-  connectPageAccess,
+  connectDelegatedAuth,
   createClient,
   createEventRecorder,
   createInformerFactory,
+  DELEGATED_AUTH_FLAGS,
   type EventRecorder,
   electionConfig,
   LeaderElector,
   leaderElectionFlags,
   loadKubeconfig,
-  PAGE_ACCESS_FLAGS,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BasePorts, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
@@ -24,7 +24,7 @@ import { loadPlugin } from "./plugins/load.ts";
 
 const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
-  ...PAGE_ACCESS_FLAGS,
+  ...DELEGATED_AUTH_FLAGS,
   config: { type: "string", default: "", isFile: true, help: "path to a KubeSchedulerConfiguration" },
   "scheduler-name": {
     type: "string",
@@ -76,7 +76,7 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   const eventLoop = eventLoopCheck(ports.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
   const checks = () => [eventLoop, ...leaderElection, { name: "scheduling", check: () => scheduler.fault() }];
-  const readers = connectPageAccess({ ...ports, readFile }, flags, "kube-scheduler");
+  const readers = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
     port === 0

@@ -2,7 +2,7 @@ import type { Pod, ResourceType, Stored } from "@flotilla/api";
 import { FieldErrors, ignoreNotFound, isMirrorPod, Pods } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import { idOf } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, NoTargetError, type Strike } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
@@ -49,14 +49,14 @@ export class FaultController {
   private readonly type: ResourceType<ChaosObject>;
   private readonly ports: ObjectPorts;
   private readonly injections = new Map<string, Injections>();
-  private readonly ownWrites: OwnWrites<ChaosObject>;
+  private readonly ownWrites: MutationCache<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
   constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, ports: ObjectPorts) {
     this.kind = kind;
     this.type = type;
     this.ports = ports;
-    this.ownWrites = new OwnWrites(ports.informers.informer(type));
+    this.ownWrites = new MutationCache(ports.informers.informer(type));
   }
 
   start(signal: AbortSignal): Reconciler {

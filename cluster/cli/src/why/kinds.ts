@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType } from "@flotilla/api";
-import type { RestPorts } from "@flotilla/client/rest/call.ts";
+import type { RestDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { UsageError } from "../errors.ts";
 
@@ -7,7 +7,7 @@ import { UsageError } from "../errors.ts";
  * Resolves "pod", "po", "pods", "Pod" or "deployments.apps" to a resource type, as kubectl does.
  * @throws UsageError with kubectl's message if there is none
  */
-export async function findKind(deps: RestPorts, word: string): Promise<ResourceType<KubeObject>> {
+export async function findKind(deps: RestDeps, word: string): Promise<ResourceType<KubeObject>> {
   const wanted = word.toLowerCase();
   for (const { singular, shortNames, verbs, ...type } of await discoverKinds(deps)) {
     const names = [type.resource, singular, type.kind.toLowerCase(), ...shortNames];

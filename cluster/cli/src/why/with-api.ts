@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
-import { restPorts } from "@flotilla/client/rest/call.ts";
+import { restDeps } from "@flotilla/client/rest/call.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { ExplainDeps } from "./explain.ts";
 
@@ -26,7 +26,7 @@ export async function withKubeconfig<T>(
   const deps = { clock, readFile, http: createNodeHttp(config.server, config.tls) };
   const api = createRestClient(deps, config);
   try {
-    return await work({ clock, api, rest: restPorts(deps, config) });
+    return await work({ clock, api, rest: restDeps(deps, config) });
   } finally {
     api.close();
   }

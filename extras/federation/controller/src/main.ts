@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
 import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
-import { restPorts } from "@flotilla/client/rest/call.ts";
+import { restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
@@ -38,7 +38,7 @@ await runMain("federation", "Distributes objects to several clusters, and gather
   const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "federation" };
   const client = createClient({ ...ports, readFile }, config);
   const http = createNodeHttp(config.server, config.tls);
-  const rest = restPorts({ ...ports, readFile, http }, config);
+  const rest = restDeps({ ...ports, readFile, http }, config);
   const federation = createFederation(
     { ...ports, client, kinds: () => discoverKinds(rest), connect: (member) => connectRest(ports.clock, member) },
     {

@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceType } from "@flotilla/api";
-import { callRest, type RestCall, type RestPorts } from "@flotilla/client/rest/call.ts";
+import { callRest, type RestCall, type RestDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds, type ServedKind } from "@flotilla/client/rest/discovery.ts";
-import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
+import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import { query, resourcePath } from "@flotilla/client/rest/paths.ts";
 
 /** This client's requests appear on the timeline, unlike those of flotillad itself. */
@@ -28,8 +28,8 @@ interface Options {
 }
 
 /** @param token the admin's bearer token, if the connection has no client certificate */
-export function apiServerOver(http: HttpPort, token?: string): ApiServer {
-  const deps: RestPorts = { http, userAgent: CLIENT, tokens: { current: () => token, refused() {} } };
+export function apiServerOver(http: HttpTransport, token?: string): ApiServer {
+  const deps: RestDeps = { http, userAgent: CLIENT, tokens: { current: () => token, refused() {} } };
   const call = <R>(request: RestCall) => callRest<R>(deps, request);
   // Uses kubectl's field manager names, so that users can continue with kubectl without conflicts.
   const strict = (fieldManager: string) => query({ fieldManager, fieldValidation: "Strict" });

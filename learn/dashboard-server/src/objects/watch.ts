@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import { objectKey, type ReflectorPorts, splitKey } from "@flotilla/client";
+import { objectKey, type ReflectorDeps, splitKey } from "@flotilla/client";
 import { reflect } from "@flotilla/client/reflector.ts";
 import type { ObjectView } from "./view.ts";
 
@@ -19,7 +19,7 @@ export class ViewWatch {
   }
 
   /** Lists and watches until the signal aborts. Call it again to reconnect. */
-  open(deps: ReflectorPorts, signal: AbortSignal): void {
+  open(deps: ReflectorDeps, signal: AbortSignal): void {
     const { clock } = deps;
     const sink = {
       replace: (items: KubeObject[]) => {

@@ -1,6 +1,6 @@
 import { ApiError, apiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
-import type { HttpResponse } from "@flotilla/client/rest/http-port.ts";
+import type { HttpResponse } from "@flotilla/client/rest/http-transport.ts";
 import { query as queryOf } from "@flotilla/client/rest/paths.ts";
 import type { Connection } from "../environment.ts";
 import { ConnectionError } from "../errors.ts";

@@ -1,5 +1,5 @@
 import { type ApiClient, type ClientConfig, createClient } from "@flotilla/client";
-import { Servers } from "@flotilla/client/grpc/servers.ts";
+import { ServerPool } from "@flotilla/client/grpc/servers.ts";
 import { CONTROLLERS } from "@flotilla/controller-manager";
 import type { SimProcess } from "../virtual/process.ts";
 
@@ -52,7 +52,7 @@ export function connectFromOutside(process: SimProcess, { user, servers }: Acces
 }
 
 /** Leaves out servers that aren't usable, unless none is. */
-class CheckedServers extends Servers {
+class CheckedServers extends ServerPool {
   private readonly isUsable: (index: number) => boolean;
 
   constructor(ports: ReturnType<typeof portsOf>, config: ClientConfig, isUsable: (index: number) => boolean) {
@@ -60,7 +60,7 @@ class CheckedServers extends Servers {
     this.isUsable = isUsable;
   }
 
-  override ready(): ReturnType<Servers["ready"]> {
+  override ready(): ReturnType<ServerPool["ready"]> {
     for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++) this.failed(this.index, "it can't read and write");
     return super.ready();
   }
@@ -69,7 +69,7 @@ class CheckedServers extends Servers {
 /** Connects the controllers of a process. Each acts as its own service account, and all share one connection. */
 export function connectAccounts(process: SimProcess, servers: readonly string[]): (account: string) => ApiClient {
   const ports = portsOf(process);
-  const shared = new Servers(ports, configOf("", servers));
+  const shared = new ServerPool(ports, configOf("", servers));
   return (account) => {
     const config = { ...configOf(accountUser(account), servers), userAgent: `kube-controller-manager/${account}` };
     return createClient({ ...ports, servers: shared }, config);

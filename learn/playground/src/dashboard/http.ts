@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { Front } from "@flotilla/apiserver/embedded";
-import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
+import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { Channel, Connection } from "@flotilla/kubectl";
 import type { RunningServer } from "../components/api-server.ts";
 import { PretendedSocket } from "../virtual/channels.ts";
@@ -12,7 +12,7 @@ import { PretendedRequest, PretendedResponse } from "../virtual/http.ts";
 const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
 
 /** @param server returns the API server that gets the next request, or undefined if none runs */
-export function httpPort(server: () => RunningServer | undefined): HttpPort & Required<Connection> {
+export function httpPort(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
   const fronts = new WeakMap<RunningServer, Front>();
   const frontOf = (one: RunningServer): Front => {
     const { clock, random, log } = one.process;

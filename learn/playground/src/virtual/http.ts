@@ -1,7 +1,7 @@
 // The two halves of an HTTP exchange between components in one process. They have those members of Node's classes that components use.
 import { EventEmitter } from "node:events";
 import { Queue } from "@flotilla/base";
-import type { HttpRequest, HttpResponse } from "@flotilla/client/rest/http-port.ts";
+import type { HttpRequest, HttpResponse } from "@flotilla/client/rest/http-transport.ts";
 
 type Headers = Record<string, string | string[] | undefined>;
 

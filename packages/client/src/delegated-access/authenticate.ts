@@ -4,12 +4,12 @@ import type { TLSSocket } from "node:tls";
 import { type TokenReview, TokenReviews } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
-import { AnswerCache } from "./answer-cache.ts";
+import { ResponseCache } from "./response-cache.ts";
 
 export interface AuthenticationConfig {
   /** Whether requests without certificate and token count as the user system:anonymous. Otherwise they are unauthenticated. */
   anonymous: boolean;
-  /** Whether bearer tokens are checked with the API server (TokenReview), and how long its answers are cached. */
+  /** Whether bearer tokens are checked with the API server (TokenReview), and how long its responses are cached. */
   webhook: { enabled: boolean; cacheTTL_ms: number };
 }
 
@@ -32,10 +32,10 @@ export function createAuthenticator(
   client: ApiClient | undefined,
   config: AuthenticationConfig,
 ): (request: IncomingMessage) => Promise<User | undefined> {
-  const reviews = new AnswerCache<User | undefined>(clock, () => config.webhook.cacheTTL_ms);
+  const reviews = new ResponseCache<User | undefined>(clock, () => config.webhook.cacheTTL_ms);
   const review = async (token: string): Promise<User | undefined> => {
-    const question = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } } as TokenReview;
-    const { status } = await client!.create(TokenReviews, question);
+    const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } } as TokenReview;
+    const { status } = await client!.create(TokenReviews, request);
     if (!status?.authenticated || !status.user?.username) return undefined;
     const { username: name, uid, groups = [], extra } = status.user;
     return { name, uid, groups, extra };
@@ -52,7 +52,7 @@ export function createAuthenticator(
   };
 }
 
-/** Returns the user in the subject of a client certificate that an authority from --client-ca-file has signed. */
+/** Returns the user in the subject of a client certificate signed by a CA from --client-ca-file. */
 function certificateUser(socket: TLSSocket): User | undefined {
   if (!socket.authorized) return undefined;
   const { CN, O } = (socket.getPeerCertificate().subject ?? {}) as { CN?: string | string[]; O?: string | string[] };

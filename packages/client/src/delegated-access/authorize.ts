@@ -1,10 +1,10 @@
 import { type SubjectAccessReview, SubjectAccessReviews } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
-import { AnswerCache } from "./answer-cache.ts";
 import type { User } from "./authenticate.ts";
+import { ResponseCache } from "./response-cache.ts";
 
-/** Members of this group may do everything, even if no API server can be asked. */
+/** Members of this group are always authorized, even without a client for the API server. */
 const ADMINISTRATORS = "system:masters";
 
 export interface AuthorizationConfig {
@@ -18,19 +18,19 @@ export interface AuthorizationConfig {
 export type Attributes = Pick<SubjectAccessReview["spec"], "resourceAttributes" | "nonResourceAttributes">;
 
 /**
- * Returns a function that tells whether a user may perform an action. Without a client, only administrators may.
- * The function throws an Error if the API server cannot be asked.
+ * Returns a function that checks whether a user may perform an action. Without a client, only system:masters is authorized. The function
+ * throws an Error if the SubjectAccessReview request fails.
  */
 export function createAuthorizer(
   clock: Clock,
   client: ApiClient | undefined,
   config: AuthorizationConfig,
 ): (user: User, attributes: Attributes) => Promise<boolean> {
-  const reviews = new AnswerCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTL_ms : config.unauthorizedTTL_ms));
+  const reviews = new ResponseCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTL_ms : config.unauthorizedTTL_ms));
   const review = async ({ name, uid, groups, extra }: User, attributes: Attributes): Promise<boolean> => {
     const spec = { user: name, uid, groups, extra, ...attributes };
-    const question = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;
-    return (await client!.create(SubjectAccessReviews, question)).status?.allowed === true;
+    const request = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;
+    return (await client!.create(SubjectAccessReviews, request)).status?.allowed === true;
   };
   return async (user, attributes) => {
     if (config.mode === "AlwaysAllow") return true;

@@ -29,7 +29,7 @@ const SIMILAR_MAX = 10;
 const SIMILAR_WINDOW_MS = 600_000;
 const BURST = 25;
 const REFILL_MS = 300_000;
-/** Upstream's beginning of messages that stand for similar ones. */
+/** Upstream's message prefix for aggregated events. */
 export const COMBINED = "(combined from similar events): ";
 
 /**

@@ -38,7 +38,7 @@ test("many different messages are combined into one event, and a flood is droppe
   assert.equal(events().length, 11);
 });
 
-test("a report is retried during an outage, but not after a refusal", async () => {
+test("an event is retried during an outage, but not after it is rejected", async () => {
   const { clock, api, recorder, pod, events } = setup();
   const up = api.react("create", "events", () => {
     throw apiError("ServiceUnavailable", "down");

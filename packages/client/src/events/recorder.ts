@@ -3,7 +3,7 @@ import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep } from "@flotilla
 import type { ApiClient } from "../client.ts";
 import { COMBINED, EventCorrelator, type KnownEvent } from "./correlator.ts";
 
-export interface RecorderPorts {
+export interface RecorderDeps {
   client: ApiClient;
   clock: Clock;
   log: Logger;
@@ -29,7 +29,7 @@ export interface EventDetails {
 }
 
 export interface EventRecorder {
-  /** Queues an event without waiting, and never throws. Events only inform people, so nothing may depend on them. */
+  /** Queues an event without blocking, and never throws. Events are best effort, so nothing may depend on them. */
   event(
     object: KubeObject | ObjectReference | { metadata: object },
     type: "Normal" | "Warning",
@@ -37,16 +37,16 @@ export interface EventRecorder {
     message: string,
     details?: EventDetails,
   ): void;
-  /** Resolves when everything recorded so far has been sent or given up. */
+  /** Resolves when everything recorded so far has been sent or dropped. */
   flush(): Promise<void>;
 }
 
 const QUEUE_MAX = 1_000;
-const TRIES = 12;
+const ATTEMPTS_MAX = 12;
 const RETRY_MS = 1_000;
 const MESSAGE_CHARS_MAX = 1_024;
 const NOTE_BYTES_MAX = 1_024;
-const CUT = " ...";
+const ELLIPSIS = " ...";
 
 interface Pending {
   reference: ObjectReference;
@@ -74,10 +74,10 @@ function nextSerial(clock: Clock): number {
  * @param source the component's name, and its host if it runs on one node. `instance` names the process in events with details.
  */
 export function createEventRecorder(
-  ports: RecorderPorts,
+  deps: RecorderDeps,
   { instance, ...source }: { component: string; host?: string; instance?: string },
 ): EventRecorder {
-  const { client, clock, log } = ports;
+  const { client, clock, log } = deps;
   const correlator = new EventCorrelator();
   const queue: Pending[] = [];
   let sending: Promise<void> | undefined;
@@ -91,18 +91,17 @@ export function createEventRecorder(
     const object = referenceKey(pending.reference);
     const found = correlator.correlate({ ...pending, object }, pending.at_ms);
     if (found.kind === "drop") return;
-    for (let attempt = 1; attempt <= TRIES; attempt++) {
+    for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       try {
         const known = found.kind === "again" ? found.known : undefined;
-        const written = known ? await again(known, pending) : undefined;
+        const written = known ? await incrementCount(known, pending) : undefined;
         const message = found.kind === "new" ? found.message : pending.message;
         correlator.wrote(found.key, knownEvent(written ?? (await client.create(Events, newEvent({ ...pending, message })))));
         return;
       } catch (error) {
         // Another process has chosen the same name in the same millisecond. The next one is different.
         if (isApiError(error) && error.reason === "AlreadyExists") continue;
-        // The server refused the event, and would refuse it again. This happens in a namespace that is being deleted, for
-        // example.
+        // The server rejected the event, so a retry is pointless. This happens in a terminating namespace, for example.
         if (isApiError(error) && error.code < 500 && error.reason !== "TooManyRequests") {
           log.debug("event rejected", { reason: pending.reason, why: error.message });
           return;
@@ -110,13 +109,13 @@ export function createEventRecorder(
         await sleep(clock, RETRY_MS);
       }
     }
-    log.warn("event given up", { reason: pending.reason });
+    log.warn("unable to write event, retry limit exceeded", { reason: pending.reason });
   };
 
   /** Raises the count of an existing event. Returns undefined if that event has expired meanwhile. */
-  const again = async (known: KnownEvent, pending: Pending): Promise<Event | undefined> => {
-    const whole = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
-    const message = pending.details ? noteOf(whole) : whole;
+  const incrementCount = async (known: KnownEvent, pending: Pending): Promise<Event | undefined> => {
+    const fullMessage = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
+    const message = pending.details ? noteOf(fullMessage) : fullMessage;
     const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.at_ms), message };
     try {
       return await client.patch(Events, known.name, { type: "strategic", body }, { namespace: known.namespace });
@@ -169,8 +168,8 @@ function withDetails(event: Event, { action, related }: EventDetails, reportingI
 /** Shortens a message, because the API server refuses an event with an eventTime whose message has too many bytes. */
 function noteOf(message: string): string {
   if (byteLength(message) <= NOTE_BYTES_MAX) return message;
-  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(NOTE_BYTES_MAX - CUT.length));
-  return message.slice(0, read) + CUT;
+  const { read } = new TextEncoder().encodeInto(message, new Uint8Array(NOTE_BYTES_MAX - ELLIPSIS.length));
+  return message.slice(0, read) + ELLIPSIS;
 }
 
 const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: Event): KnownEvent => ({

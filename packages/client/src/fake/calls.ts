@@ -16,7 +16,7 @@ export interface FakeAction {
  */
 export type Reactor = (action: FakeAction) => unknown;
 
-/** Records the calls of the code under test, and answers some of them as the test wants. */
+/** Records the calls of the code under test and runs the reactors. */
 export class Calls {
   readonly actions: FakeAction[] = [];
   private readonly reactors: { verb: string; resource: string; fn: Reactor }[] = [];
@@ -30,14 +30,14 @@ export class Calls {
     };
   }
 
-  /** Returns the answer of the first reactor that has one. */
-  record(action: FakeAction): { answer: unknown } {
+  /** Records an action and returns the response of the first reactor that handles it. */
+  record(action: FakeAction): { response: unknown } {
     this.actions.push(action);
     for (const { verb, resource, fn } of this.reactors) {
       if ((verb !== "*" && verb !== action.verb) || (resource !== "*" && resource !== action.resource)) continue;
-      const answer = fn(action);
-      if (answer !== undefined) return { answer };
+      const response = fn(action);
+      if (response !== undefined) return { response };
     }
-    return { answer: undefined };
+    return { response: undefined };
   }
 }

@@ -25,8 +25,8 @@ function customDefinitionOf({ group, version, resource, kind, namespaced }: Reso
       versions: [{ name: version, served: true, storage: true, schema: { openAPIV3Schema }, subresources }],
     },
   };
-  const ports = { rules: () => undefined, converter: () => async (objects: readonly never[]) => objects };
-  const [definition] = customDefinitions(crd as Parameters<typeof customDefinitions>[0], ports);
+  const deps = { rules: () => undefined, converter: () => async (objects: readonly never[]) => objects };
+  const [definition] = customDefinitions(crd as Parameters<typeof customDefinitions>[0], deps);
   assert(definition, "the CustomResourceDefinition has one version");
   custom.set(key, definition);
   return definition;

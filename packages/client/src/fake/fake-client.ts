@@ -91,7 +91,7 @@ export class FakeApiClient implements ApiClient {
     for (const { hub } of this.collections.values()) hub.disconnect();
   }
 
-  /** Keeps the later events of one kind from its watches, so that caches fall behind. @returns a function that delivers them */
+  /** Withholds further events of one kind from its watches, so that caches go stale. @returns a function that delivers them */
   holdEvents<T>(type: ResourceType<T>): () => void {
     return this.collection(type).hub.hold();
   }
@@ -102,9 +102,9 @@ export class FakeApiClient implements ApiClient {
 
   async get<T>(type: ResourceType<T>, name: string, options: GetOptions = {}): Promise<Stored<T>> {
     const { namespace, subresource } = options;
-    const { answer } = this.calls.record({ verb: "get", resource: type.resource, subresource, namespace, name });
-    const stored = answer ?? this.must(type, name, namespace);
-    return structuredClone((subresource === "scale" && !answer ? scaleViewOf(type).get(stored as KubeObject) : stored) as Stored<T>);
+    const { response } = this.calls.record({ verb: "get", resource: type.resource, subresource, namespace, name });
+    const stored = response ?? this.mustFind(type, name, namespace);
+    return structuredClone((subresource === "scale" && !response ? scaleViewOf(type).get(stored as KubeObject) : stored) as Stored<T>);
   }
 
   async list<T>(type: ResourceType<T>, options: ListOptions = {}): Promise<ObjectList<T>> {
@@ -143,8 +143,8 @@ export class FakeApiClient implements ApiClient {
     if (type.namespaced && !copy.metadata.namespace)
       throw apiError("MethodNotAllowed", "the server does not allow this method on the requested resource");
     const { namespace, name } = copy.metadata;
-    const { answer } = this.calls.record({ verb: "create", resource: type.resource, namespace, name, body: structuredClone(copy) });
-    return structuredClone((answer ?? this.add(type, created(def, copy, this.context(namespace)))) as Stored<T>);
+    const { response } = this.calls.record({ verb: "create", resource: type.resource, namespace, name, body: structuredClone(copy) });
+    return structuredClone((response ?? this.add(type, created(def, copy, this.context(namespace)))) as Stored<T>);
   }
 
   update<T>(type: ResourceType<T>, object: T, options: WriteOptions = {}): Promise<Stored<T>> {
@@ -157,10 +157,10 @@ export class FakeApiClient implements ApiClient {
 
   async patch<T>(type: ResourceType<T>, name: string, patch: Patch, options: PatchOptions = {}): Promise<Stored<T>> {
     const { namespace, subresource } = options;
-    const { answer } = this.calls.record({ verb: "patch", resource: type.resource, subresource, namespace, name, body: patch.body });
-    if (answer) return structuredClone(answer as Stored<T>);
+    const { response } = this.calls.record({ verb: "patch", resource: type.resource, subresource, namespace, name, body: patch.body });
+    if (response) return structuredClone(response as Stored<T>);
     const def = definitionOf(type);
-    const old = patch.type === "apply" ? this.find(type, name, namespace) : this.must(type, name, namespace);
+    const old = patch.type === "apply" ? this.find(type, name, namespace) : this.mustFind(type, name, namespace);
     const context = this.context(namespace);
     const next = patched(def, old, patch, options, context.now_ms);
     if (!old) return structuredClone(this.add(type, created(def, next, context)) as Stored<T>);
@@ -175,9 +175,9 @@ export class FakeApiClient implements ApiClient {
     options: WriteOptions = {},
   ): Promise<R> {
     const { namespace } = options;
-    const { answer } = this.calls.record({ verb: "create", resource: type.resource, subresource, namespace, name, body });
-    if (answer) return answer as R;
-    const old = this.must(type, name, namespace);
+    const { response } = this.calls.record({ verb: "create", resource: type.resource, subresource, namespace, name, body });
+    if (response) return response as R;
+    const old = this.mustFind(type, name, namespace);
     if (subresource === "binding") {
       const pod = old as Pod;
       const binding = body as KubeObject & { target: { name: string } };
@@ -193,9 +193,9 @@ export class FakeApiClient implements ApiClient {
 
   async delete(type: ResourceType<unknown>, name: string, options: DeleteOptions = {}): Promise<void> {
     const { namespace, signal: _, ...body } = options;
-    const { answer } = this.calls.record({ verb: "delete", resource: type.resource, namespace, name, body });
-    if (answer) return;
-    const old = this.must(type, name, namespace);
+    const { response } = this.calls.record({ verb: "delete", resource: type.resource, namespace, name, body });
+    if (response) return;
+    const old = this.mustFind(type, name, namespace);
     const { uid, resourceVersion } = options.preconditions ?? {};
     if ((uid && uid !== old.metadata.uid) || (resourceVersion && resourceVersion !== old.metadata.resourceVersion)) {
       throw apiError("Conflict", `Precondition failed: ${type.resource} "${name}" has changed`);
@@ -204,8 +204,8 @@ export class FakeApiClient implements ApiClient {
   }
 
   async deleteCollection(type: ResourceType<unknown>, options: DeleteOptions & ListOptions = {}): Promise<void> {
-    const { answer } = this.calls.record({ verb: "deletecollection", resource: type.resource, namespace: options.namespace });
-    if (answer) return;
+    const { response } = this.calls.record({ verb: "deletecollection", resource: type.resource, namespace: options.namespace });
+    if (response) return;
     for (const object of this.select(type, options)) {
       const stored = this.find(type, object.metadata.name!, object.metadata.namespace);
       if (stored) this.remove(type, stored, options);
@@ -218,9 +218,9 @@ export class FakeApiClient implements ApiClient {
     const { name } = object.metadata;
     const namespace = ns ?? object.metadata.namespace;
     const body = structuredClone(object);
-    const { answer } = this.calls.record({ verb: "update", resource: type.resource, subresource, namespace, name, body });
-    if (answer) return answer as KubeObject;
-    const old = this.must(type, name ?? "", namespace);
+    const { response } = this.calls.record({ verb: "update", resource: type.resource, subresource, namespace, name, body });
+    if (response) return response as KubeObject;
+    const old = this.mustFind(type, name ?? "", namespace);
     const def = definitionOf(type);
     const context = this.context(namespace);
     if (subresource !== "scale") return structuredClone(this.write(type, updated(def, received(def, body), old, context, subresource)));
@@ -261,7 +261,7 @@ export class FakeApiClient implements ApiClient {
     return this.collection(type).get(type.namespaced ? namespace : undefined, name);
   }
 
-  private must(type: ResourceType<unknown>, name: string, namespace?: string): KubeObject {
+  private mustFind(type: ResourceType<unknown>, name: string, namespace?: string): KubeObject {
     const found = this.find(type, name, namespace);
     if (!found) throw apiError("NotFound", `${type.resource} "${name}" not found`, { name, kind: type.resource, group: type.group });
     return found;

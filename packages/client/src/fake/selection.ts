@@ -2,7 +2,7 @@ import { type KubeObject, parseFieldSelector, parseLabelSelector, type ResourceT
 import type { ListOptions } from "../client.ts";
 import { definitionOf } from "./definitions.ts";
 
-/** Returns whether an object belongs to the answer for these options. */
+/** Returns a predicate for the namespace and selectors in these options. */
 export function matcherOf(type: ResourceType<unknown>, options: ListOptions): (object: KubeObject) => boolean {
   const fields = parseFieldSelector(definitionOf(type), options.fieldSelector ?? "");
   const labels = parseLabelSelector(options.labelSelector ?? "");

@@ -27,13 +27,13 @@ export class WatchHub {
     this.compacted = version;
   }
 
-  /** Ends every open watch, as a restarting server does. */
+  /** Closes every open watch, as a restarting server does. */
   disconnect(): void {
     this.epoch++;
     this.notify();
   }
 
-  /** Keeps back all later events. @returns a function that delivers them */
+  /** Withholds all further events. @returns a function that delivers them */
   hold(): () => void {
     this.limit = this.history.length;
     return () => {

@@ -8,13 +8,13 @@ import { Metadata, Server, ServerCredentials, status, type UntypedServiceImpleme
 import { encode } from "../codec.ts";
 import { createGrpcClient } from "./api-client.ts";
 
-/** Starts a server that answers calls with `answer` and records their verbs. */
-async function serve(t: TestContext, answer: (verb: string, request: any) => unknown) {
+/** Starts a server that handles calls with `respond` and records their verbs. */
+async function serve(t: TestContext, respond: (verb: string, request: any) => unknown) {
   const seen: string[] = [];
   const unary = (verb: string) => (call: any, done: any) => {
     seen.push(verb);
     try {
-      const object = answer(verb, call.request);
+      const object = respond(verb, call.request);
       if (object !== undefined) done(null, { object: encode(object), warnings: [] });
     } catch (error) {
       const metadata = new Metadata();
@@ -45,8 +45,8 @@ async function serve(t: TestContext, answer: (verb: string, request: any) => unk
 }
 
 function connect(t: TestContext, grpcServers: string[]) {
-  const ports = { clock: realClock, random: seededRandom(1), log: silentLogger, readFile: () => "" };
-  const client = createGrpcClient(ports, { server: "http://x", grpcServers, tls: {}, credentials: { kind: "none" } });
+  const deps = { clock: realClock, random: seededRandom(1), log: silentLogger, readFile: () => "" };
+  const client = createGrpcClient(deps, { server: "http://x", grpcServers, tls: {}, credentials: { kind: "none" } });
   t.after(() => client.close());
   return client;
 }
@@ -73,15 +73,15 @@ test("calls, typed lists, watches and their errors work", async (t) => {
 });
 
 test("if a server is down, even a create succeeds on another one", async (t) => {
-  const gone = await serve(t, () => pod);
-  gone.server.forceShutdown();
+  const removed = await serve(t, () => pod);
+  removed.server.forceShutdown();
   const b = await serve(t, () => pod);
-  const client = connect(t, [gone.address, b.address]);
+  const client = connect(t, [removed.address, b.address]);
   await client.create(Pods, pod);
   assert.deepEqual(b.seen, ["create"]);
 });
 
-test("a call that fails in transit is repeated only if that is safe", async (t) => {
+test("a call that fails in transit is retried only if it is idempotent", async (t) => {
   const dying = await serve(t, () => {
     dying.server.forceShutdown();
     return undefined;
@@ -100,7 +100,7 @@ test("a call that fails in transit is repeated only if that is safe", async (t) 
   assert.deepEqual(b.seen, ["get", "update"]);
 });
 
-test("a server that cannot reach its store is replaced by another, but a refusal is final", async (t) => {
+test("the client fails over if a server cannot reach etcd, but not if the request is rejected", async (t) => {
   const blind = await serve(t, () => {
     throw { status: apiError("ServiceUnavailable", "etcd is gone").status, grpc: status.UNAVAILABLE };
   });

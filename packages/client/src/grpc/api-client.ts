@@ -6,31 +6,31 @@ import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } 
 import { decode, deleteBody, encode, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import { bearerToken, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
-import { type CallPorts, callUnary } from "./call.ts";
-import { Servers } from "./servers.ts";
+import { type CallDeps, callUnary } from "./call.ts";
+import { ServerPool } from "./servers.ts";
 import { grpcWatch } from "./watch.ts";
 
-export interface GrpcPorts {
+export interface GrpcDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   readFile: ReadFile;
   dial?: Dial;
-  servers?: Servers | undefined;
+  servers?: ServerPool | undefined;
   tokens?: TokenSource;
 }
 
 /** Creates an ApiClient that uses gRPC (flotilla.api.v1) and switches between `config.grpcServers` if one fails. */
-export function createGrpcClient(ports: GrpcPorts, config: ClientConfig): ApiClient {
+export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClient {
   const userAgent = config.userAgent ?? "flotilla";
   const manager = beforeFirst(userAgent, "/");
-  const servers = ports.servers ?? new Servers(ports, config);
-  const call: CallPorts = {
-    clock: ports.clock,
+  const servers = deps.servers ?? new ServerPool(deps, config);
+  const call: CallDeps = {
+    clock: deps.clock,
     servers,
-    backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, ports.random),
+    backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
-    tokens: ports.tokens ?? { current: bearerToken(config.credentials, ports), refused() {} },
+    tokens: deps.tokens ?? { current: bearerToken(config.credentials, deps), refused() {} },
   };
   const one = async <T>(reply: Promise<ObjectReply>) => decode<T>((await reply).object);
 
@@ -92,10 +92,10 @@ export function createGrpcClient(ports: GrpcPorts, config: ClientConfig): ApiCli
 }
 
 /**
- * Sends a create or update. Updates may be repeated: with a resourceVersion the server detects the repetition, and without one it
- * writes the same object again.
+ * Sends a create or update. Updates are safe to retry: with a resourceVersion the server detects the duplicate, and without one it writes
+ * the same object again.
  */
-function write<T>(call: CallPorts, verb: "create" | "update", type: ResourceType<T>, object: T, manager: string, options: WriteOptions) {
+function write<T>(call: CallDeps, verb: "create" | "update", type: ResourceType<T>, object: T, manager: string, options: WriteOptions) {
   const meta = (object as KubeObject).metadata;
   const request = {
     ref: ref(type, options.namespace ?? meta?.namespace, verb === "create" ? "" : meta.name, options.subresource),

@@ -2,12 +2,12 @@ import { type ApiError, apiError } from "@flotilla/api";
 import { type Backoff, type Clock, sleep } from "@flotilla/base";
 import { isUnsent, type RpcError, type UnaryMethod } from "@flotilla/rpc";
 import type { TokenSource } from "../credentials.ts";
-import { fromRpcError, isServerTrouble } from "./errors.ts";
-import type { Servers } from "./servers.ts";
+import { fromRpcError, shouldFailOver } from "./errors.ts";
+import type { ServerPool } from "./servers.ts";
 
-export interface CallPorts {
+export interface CallDeps {
   clock: Clock;
-  servers: Servers;
+  servers: ServerPool;
   backoff: () => Backoff<"call">;
   tokens: TokenSource;
   userAgent: string;
@@ -16,21 +16,21 @@ export interface CallPorts {
 const TIMEOUT_MS = 10_000;
 
 /**
- * Sends a unary call, and switches to the next server if one does not answer. A call that is not idempotent is repeated only if
- * it was never sent. Each server is tried at most twice, with a short back-off after all of them have failed.
+ * Sends a unary call, and fails over to the next server if one does not respond. A call that is not idempotent is retried only if it was
+ * never sent. Each server is tried at most twice, with a short backoff after all of them have failed.
  * @throws ApiError
  */
 export async function callUnary<Q, R>(
-  ports: CallPorts,
+  deps: CallDeps,
   idempotent: boolean,
   method: UnaryMethod<Q, R>,
   request: Q,
   signal?: AbortSignal,
 ): Promise<R> {
-  const { clock, servers } = ports;
-  const backoff = ports.backoff();
+  const { clock, servers } = deps;
+  const backoff = deps.backoff();
   const attempts = servers.size * 2;
-  const caller = await callerOf(ports);
+  const caller = await callerOf(deps);
   let last = "";
   for (let attempt = 1; attempt <= attempts; attempt++) {
     const index = servers.index;
@@ -42,7 +42,7 @@ export async function callUnary<Q, R>(
       if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
       last = (error as Error).message;
       const unsent = isUnsent(error);
-      if (!unsent && !isServerTrouble(error as RpcError)) throw refusal(ports, error as RpcError);
+      if (!unsent && !shouldFailOver(error as RpcError)) throw rejection(deps, error as RpcError);
       servers.failed(index, last);
       if (!unsent && (!idempotent || attempt === attempts)) throw fromRpcError(error as RpcError);
     }
@@ -52,14 +52,14 @@ export async function callUnary<Q, R>(
   throw apiError("ServiceUnavailable", `no API server answers: ${last}`);
 }
 
-/** Returns the headers that tell the server who is calling. */
-export async function callerOf({ tokens, userAgent }: CallPorts): Promise<{ userAgent: string; authorization?: string }> {
+/** Returns the metadata that identifies the caller. */
+export async function callerOf({ tokens, userAgent }: CallDeps): Promise<{ userAgent: string; authorization?: string }> {
   const token = await tokens.current();
   return token === undefined ? { userAgent } : { userAgent, authorization: `Bearer ${token}` };
 }
 
-/** Returns the error for a call that a server has refused, and reports a token that it hasn't accepted. */
-export function refusal({ tokens }: CallPorts, error: RpcError): ApiError {
+/** Converts the error of a rejected call, and invalidates the token if it was Unauthorized. */
+export function rejection({ tokens }: CallDeps, error: RpcError): ApiError {
   const refused = fromRpcError(error);
   if (refused.reason === "Unauthorized") tokens.refused();
   return refused;

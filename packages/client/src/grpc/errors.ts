@@ -21,17 +21,17 @@ const REASON_OF_CODE: Partial<Record<Code, StatusReason>> = {
 export function fromRpcError(error: RpcError): ApiError {
   const status = grpcToApiStatus(error);
   if (status) return new ApiError(status as Status);
-  // gRPC itself refuses a message that is too large, and repeating it would not help.
+  // gRPC itself rejects an oversized message, and a retry would not help.
   const isTooLarge = error.code === Code.RESOURCE_EXHAUSTED && error.message.includes("message larger than max");
   if (isTooLarge) return apiError("RequestEntityTooLarge", error.message);
   return apiError(REASON_OF_CODE[error.code] ?? "InternalError", error.message);
 }
 
-const UNANSWERED: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];
+const NO_RESPONSE_CODES: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];
 
-/** Whether another server may succeed, because this one did not answer, is overloaded or cannot reach its store. */
-export function isServerTrouble(error: RpcError): boolean {
-  if (!grpcToApiStatus(error)) return UNANSWERED.includes(error.code);
+/** Whether another server may succeed, because this one did not respond, is overloaded or cannot reach etcd. */
+export function shouldFailOver(error: RpcError): boolean {
+  if (!grpcToApiStatus(error)) return NO_RESPONSE_CODES.includes(error.code);
   const { code } = fromRpcError(error);
   return code === 503 || code === 504;
 }

@@ -4,31 +4,30 @@ import { Channel, type Dial, hotPathDial, type TlsOptions } from "@flotilla/rpc"
 import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
 
 /**
- * A server that is paused or cut off does not close its connections. Pings notice this within 6 s, even on an idle watch. Shorter
- * limits would cause false alarms, since a busy machine can delay a healthy server's answer for seconds.
+ * A paused or partitioned server does not close its connections. Keepalive pings detect this within 6 s, even on an idle watch. Shorter
+ * timeouts would cause false positives, since a busy host can delay a healthy server's response for seconds.
  */
 const KEEPALIVE = { idle_ms: 2_000, timeout_ms: 4_000 };
-/** A reachable machine accepts a connection within one round trip, while one that is cut off never answers. */
+/** A reachable node accepts a connection within one round trip, while a partitioned one never responds. */
 const CONNECT_MS_MAX = 1_500;
 
 /**
- * Knows the servers that a client may use, and which one it uses now.
- * Owns the channels. Invariants:
- * 1. `current` is always a valid index. It moves to the next server after a failure, and never moves back by itself.
+ * The pool of API servers between which a client fails over. Owns the channels. Invariants:
+ * 1. `current` is always a valid index. It moves to the next server after a failure, and never fails back.
  * 2. A call only begins once the channel is connected.
  */
-export class Servers {
+export class ServerPool {
   private readonly channels: (Channel | undefined)[];
   private readonly addresses: string[];
   private readonly connect: (address: string) => Channel;
   private readonly log: Logger;
   private current = 0;
 
-  constructor(ports: { clock: Clock; log: Logger; dial?: Dial }, { grpcServers, server, tls }: ClientConfig) {
-    this.log = ports.log;
+  constructor(deps: { clock: Clock; log: Logger; dial?: Dial }, { grpcServers, server, tls }: ClientConfig) {
+    this.log = deps.log;
     this.addresses = grpcServers;
     this.channels = grpcServers.map(() => undefined);
-    const options = { clock: ports.clock, keepalive: KEEPALIVE, dial: ports.dial ?? hotPathDial };
+    const options = { clock: deps.clock, keepalive: KEEPALIVE, dial: deps.dial ?? hotPathDial };
     this.connect = (address) =>
       server.startsWith("http://")
         ? new Channel(`http://${address}`, options)

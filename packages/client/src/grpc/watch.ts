@@ -4,15 +4,15 @@ import { ApiService, type WatchRequest } from "@flotilla/rpc/api";
 import type { WatchEvent } from "../client.ts";
 import { decode } from "../codec.ts";
 import { decodeEvent } from "../watch-event.ts";
-import { type CallPorts, callerOf, refusal } from "./call.ts";
-import { isServerTrouble } from "./errors.ts";
+import { type CallDeps, callerOf, rejection } from "./call.ts";
+import { shouldFailOver } from "./errors.ts";
 
 /** Streams one watch from the current server. The informer decides when to open it again. @throws ApiError */
-export async function* grpcWatch<T>(ports: CallPorts, request: WatchRequest, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
-  const { servers } = ports;
+export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
+  const { servers } = deps;
   const index = servers.index;
   try {
-    const caller = await callerOf(ports);
+    const caller = await callerOf(deps);
     const channel = await servers.ready();
     for await (const { events } of channel.replies(ApiService.watch, request, { ...caller, signal })) {
       for (const event of events) yield decodeEvent<T>(event.type, decode(event.object));
@@ -20,7 +20,7 @@ export async function* grpcWatch<T>(ports: CallPorts, request: WatchRequest, sig
   } catch (error) {
     if (signal?.aborted) return;
     if (error instanceof ApiError) throw error;
-    if (isServerTrouble(error as RpcError)) servers.failed(index, (error as Error).message);
-    throw refusal(ports, error as RpcError);
+    if (shouldFailOver(error as RpcError)) servers.failed(index, (error as Error).message);
+    throw rejection(deps, error as RpcError);
   }
 }

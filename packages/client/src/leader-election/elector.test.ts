@@ -13,8 +13,8 @@ function setup() {
   const candidate = (identity: string, ended = () => Promise.resolve()) => {
     const stop = new AbortController();
     const times = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
-    const ports = { client: api, clock, random: seededRandom(identity.length), log: silentLogger };
-    const elector = new LeaderElector(ports, { namespace: "kube-system", name: "x", identity, ...times });
+    const deps = { client: api, clock, random: seededRandom(identity.length), log: silentLogger };
+    const elector = new LeaderElector(deps, { namespace: "kube-system", name: "x", identity, ...times });
     const done = elector.run(stop.signal, (signal) => {
       log.push(`${identity} leads`);
       return new Promise<void>((resolve) =>
@@ -63,7 +63,7 @@ test("a leader that cannot renew its lease stops before another starts", async (
   b.stop.abort();
 });
 
-test("a stopping leader releases the lease once its work has ended, but not if that takes too long", async () => {
+test("a stopping leader releases the lease once its work has stopped, unless that times out", async () => {
   for (const [work_ms, holder] of [
     [1_000, ""],
     [60_000, "a"],

@@ -6,38 +6,37 @@ import { decide, heldLease, type Observation, observe, releasedLease } from "./l
 export interface ElectionConfig {
   namespace: string;
   name: string;
-  /** Unique for each process, in the form "machine_uuid". */
+  /** Unique for each process, in the form "hostname_uuid". */
   identity: string;
   leaseDuration_ms: number;
   renewDeadline_ms: number;
   retryPeriod_ms: number;
 }
 
-export interface ElectionPorts {
+export interface ElectionDeps {
   client: ApiClient;
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
-/** Limit for the call that releases the lease on a clean stop. */
-const RELEASE_LIMIT_MS = 2_000;
+/** Timeout for releasing the lease on graceful shutdown. */
+const RELEASE_TIMEOUT_MS = 2_000;
 /**
- * On a clean stop, the work may take this share of the renew deadline to end, if the lease is ours that long. If it takes longer,
- * the lease is not released but expires.
+ * On graceful shutdown, the work has this fraction of the renew deadline to stop, capped by the remaining lease duration. If it takes
+ * longer, the lease is left to expire.
  */
-const END_PART = 1 / 2;
+const SHUTDOWN_FRACTION = 1 / 2;
 const RETRY_JITTER = 1.2;
 /** If a leader still runs this long after its lease has expired, it is stuck. */
 const EXPIRED_MS_MAX = 20_000;
 
 /**
- * Elects a leader through one Lease, like client-go's leaderelection.
- * Owns the last seen lease record. Invariants:
- * 1. `lead` runs only until `renewDeadline` after the last successful write was sent. The answer may be late, while other processes
- *    have long seen what was written:
+ * Elects a leader through one Lease, like client-go's leaderelection. Owns the last observed lease record. Invariants:
+ * 1. `lead` runs only until `renewDeadline` after the last successful write was sent. The response may arrive long after other
+ *    processes have observed the write:
  *
- *      write sent   others see it       answer                 we stop   others may lead
+ *      write sent   others see it       response               we stop   others may lead
  *      ├────────────┼───────────────────┼──────────────────────┤         ┤
  *      ╰───────────────── renewDeadline ───────────────────────╯
  *                   ╰───────────────── leaseDuration ────────────────────╯
@@ -45,22 +44,22 @@ const EXPIRED_MS_MAX = 20_000;
  * 2. renewDeadline < leaseDuration, so we stop before another process may start.
  */
 export class LeaderElector {
-  private readonly ports: ElectionPorts;
+  private readonly ports: ElectionDeps;
   private readonly config: ElectionConfig;
   private lease: Lease | undefined;
   private seen: Observation | undefined;
   private leading = false;
   /** Monotonic time at which the last successful write was sent. */
   private renewed_ms = 0;
-  /** Whether the server may have made a write whose answer we haven't got. */
-  private unsure = false;
+  /** Whether the server may have applied a write whose response we haven't received. */
+  private writeInDoubt = false;
 
-  constructor(ports: ElectionPorts, config: ElectionConfig) {
+  constructor(deps: ElectionDeps, config: ElectionConfig) {
     if (config.leaseDuration_ms <= config.renewDeadline_ms) throw new Error("leaseDuration must be greater than renewDeadline");
     if (config.renewDeadline_ms <= config.retryPeriod_ms * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
-    this.ports = ports;
+    this.ports = deps;
     this.config = config;
   }
 
@@ -68,7 +67,7 @@ export class LeaderElector {
     return this.leading;
   }
 
-  /** Returns what is wrong if we still lead with an expired lease, otherwise undefined. */
+  /** Health check: returns an error message if we still lead with an expired lease, otherwise undefined. */
   fault(): string | undefined {
     const expired_ms = this.ports.clock.monotonic() - this.renewed_ms - this.config.leaseDuration_ms;
     return this.leading && expired_ms > EXPIRED_MS_MAX ? `failed election to renew leadership on lease ${this.config.name}` : undefined;
@@ -80,14 +79,14 @@ export class LeaderElector {
   }
 
   /**
-   * Waits for the lease, then calls `lead` with a signal that aborts when the lease is lost. The promise that `lead` returns must
-   * resolve when its work has ended, because a clean stop releases the lease only then.
+   * Acquires the lease, then calls `lead` with a signal that aborts when the lease is lost. The promise that `lead` returns must resolve
+   * when its work has stopped, because a graceful shutdown releases the lease only then.
    * @returns "lost" if another process may now lead, so that the caller must stop its work; "stopped" if `signal` aborted
    */
   async run(signal: AbortSignal, lead: (signal: AbortSignal) => Promise<void> | void): Promise<"lost" | "stopped"> {
     const { log, clock, random } = this.ports;
     const { retryPeriod_ms, renewDeadline_ms, leaseDuration_ms } = this.config;
-    while (!(await this.tryHold(renewDeadline_ms, signal))) {
+    while (!(await this.tryAcquireOrRenew(renewDeadline_ms, signal))) {
       await sleep(clock, jitter(random, retryPeriod_ms, RETRY_JITTER), signal);
       if (signal.aborted) return this.release();
     }
@@ -97,15 +96,15 @@ export class LeaderElector {
     const term = new AbortController();
     const stop = () => term.abort();
     signal.addEventListener("abort", stop, { once: true });
-    const ended = Promise.resolve(lead(term.signal)).then(() => true);
-    await this.keep(signal);
+    const finished = Promise.resolve(lead(term.signal)).then(() => true);
+    await this.renewLoop(signal);
     this.leading = false;
     signal.removeEventListener("abort", stop);
     term.abort();
     if (signal.aborted) {
-      const left_ms = Math.min(renewDeadline_ms * END_PART, this.renewed_ms + leaseDuration_ms - clock.monotonic());
-      if (await raceTimeout(clock, left_ms, ended)) return this.release();
-      log.warn("work goes on after its time to stop, so the lease is not released");
+      const left_ms = Math.min(renewDeadline_ms * SHUTDOWN_FRACTION, this.renewed_ms + leaseDuration_ms - clock.monotonic());
+      if (await raceTimeout(clock, left_ms, finished)) return this.release();
+      log.warn("shutdown timed out, not releasing the lease");
       return "stopped";
     }
     log.error("leader election lost", { lease: `${this.config.namespace}/${this.config.name}` });
@@ -113,28 +112,28 @@ export class LeaderElector {
   }
 
   /** Renews the lease until the signal aborts or no renewal has succeeded for the renew deadline. */
-  private async keep(signal: AbortSignal): Promise<void> {
+  private async renewLoop(signal: AbortSignal): Promise<void> {
     const { clock } = this.ports;
     const left_ms = () => this.renewed_ms + this.config.renewDeadline_ms - clock.monotonic();
     while (!signal.aborted && left_ms() > 0) {
       await sleep(clock, Math.min(this.config.retryPeriod_ms, left_ms()), signal);
       if (signal.aborted || left_ms() <= 0) return;
-      if (!(await this.tryHold(left_ms(), signal)) && this.seen?.holder !== this.config.identity) return;
+      if (!(await this.tryAcquireOrRenew(left_ms(), signal)) && this.seen?.holder !== this.config.identity) return;
     }
   }
 
-  /** Tries to get or renew the lease, for at most `limit_ms`. Returns whether it is ours. */
-  private async tryHold(limit_ms: number, signal: AbortSignal): Promise<boolean> {
+  /** Tries to acquire or renew the lease, for at most `limit_ms`. Returns whether we hold it. */
+  private async tryAcquireOrRenew(limit_ms: number, signal: AbortSignal): Promise<boolean> {
     const attempt = new AbortController();
-    // AbortSignal.any() would stay in memory for ever if the process of a simulation ends meanwhile.
+    // AbortSignal.any() would leak if a simulated process is killed meanwhile.
     const stop = () => attempt.abort();
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
     const held = await Promise.race([this.write(attempt.signal), sleep(this.ports.clock, limit_ms, attempt.signal).then(() => false)]);
     signal.removeEventListener("abort", stop);
     stop();
-    // The server may still make the write, so the next attempt has to read the lease.
-    if (!held && this.unsure) this.lease = undefined;
+    // The server may still apply the write, so the next attempt has to read the lease.
+    if (!held && this.writeInDoubt) this.lease = undefined;
     return held;
   }
 
@@ -146,7 +145,7 @@ export class LeaderElector {
       // While we hold the lease, the result of our last write is its newest state, so we renew without reading it first.
       if (!this.leading || !before) {
         // An old version from the server's cache does no harm: a write that is based on it fails with a conflict.
-        before = await client.get(Leases, name, { namespace, resourceVersion: "0", signal }).catch(unlessMissing);
+        before = await client.get(Leases, name, { namespace, resourceVersion: "0", signal }).catch(ignoreNotFound);
         if (signal.aborted) return false;
         if (before) {
           this.seen = observe(before, this.seen, leaseDuration_ms, clock.monotonic());
@@ -155,11 +154,12 @@ export class LeaderElector {
       }
       const sent_ms = clock.monotonic();
       const create = () => client.create(Leases, heldLease(undefined, this.config, clock.now()), { signal });
-      this.unsure = true;
-      const updated = before && (await client.update(Leases, heldLease(before, this.config, clock.now()), { signal }).catch(unlessMissing));
+      this.writeInDoubt = true;
+      const updated =
+        before && (await client.update(Leases, heldLease(before, this.config, clock.now()), { signal }).catch(ignoreNotFound));
       const written = updated ?? (await create());
       if (signal.aborted) return false;
-      this.unsure = false;
+      this.writeInDoubt = false;
       this.lease = written;
       this.renewed_ms = sent_ms;
     } catch (error) {
@@ -173,27 +173,27 @@ export class LeaderElector {
   private failed(error: unknown): false {
     this.lease = undefined; // forces a read before the next write
     const expected = isConflict(error) || isAlreadyExists(error);
-    if (expected) this.ports.log.debug("lease was written by someone else");
-    else this.ports.log.warn("could not get or renew the lease", { why: (error as Error).message });
+    if (expected) this.ports.log.debug("lease was updated by another candidate");
+    else this.ports.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
     return false;
   }
 
-  /** Gives the lease back if it is ours, so that the next leader needn't wait until it expires. */
+  /** Releases the lease if we hold it, so that the next leader needn't wait until it expires. */
   private async release(): Promise<"stopped"> {
     const { client, clock, log } = this.ports;
     const { namespace, name, identity } = this.config;
     const write = async () => {
-      const lease = this.unsure ? await client.get(Leases, name, { namespace }) : this.lease;
+      const lease = this.writeInDoubt ? await client.get(Leases, name, { namespace }) : this.lease;
       if (lease?.spec?.holderIdentity === identity) await client.update(Leases, releasedLease(lease, clock.now()));
     };
     const written = write().catch((error) => {
       log.warn("could not release the lease", { why: (error as Error).message });
     });
-    await raceTimeout(clock, RELEASE_LIMIT_MS, written);
+    await raceTimeout(clock, RELEASE_TIMEOUT_MS, written);
     return "stopped";
   }
 }
 
-function unlessMissing(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (!isNotFound(error)) throw error;
 }

@@ -1,7 +1,7 @@
 import type { Lease } from "@flotilla/api";
 import { rfc3339Micro } from "@flotilla/base";
 
-/** The lease as we last saw it, with the time by our own monotonic clock, since the clocks of different machines may disagree. */
+/** The last observed lease record, timestamped with our own monotonic clock, since clocks may be skewed between nodes. */
 export interface Observation {
   holder: string;
   /** Changes with every renewal. It is only compared, never interpreted as a time. */
@@ -55,9 +55,7 @@ export function heldLease(
   };
 }
 
-/**
- * Builds the lease that a clean stop writes. It has no holder and a duration of one second, so that nobody has to wait for it.
- */
+/** Builds the lease written on graceful shutdown. It has no holder and a duration of one second, so that it can be acquired immediately. */
 export function releasedLease(before: Lease, now_ms: number): Lease {
   const time = rfc3339Micro(now_ms);
   const spec = { ...before.spec, holderIdentity: "", leaseDurationSeconds: 1, renewTime: time, acquireTime: time };

@@ -10,17 +10,17 @@ import { type ElectionConfig, LeaderElector } from "./elector.ts";
 const TIMES = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
 const STEP_MS = 250;
 
-interface Weather {
-  /** How long a request or an answer may take. */
+interface NetworkConditions {
+  /** Maximum latency of a request or response. */
   delay_ms: number;
-  /** How many requests or answers are lost. */
+  /** Fraction of requests and responses that are dropped. */
   loss: number;
 }
 
-/** A client whose requests and answers may be late or lost. A lost answer doesn't undo the write. */
-function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, weather: () => Weather): ApiClient {
+/** A client whose requests and responses may be delayed or dropped. A dropped response doesn't undo the write. */
+function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, network: () => NetworkConditions): ApiClient {
   const way = async () => {
-    const { delay_ms, loss } = weather();
+    const { delay_ms, loss } = network();
     // Most are fast, and few take very long.
     await sleep(clock, delay_ms * random.next() ** 4);
     if (random.next() < loss) throw apiError("ServiceUnavailable", "connection lost");
@@ -40,14 +40,14 @@ function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, weathe
   } as Partial<ApiClient> as ApiClient;
 }
 
-function world(random: Random) {
+function setup(random: Random) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const leaders = new Set<string>();
-  let faults: Weather = { delay_ms: 0, loss: 0 };
+  let faults: NetworkConditions = { delay_ms: 0, loss: 0 };
   let stop: AbortController;
   let serial = 0;
-  /** Runs one process after the other. Each ends when it loses the lease or is stopped. */
+  /** Runs one process after another. Each exits when it loses the lease or is stopped. */
   const candidate = async (name: string, times: typeof TIMES) => {
     for (;;) {
       const identity = `${name}-${serial++}`;
@@ -59,11 +59,11 @@ function world(random: Random) {
       await elector.run(own.signal, async (signal) => {
         leaders.add(identity);
         await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
-        // The work of a stopped process may need some time to end.
+        // A stopped process may need some time to shut down.
         if (own.signal.aborted) await sleep(clock, random.next() * 8_000);
         leaders.delete(identity);
       });
-      // A process whose work hasn't ended in time is killed.
+      // A process that hasn't shut down in time is killed.
       leaders.delete(identity);
       await sleep(clock, 1_000 * random.next());
     }
@@ -79,9 +79,9 @@ function world(random: Random) {
 }
 
 for (let seed = 1; seed <= 10; seed++) {
-  test(`two processes never lead at the same time, however late the answers of the server are, seed ${seed}`, async () => {
+  test(`two processes never lead at the same time, however late the server's responses are, seed ${seed}`, async () => {
     const random = seededRandom(seed);
-    const { clock, api, leaders, candidate, change, calm } = world(random);
+    const { clock, api, leaders, candidate, change, calm } = setup(random);
     void candidate("a", TIMES);
     void candidate("b", TIMES);
     // This one is configured differently, as during an update of the configuration.

@@ -3,18 +3,18 @@ import { test } from "node:test";
 import { apiError, type Deployment, Deployments, Nodes, Pods } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
 import { createRestClient } from "./api-client.ts";
-import type { HttpRequest } from "./http-port.ts";
+import type { HttpRequest } from "./http-transport.ts";
 import { lines } from "./lines.ts";
 
-/** Creates a client whose server answers each request with `answer` and records the requests. */
-function setup(answer: (request: HttpRequest) => { status?: number; body: string[] }) {
-  const asked: string[] = [];
+/** Creates a client whose server handles each request with `respond` and records the requests. */
+function setup(respond: (request: HttpRequest) => { status?: number; body: string[] }) {
+  const requests: string[] = [];
   const bodies: any[] = [];
   const http = {
     request: async (request: HttpRequest) => {
-      asked.push(`${request.method} ${request.path} ${request.headers["content-type"] ?? ""}`.trim());
+      requests.push(`${request.method} ${request.path} ${request.headers["content-type"] ?? ""}`.trim());
       if (request.body) bodies.push(JSON.parse(Buffer.from(request.body).toString()));
-      const { status = 200, body } = answer(request);
+      const { status = 200, body } = respond(request);
       return { status, headers: {}, body: chunks(body) };
     },
     close() {},
@@ -26,7 +26,7 @@ function setup(answer: (request: HttpRequest) => { status?: number; body: string
     credentials: { kind: "token" as const, token: "t" },
     userAgent: "tester/1",
   };
-  return { client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config), asked, bodies };
+  return { client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config), asked: requests, bodies };
 }
 
 async function* chunks(parts: string[]) {
@@ -34,7 +34,11 @@ async function* chunks(parts: string[]) {
 }
 
 test("each call sends the corresponding request of the REST API", async () => {
-  const { client, asked, bodies } = setup(() => ({
+  const {
+    client,
+    asked: requests,
+    bodies,
+  } = setup(() => ({
     body: ['{"metadata":{"resourceVersion":"3"},', '"items":[{"metadata":{"name":"a"}}]}'],
   }));
   const list = await client.list(Pods, { namespace: "ns", labelSelector: "a=b,c!=d", limit: 5 });
@@ -45,7 +49,7 @@ test("each call sends the corresponding request of the REST API", async () => {
   await client.patch(Pods, "p", { type: "apply", body: {} }, { namespace: "ns", fieldManager: "me", force: true });
   await client.createSubresource(Pods, "p", "binding", {}, { namespace: "ns" });
   await client.delete(Pods, "p", { namespace: "ns", gracePeriodSeconds: 0, preconditions: { uid: "u" } });
-  assert.deepEqual(asked, [
+  assert.deepEqual(requests, [
     "GET /api/v1/namespaces/ns/pods?labelSelector=a%3Db%2Cc%21%3Dd&limit=5",
     "GET /api/v1/nodes/n1",
     "POST /apis/apps/v1/namespaces/ns/deployments?fieldManager=tester application/json",
@@ -58,9 +62,9 @@ test("each call sends the corresponding request of the REST API", async () => {
   assert.deepEqual(bodies.at(-1), { apiVersion: "v1", kind: "DeleteOptions", gracePeriodSeconds: 0, preconditions: { uid: "u" } });
 });
 
-test("errors are recognized from a Status, from a proxy's HTML page and from a missing answer", async () => {
-  const reason = (answer: () => { status?: number; body: string[] }) =>
-    setup(answer)
+test("errors are recognized from a Status, from a proxy's HTML page and from a missing response", async () => {
+  const reason = (respond: () => { status?: number; body: string[] }) =>
+    setup(respond)
       .client.get(Pods, "p")
       .then(
         () => "ok",

@@ -4,8 +4,8 @@ import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../cli
 import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
-import { callRest, restPorts } from "./call.ts";
-import type { HttpPort } from "./http-port.ts";
+import { callRest, restDeps } from "./call.ts";
+import type { HttpTransport } from "./http-transport.ts";
 import { query, resourcePath } from "./paths.ts";
 import { restWatch } from "./watch.ts";
 
@@ -14,12 +14,12 @@ interface WireList<T> {
   items?: Stored<T>[] | null;
 }
 
-/** Creates an ApiClient that uses the Kubernetes REST API, for foreign API servers and those behind a load balancer. */
+/** Creates an ApiClient that uses the Kubernetes REST API, for third-party API servers and those behind a load balancer. */
 export function createRestClient(
-  ports: { clock: Clock; readFile: ReadFile; http: HttpPort; tokens?: TokenSource },
+  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource },
   config: ClientConfig,
 ): ApiClient {
-  const rest = restPorts(ports, config);
+  const rest = restDeps(deps, config);
   const manager = beforeFirst(rest.userAgent, "/");
 
   const write = <T>(method: "POST" | "PUT", type: ResourceType<T>, object: T, options: WriteOptions = {}) => {
@@ -74,7 +74,7 @@ export function createRestClient(
       const path = resourcePath(type, options.namespace) + query(selection(options));
       await callRest(rest, { method: "DELETE", path, body: deleteBody(options), signal: options.signal });
     },
-    close: () => ports.http.close(),
+    close: () => deps.http.close(),
   };
 }
 

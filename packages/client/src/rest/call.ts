@@ -3,21 +3,21 @@ import type { Clock } from "@flotilla/base";
 import { decode, encode } from "../codec.ts";
 import { bearerToken, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
-import type { HttpPort, HttpResponse } from "./http-port.ts";
+import type { HttpResponse, HttpTransport } from "./http-transport.ts";
 
-export interface RestPorts {
-  http: HttpPort;
+export interface RestDeps {
+  http: HttpTransport;
   tokens: TokenSource;
   userAgent: string;
 }
 
 /** Returns what all REST calls of a client have in common. */
-export function restPorts(
-  ports: { clock: Clock; readFile: ReadFile; http: HttpPort; tokens?: TokenSource },
+export function restDeps(
+  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource },
   { credentials, userAgent = "flotilla" }: ClientConfig,
-): RestPorts {
-  const tokens = ports.tokens ?? { current: bearerToken(credentials, ports), refused() {} };
-  return { http: ports.http, tokens, userAgent };
+): RestDeps {
+  const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), refused() {} };
+  return { http: deps.http, tokens, userAgent };
 }
 
 const TIMEOUT_MS = 10_000;
@@ -33,29 +33,29 @@ export interface RestCall {
 }
 
 /** Sends one request and decodes the JSON response. @throws ApiError */
-export async function callRest<R>(ports: RestPorts, call: RestCall): Promise<R> {
-  const response = await open(ports, call, TIMEOUT_MS);
+export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
+  const response = await open(deps, call, TIMEOUT_MS);
   return decode<R>(await readAll(response));
 }
 
 /** Sends a request and checks the status code. The caller reads the body. @throws ApiError */
-export async function open(ports: RestPorts, call: RestCall, timeout_ms: number): Promise<HttpResponse> {
+export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): Promise<HttpResponse> {
   const body = call.body === undefined ? undefined : encode(call.body);
-  const token = await ports.tokens.current();
+  const token = await deps.tokens.current();
   const headers = {
     accept: call.accept ?? "application/json",
     ...(body ? { "content-type": call.contentType ?? "application/json" } : {}),
-    "user-agent": ports.userAgent,
+    "user-agent": deps.userAgent,
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   };
   let response: HttpResponse;
   try {
-    response = await ports.http.request({ method: call.method, path: call.path, headers, body, timeout_ms, signal: call.signal });
+    response = await deps.http.request({ method: call.method, path: call.path, headers, body, timeout_ms, signal: call.signal });
   } catch (error) {
     throw apiError("ServiceUnavailable", (error as Error).message);
   }
   if (response.status >= 200 && response.status < 300) return response;
-  if (response.status === 401) ports.tokens.refused();
+  if (response.status === 401) deps.tokens.refused();
   // If the connection breaks during the body, the status code still tells what went wrong.
   throw failure(response.status, await readAll(response).catch(() => Buffer.alloc(0)));
 }

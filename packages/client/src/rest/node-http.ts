@@ -1,20 +1,20 @@
 import http from "node:http";
 import https from "node:https";
 import type { TlsConfig } from "../kubeconfig.ts";
-import type { HttpPort, HttpRequest, HttpResponse } from "./http-port.ts";
+import type { HttpRequest, HttpResponse, HttpTransport } from "./http-transport.ts";
 
 /** Limit for connections to one API server. A component rarely has more concurrent calls. */
 const MAX_SOCKETS = 64;
-/** Interval of TCP keep-alive probes, with which a watch notices that a machine is gone. */
+/** Interval of TCP keepalive probes, with which a watch detects that the server's node is down. */
 const KEEP_ALIVE_MS = 5_000;
-/** Connections without a request are closed after this time. The load balancer checks API servers less often when nobody is connected. */
+/** Idle connections are closed after this time. The load balancer checks API servers less often when it has no connections. */
 const IDLE_MS = 30_000;
 
 /**
  * Creates an HttpPort that uses node:http or node:https and reuses connections.
  * @param socketPath a unix socket that leads to the server, if its address can't be reached directly
  */
-export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: string): HttpPort {
+export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: string): HttpTransport {
   const base = new URL(server);
   const secure = base.protocol === "https:";
   const common = { keepAlive: true, keepAliveMsecs: KEEP_ALIVE_MS, maxSockets: MAX_SOCKETS, timeout: IDLE_MS };
@@ -35,9 +35,9 @@ function tlsOptions(tls: TlsConfig): https.AgentOptions {
   };
 }
 
-type Way = Pick<http.RequestOptions, "agent" | "socketPath">;
+type ConnectionOptions = Pick<http.RequestOptions, "agent" | "socketPath">;
 
-function send(base: URL, open: typeof http.request, way: Way, request: HttpRequest): Promise<HttpResponse> {
+function send(base: URL, open: typeof http.request, connection: ConnectionOptions, request: HttpRequest): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const outgoing = open(
       {
@@ -46,7 +46,7 @@ function send(base: URL, open: typeof http.request, way: Way, request: HttpReque
         path: base.pathname.replace(/\/$/, "") + request.path,
         method: request.method,
         headers: { ...request.headers, ...(request.body ? { "content-length": request.body.byteLength } : {}) },
-        ...way,
+        ...connection,
         timeout: request.timeout_ms,
         signal: request.signal,
       },

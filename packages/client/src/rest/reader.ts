@@ -1,8 +1,8 @@
 import type { Clock } from "@flotilla/base";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
-import { callRest, restPorts } from "./call.ts";
-import type { HttpPort } from "./http-port.ts";
+import { callRest, restDeps } from "./call.ts";
+import type { HttpTransport } from "./http-transport.ts";
 import { createNodeHttp } from "./node-http.ts";
 
 /** Sends a GET request for any path and returns the decoded JSON. @throws ApiError */
@@ -13,10 +13,10 @@ export type PathReader = <R>(path: string) => Promise<R>;
  * over REST.
  */
 export function createPathReader(
-  ports: { clock: Clock; readFile: ReadFile; http?: HttpPort; tokens?: TokenSource },
+  deps: { clock: Clock; readFile: ReadFile; http?: HttpTransport; tokens?: TokenSource },
   config: ClientConfig,
 ): { read: PathReader; close(): void } {
-  const http = ports.http ?? createNodeHttp(config.server, config.tls);
-  const rest = restPorts({ ...ports, http }, config);
+  const http = deps.http ?? createNodeHttp(config.server, config.tls);
+  const rest = restDeps({ ...deps, http }, config);
   return { read: (path) => callRest(rest, { method: "GET", path }), close: () => http.close() };
 }

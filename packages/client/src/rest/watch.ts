@@ -2,24 +2,24 @@ import { ApiError, apiError } from "@flotilla/api";
 import type { WatchEvent } from "../client.ts";
 import { decode } from "../codec.ts";
 import { decodeEvent } from "../watch-event.ts";
-import { open, type RestPorts } from "./call.ts";
+import { open, type RestDeps } from "./call.ts";
 import { lines } from "./lines.ts";
 
 /**
  * Servers send a bookmark about once a minute. Two minutes without data therefore mean that the connection is dead, for example
  * because of a paused server. TCP alone would not notice that for hours.
  */
-const SILENCE_MS = 120_000;
+const IDLE_TIMEOUT_MS = 120_000;
 
 /** Streams one watch as newline-separated JSON, which is the format of the REST API. */
-export async function* restWatch<T>(ports: RestPorts, path: string, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
+export async function* restWatch<T>(deps: RestDeps, path: string, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
   // If the caller stops the iteration early, the HTTP request must end too, even without a signal from the caller.
   const own = new AbortController();
   const abort = () => own.abort();
   signal?.addEventListener("abort", abort, { once: true });
   if (signal?.aborted) own.abort();
   try {
-    const response = await open(ports, { method: "GET", path, signal: own.signal }, SILENCE_MS);
+    const response = await open(deps, { method: "GET", path, signal: own.signal }, IDLE_TIMEOUT_MS);
     for await (const line of lines(response.body)) {
       const event = decode<{ type: string; object: unknown }>(line);
       yield decodeEvent<T>(event.type, event.object);

@@ -4,11 +4,11 @@ import { apiError, ConfigMaps, ServiceAccounts } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { FakeApiClient } from "../fake/index.ts";
-import type { HttpRequest } from "../rest/http-port.ts";
+import type { HttpRequest } from "../rest/http-transport.ts";
 import { createAccountClients } from "./clients.ts";
 
 /** An owner whose server issues tokens of one hour, and a connection that records whose token each request carries. */
-function world() {
+function setup() {
   const clock = new FakeClock();
   const owner = new FakeApiClient(clock);
   const server = { down: false, status: 200 };
@@ -28,9 +28,9 @@ function world() {
     },
     close() {},
   };
-  const ports = { clock, random: seededRandom(1), log: silentLogger, readFile: () => "", http };
+  const deps = { clock, random: seededRandom(1), log: silentLogger, readFile: () => "", http };
   const config = { server: "http://x", grpcServers: [], tls: {}, credentials: { kind: "none" as const }, userAgent: "manager" };
-  const accounts = createAccountClients(ports, config, "kube-system", owner);
+  const accounts = createAccountClients(deps, config, "kube-system", owner);
   const call = (name: string) => {
     const { client } = accounts.of(name);
     return () => client.deleteCollection(ConfigMaps, { namespace: "ns" }).catch(() => {});
@@ -39,7 +39,7 @@ function world() {
 }
 
 test("each client sends the token of its own account, which is created if it is missing", async () => {
-  const { owner, seen, call } = world();
+  const { owner, seen, call } = setup();
   const [a, b] = [call("a"), call("b")];
   await Promise.all([a(), a()]);
   await b();
@@ -50,8 +50,8 @@ test("each client sends the token of its own account, which is created if it is 
   );
 });
 
-test("a token is renewed before it expires, and kept while no server answers", async () => {
-  const { clock, server, seen, call } = world();
+test("a token is renewed before it expires, and kept while no server responds", async () => {
+  const { clock, server, seen, call } = setup();
   const a = call("a");
   await a();
   await clock.advanceAsync(47 * 60_000);
@@ -64,8 +64,8 @@ test("a token is renewed before it expires, and kept while no server answers", a
   assert.deepEqual(seen, ["Bearer a-1", "Bearer a-1", "Bearer a-1", "Bearer a-2"]);
 });
 
-test("after a server has refused a token, the next call has a new one", async () => {
-  const { server, seen, call } = world();
+test("after a server has rejected a token, the next call uses a new one", async () => {
+  const { server, seen, call } = setup();
   const a = call("a");
   server.status = 401;
   await a();

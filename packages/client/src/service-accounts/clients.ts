@@ -1,7 +1,7 @@
 import { isAlreadyExists, isNotFound, type ServiceAccount, ServiceAccounts } from "@flotilla/api";
 import type { ApiClient } from "../client.ts";
-import { type ClientPorts, createClient } from "../create-client.ts";
-import { Servers } from "../grpc/servers.ts";
+import { type ClientDeps, createClient } from "../create-client.ts";
+import { ServerPool } from "../grpc/servers.ts";
 import type { ClientConfig } from "../kubeconfig.ts";
 import { createNodeHttp } from "../rest/node-http.ts";
 import { createPathReader, type PathReader } from "../rest/reader.ts";
@@ -10,7 +10,7 @@ import { type IssuedToken, RenewedToken } from "./renewed-token.ts";
 /** Upstream's controller manager also requests its tokens for an hour. */
 const LIFETIME_SECONDS = 3600;
 
-/** The API as one user sees it. */
+/** API clients authenticated as one user. */
 export interface ApiAccess {
   client: ApiClient;
   /** Reads responses of extension servers that are not objects, such as metrics. */
@@ -18,7 +18,7 @@ export interface ApiAccess {
 }
 
 export interface AccountClients {
-  /** Returns the API as the service account `name` sees it. The account is created when it is first needed. */
+  /** Returns clients authenticated as the service account `name`. The account is created on first use. */
   of(name: string): ApiAccess;
   close(): void;
 }
@@ -28,16 +28,16 @@ export interface AccountClients {
  * token of its own account. The connections have no client certificate, since API servers prefer that to a token.
  * @param owner a client of a user who may create service accounts and request their tokens
  */
-export function createAccountClients(ports: ClientPorts, config: ClientConfig, namespace: string, owner: ApiClient): AccountClients {
+export function createAccountClients(deps: ClientDeps, config: ClientConfig, namespace: string, owner: ApiClient): AccountClients {
   const tls = { ...config.tls, cert: undefined, key: undefined };
   const shared: ClientConfig = { ...config, tls, credentials: { kind: "none" } };
-  const http = ports.http ?? createNodeHttp(config.server, tls);
-  const servers = config.grpcServers.length > 0 ? new Servers(ports, shared) : undefined;
+  const http = deps.http ?? createNodeHttp(config.server, tls);
+  const servers = config.grpcServers.length > 0 ? new ServerPool(deps, shared) : undefined;
   return {
     of(name) {
-      const tokens = new RenewedToken(ports.clock, () => requestToken(owner, namespace, name));
+      const tokens = new RenewedToken(deps.clock, () => requestToken(owner, namespace, name));
       const own = { ...shared, userAgent: `${config.userAgent ?? "flotilla"}/system:serviceaccount:${namespace}:${name}` };
-      const connected = { ...ports, http, servers, tokens };
+      const connected = { ...deps, http, servers, tokens };
       return { client: createClient(connected, own), readPath: createPathReader(connected, own).read };
     },
     close() {

@@ -6,7 +6,7 @@ import { RenewedToken } from "./renewed-token.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** A clock whose wall time can jump while its monotonic time stands still, as when a laptop sleeps. */
+/** A clock whose wall time can jump while its monotonic time is paused, as when a laptop sleeps. */
 class JumpingClock extends FakeClock {
   jumped_ms = 0;
 

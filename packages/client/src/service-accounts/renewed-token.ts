@@ -2,14 +2,14 @@ import type { KubeObject } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { startAging, type TokenSource } from "../credentials.ts";
 
-/** What a server answers to a TokenRequest. */
+/** The response to a TokenRequest. */
 export interface IssuedToken extends KubeObject {
   status: { token: string; expirationTimestamp: string };
 }
 
 /** As with upstream, a token is replaced after 80 percent of its lifetime, but after one day at the latest. */
-const USED_SHARE = 0.8;
-const USED_MS_MAX = 24 * 3_600_000;
+const REFRESH_FRACTION = 0.8;
+const REFRESH_MS_MAX = 24 * 3_600_000;
 
 interface Issued {
   text: string;
@@ -18,12 +18,12 @@ interface Issued {
   age_ms: () => number;
 }
 
-/** A service account's token, which is requested when somebody needs it, and again before it expires. */
+/** A service account token that is requested on first use and refreshed before it expires. */
 export class RenewedToken implements TokenSource {
   private readonly clock: Clock;
   private readonly request: () => Promise<IssuedToken>;
   private token: Issued | undefined;
-  /** The request that is under way. Simultaneous callers share it. */
+  /** The in-flight request, shared by concurrent callers. */
   private renewal: Promise<string> | undefined;
 
   constructor(clock: Clock, request: () => Promise<IssuedToken>) {
@@ -33,7 +33,7 @@ export class RenewedToken implements TokenSource {
 
   current(): string | Promise<string> {
     const { token } = this;
-    if (token && token.age_ms() < Math.min(token.lifetime_ms * USED_SHARE, USED_MS_MAX)) return token.text;
+    if (token && token.age_ms() < Math.min(token.lifetime_ms * REFRESH_FRACTION, REFRESH_MS_MAX)) return token.text;
     this.renewal ??= this.renew().finally(() => {
       this.renewal = undefined;
     });
@@ -51,7 +51,7 @@ export class RenewedToken implements TokenSource {
       const lifetime_ms = Date.parse(status.expirationTimestamp) - clock.now();
       this.token = { text: status.token, lifetime_ms, age_ms: startAging(clock) };
     } catch (error) {
-      // If no server answers, the old token is used until it expires.
+      // If the refresh fails, the old token is used until it expires.
       if (!this.token || this.token.age_ms() >= this.token.lifetime_ms) throw error;
     }
     return this.token.text;

@@ -1,6 +1,6 @@
 import { type Clock, jitter, type Random, sleep } from "@flotilla/base";
 import type { ClientConfig } from "@flotilla/client/kubeconfig.ts";
-import type { HttpPort } from "@flotilla/client/rest/http-port.ts";
+import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { Sink } from "./backend.ts";
 import type { AuditEvent } from "./event.ts";
 
@@ -29,7 +29,7 @@ export class WebhookSink implements Sink {
   private readonly closing = new AbortController();
   private readonly giveUp = new AbortController();
   private readonly posting = new Set<Promise<void>>();
-  private http: Promise<HttpPort> | undefined;
+  private http: Promise<HttpTransport> | undefined;
 
   constructor(ports: { clock: Clock; random: Random }, target: WebhookTarget, options: WebhookOptions) {
     this.clock = ports.clock;

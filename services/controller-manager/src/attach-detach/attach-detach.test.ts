@@ -91,7 +91,7 @@ test("a volume is detached from a dead node after six minutes", async () => {
   w.stop.abort();
 });
 
-test("an event tells after two minutes that no attacher has done its work", async () => {
+test("an event is recorded if no attacher has attached the volume after two minutes", async () => {
   const w = await world();
   await w.pod("a", "w1");
   await w.run(100_000);
@@ -116,7 +116,7 @@ test("volumes whose driver needs no attachment are ignored, and an event names a
   w.stop.abort();
 });
 
-test("a volume leaves a node that is out of service at once", async () => {
+test("a volume is detached immediately from an out-of-service node", async () => {
   const w = await world();
   await w.pod("a", "w1");
   await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);

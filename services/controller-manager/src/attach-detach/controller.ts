@@ -4,12 +4,20 @@ import { type Needs, startReconciler } from "../context.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { OverdueAttachments } from "./overdue.ts";
-import { type AttachAction, type ClusterView, isHeld, planAttachments, planNodeStatuses, type Wanted, wantedAttachments } from "./plan.ts";
+import {
+  type AttachAction,
+  type ClusterView,
+  desiredStateOfWorld,
+  isMountedByNode,
+  planAttachments,
+  planNodeStatuses,
+  type VolumeToAttach,
+} from "./plan.ts";
 import { AttachmentSources } from "./sources.ts";
 
 const ALL = "all";
-/** Interval at which conflicts, and volumes that a node has not released yet, are checked again. */
-const LOOK_AGAIN = { requeueAfter_ms: 15_000 };
+/** Resync interval for Multi-Attach conflicts and for volumes that a node has not unmounted yet. */
+const RESYNC = { requeueAfter_ms: 15_000 };
 
 /**
  * Creates VolumeAttachments, with which storage drivers attach volumes to the nodes whose pods need them, and deletes them
@@ -20,7 +28,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
   const overdue = new OverdueAttachments(context.clock);
-  const tell = ({ pods }: Wanted, note: Note) => {
+  const recordOnPods = ({ pods }: VolumeToAttach, note: Note) => {
     for (const pod of pods) record(recorder, pod, [note]);
   };
 
@@ -29,29 +37,29 @@ export function startAttachDetachController(context: Needs<"client" | "informers
     reconcile: async () => {
       const view = sources.view();
       if (!sources.isUsed(view)) return;
-      const needed = wantedAttachments(view);
+      const needed = desiredStateOfWorld(view);
       sources.noteUnneeded(view, needed);
       const actions = planAttachments(view, needed, (name) => sources.unneededFor_ms(name));
       for (const [node, names] of planNodeStatuses(view, actions)) {
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
         await tolerateGone(client.patch(Nodes, node, { type: "merge", body: { status: { volumesAttached } } }, { subresource: "status" }));
       }
-      for (const action of actions) await carryOut(action, view);
+      for (const action of actions) await execute(action, view);
       for (const wanted of overdue.find(view, needed)) {
         const { volume, driver, handle } = wanted;
-        tell(wanted, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
+        recordOnPods(wanted, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
       }
-      return sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach") ? LOOK_AGAIN : undefined;
+      return sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach") ? RESYNC : undefined;
     },
   });
 
-  async function carryOut(action: AttachAction, view: ClusterView): Promise<void> {
+  async function execute(action: AttachAction, view: ClusterView): Promise<void> {
     if (action.kind === "detach") return detach(client, sources, view, action.attachment);
     if (action.kind === "wait") return;
     const { wanted } = action;
     const { driver, node, volume } = wanted;
-    if (action.kind === "multi-attach") return tell(wanted, warning("FailedAttachVolume", action.message));
-    if (action.kind === "no-driver") return tell(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
+    if (action.kind === "multi-attach") return recordOnPods(wanted, warning("FailedAttachVolume", action.message));
+    if (action.kind === "no-driver") return recordOnPods(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
     sources.expectations.expectCreations(volume, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
       sources.expectations.creationObserved(volume);
@@ -63,24 +71,29 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   sources.attachments.subscribe({
     update(attachment, old) {
       const note = changeOf(attachment, old);
-      const wanted = note && wantedAttachments(sources.view()).get(attachment.metadata.name);
-      if (wanted) tell(wanted, note(wanted.volume));
+      const wanted = note && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
+      if (wanted) recordOnPods(wanted, note(wanted.volume));
     },
   });
 }
 
 /** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
-async function detach(client: ApiClient, sources: AttachmentSources, view: ClusterView, attachment: VolumeAttachment): Promise<void> {
-  const name = attachment.metadata.name!;
+async function detach(
+  client: ApiClient,
+  sources: AttachmentSources,
+  view: ClusterView,
+  attachment: Stored<VolumeAttachment>,
+): Promise<void> {
+  const name = attachment.metadata.name;
   const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
-  if (node && isHeld(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
+  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
   await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }
 
 const failed = (volume: string, why: string): Note =>
   warning("FailedAttachVolume", `AttachVolume.Attach failed for volume "${volume}" : ${why}`);
 
-/** Returns the event for pods that waited for an attachment, as a function of the volume's name, if the driver has reported news. */
+/** If the attachment's status has changed, returns the event for the waiting pods as a function of the volume's name. */
 function changeOf({ status }: VolumeAttachment, old: VolumeAttachment): ((volume: string) => Note) | undefined {
   const failure = status?.attachError?.message;
   if (status?.attached && !old.status?.attached) {

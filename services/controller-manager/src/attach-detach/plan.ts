@@ -16,21 +16,21 @@ import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
 import { claimsOf } from "../storage-protection/protection.ts";
 
 /** How long to wait for a node that isn't ready and still has an unneeded volume mounted, like upstream's maxWaitForUnmountDuration. */
-export const UNMOUNT_PATIENCE_MS = 6 * 60_000;
+export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
 
 export interface ClusterView {
   pods: readonly Pod[];
-  nodes: readonly Node[];
-  attachments: readonly VolumeAttachment[];
+  nodes: readonly Stored<Node>[];
+  attachments: readonly Stored<VolumeAttachment>[];
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
-  volume(name: string): PersistentVolume | undefined;
+  volume(name: string): Stored<PersistentVolume> | undefined;
   driver(name: string): CSIDriver | undefined;
   hasDriver(node: string, driver: string): boolean;
   /** Whether `attachments` has all that were created for this volume. */
   isCurrent(volume: string): boolean;
 }
 
-export interface Wanted {
+export interface VolumeToAttach {
   name: string;
   driver: string;
   handle: string;
@@ -40,13 +40,13 @@ export interface Wanted {
 }
 
 export type AttachAction =
-  | { kind: "attach"; wanted: Wanted; attachment: VolumeAttachment }
+  | { kind: "attach"; wanted: VolumeToAttach; attachment: VolumeAttachment }
   /** The volume is attached to another node, and its access mode allows only one. */
-  | { kind: "multi-attach"; wanted: Wanted; message: string }
-  | { kind: "no-driver"; wanted: Wanted }
+  | { kind: "multi-attach"; wanted: VolumeToAttach; message: string }
+  | { kind: "no-driver"; wanted: VolumeToAttach }
   /** The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed. */
   | { kind: "wait" }
-  | { kind: "detach"; attachment: VolumeAttachment };
+  | { kind: "detach"; attachment: Stored<VolumeAttachment> };
 
 /** Returns the name under which kubelets look for a VolumeAttachment. */
 const attachmentName = (handle: string, driver: string, node: string): string =>
@@ -54,9 +54,9 @@ const attachmentName = (handle: string, driver: string, node: string): string =>
     .update(handle + driver + node)
     .digest("hex")}`;
 
-/** Returns the attachments that the existing pods need, by name. */
-export function wantedAttachments(view: ClusterView): Map<string, Wanted> {
-  const wanted = new Map<string, Wanted>();
+/** Returns the desired state of the world: the attachments that the existing pods need, by name. */
+export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAttach> {
+  const wanted = new Map<string, VolumeToAttach>();
   for (const pod of view.pods) {
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
@@ -68,13 +68,13 @@ export function wantedAttachments(view: ClusterView): Map<string, Wanted> {
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
       const known = wanted.get(name);
       if (known) known.pods.push(pod);
-      else wanted.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name!, node, pods: [pod] });
+      else wanted.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
     }
   }
   return wanted;
 }
 
-/** A claim that merely has the name of a pod's ephemeral volume holds somebody else's data, unless the pod also asks for it by name. */
+/** A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod also references it by name. */
 function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name)) return true;
   return controllerOf(claim)?.uid === pod.metadata.uid;
@@ -86,36 +86,36 @@ function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
  */
 export function planAttachments(
   view: ClusterView,
-  wanted: ReadonlyMap<string, Wanted>,
+  wanted: ReadonlyMap<string, VolumeToAttach>,
   unneeded_ms: (name: string) => number,
 ): AttachAction[] {
   const actions: AttachAction[] = [];
   for (const attachment of view.attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
-    // Attachments that other programs have created have names without this prefix.
-    if (deletionTimestamp || wanted.has(name!) || !name?.startsWith("csi-")) continue;
-    if (!isHeld(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
+    // Attachments created by other controllers lack this prefix.
+    if (deletionTimestamp || wanted.has(name) || !name.startsWith("csi-")) continue;
+    if (!isMountedByNode(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
   }
-  const present = new Map(view.attachments.map((attachment) => [attachment.metadata.name!, attachment]));
-  for (const one of wanted.values()) {
-    if (present.has(one.name)) continue;
-    if (!view.isCurrent(one.volume)) {
+  const present = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
+  for (const desired of wanted.values()) {
+    if (present.has(desired.name)) continue;
+    if (!view.isCurrent(desired.volume)) {
       actions.push({ kind: "wait" });
       continue;
     }
-    const conflict = conflictOf(one, [...present.values()], view);
+    const conflict = conflictOf(desired, [...present.values()], view);
     if (conflict !== undefined) {
-      actions.push({ kind: "multi-attach", wanted: one, message: conflict });
+      actions.push({ kind: "multi-attach", wanted: desired, message: conflict });
       continue;
     }
-    if (!view.hasDriver(one.node, one.driver)) {
-      actions.push({ kind: "no-driver", wanted: one });
+    if (!view.hasDriver(desired.node, desired.driver)) {
+      actions.push({ kind: "no-driver", wanted: desired });
       continue;
     }
-    const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = one;
+    const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = desired;
     const attachment: VolumeAttachment = { metadata: { name }, spec: { attacher, nodeName, source: { persistentVolumeName } } };
     present.set(name, attachment);
-    actions.push({ kind: "attach", wanted: one, attachment });
+    actions.push({ kind: "attach", wanted: desired, attachment });
   }
   return actions;
 }
@@ -125,37 +125,37 @@ export function planAttachments(
  * out, because upstream's kubelets only mount what the node's status lists.
  */
 export function planNodeStatuses(view: ClusterView, actions: readonly AttachAction[]): Map<string, string[]> {
-  const leaving = new Set(actions.flatMap((action) => (action.kind === "detach" ? [action.attachment] : [])));
-  const attached = new Map<string, string[]>(view.nodes.map(({ metadata }) => [metadata.name!, []]));
+  const detaching = new Set(actions.flatMap((action) => (action.kind === "detach" ? [action.attachment] : [])));
+  const attached = new Map<string, string[]>(view.nodes.map(({ metadata }) => [metadata.name, []]));
   for (const attachment of view.attachments) {
     const { metadata, spec, status } = attachment;
     const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-    if (!csi || !status?.attached || metadata.deletionTimestamp || leaving.has(attachment)) continue;
+    if (!csi || !status?.attached || metadata.deletionTimestamp || detaching.has(attachment)) continue;
     attached.get(spec.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
   }
   for (const { metadata, status } of view.nodes) {
-    const names = attached.get(metadata.name!)!.sort();
-    const told = (status?.volumesAttached ?? []).map(({ name }) => name);
-    if (jsonEqual(names, told)) attached.delete(metadata.name!);
+    const names = attached.get(metadata.name)!.sort();
+    const reported = (status?.volumesAttached ?? []).map(({ name }) => name);
+    if (jsonEqual(names, reported)) attached.delete(metadata.name);
   }
   return attached;
 }
 
 /**
- * Whether the volume has to stay because the node's status says that it is still mounted there. The taint "out-of-service"
- * promises that the machine is off, so nothing can write to the volume any more (KEP-2268). A node that is ready gets all
- * the time it needs, because it may still be writing.
+ * Whether the volume must stay attached because the node's status reports it as in use. The out-of-service taint asserts that the node is
+ * powered off, so nothing can write to the volume any more (KEP-2268). A ready node is never force-detached, because it may still be
+ * writing.
  */
-export function isHeld({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
+export function isMountedByNode({ spec }: VolumeAttachment, view: ClusterView, unneeded_ms: number): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
   if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) return false;
   if (hasOutOfServiceTaint(node)) return false;
-  return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < UNMOUNT_PATIENCE_MS;
+  return isConditionTrue(node.status.conditions, "Ready") || unneeded_ms < MAX_WAIT_FOR_UNMOUNT_MS;
 }
 
 /** @param attachments those that exist, and those that are about to be created */
-function conflictOf({ volume, node, pods }: Wanted, attachments: VolumeAttachment[], view: ClusterView): string | undefined {
+function conflictOf({ volume, node, pods }: VolumeToAttach, attachments: VolumeAttachment[], view: ClusterView): string | undefined {
   const modes = view.volume(volume)?.spec?.accessModes ?? [];
   if (modes.some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany")) return undefined;
   const elsewhere = attachments.find(

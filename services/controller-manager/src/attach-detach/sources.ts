@@ -16,15 +16,15 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
-import { Expectations } from "@flotilla/controller";
+import { ControllerExpectations } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
-import type { ClusterView, Wanted } from "./plan.ts";
+import type { ClusterView, VolumeToAttach } from "./plan.ts";
 
 /** What the controller reads: everything that decides which volumes are needed on which nodes. */
 export class AttachmentSources {
   readonly attachments: Informer<VolumeAttachment>;
   /** The attachments that were created and aren't in the cache yet. The key is the name of their volume. */
-  readonly expectations: Expectations;
+  readonly expectations: ControllerExpectations;
   private readonly pods: Informer<Pod>;
   private readonly nodes: Informer<Node>;
   private readonly claims: Informer<PersistentVolumeClaim>;
@@ -44,7 +44,7 @@ export class AttachmentSources {
     this.volumes = informers.informer(PersistentVolumes);
     this.drivers = informers.informer(CSIDrivers);
     this.csiNodes = informers.informer(CSINodes);
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     this.attachments.subscribe({
       add: ({ spec }) => this.expectations.creationObserved(spec?.source?.persistentVolumeName ?? ""),
       delete: ({ metadata }) => this.unneeded.delete(metadata.name),
@@ -71,15 +71,15 @@ export class AttachmentSources {
 
   /** Whether there is anything to attach or detach. Most clusters have no such volumes, and needn't search through all pods. */
   isUsed({ attachments, nodes }: ClusterView): boolean {
-    const isTold = nodes.some(({ status }) => status?.volumesAttached?.length);
-    return attachments.length > 0 || isTold || this.volumes.lister.list().some(({ spec }) => spec?.csi);
+    const hasAttachedVolumes = nodes.some(({ status }) => status?.volumesAttached?.length);
+    return attachments.length > 0 || hasAttachedVolumes || this.volumes.lister.list().some(({ spec }) => spec?.csi);
   }
 
   /** Remembers which attachments no pod needs. */
-  noteUnneeded({ attachments }: ClusterView, needed: ReadonlyMap<string, Wanted>): void {
+  noteUnneeded({ attachments }: ClusterView, needed: ReadonlyMap<string, VolumeToAttach>): void {
     for (const { metadata } of attachments) {
-      if (needed.has(metadata.name!)) this.unneeded.delete(metadata.name!);
-      else if (!this.unneeded.has(metadata.name!)) this.unneeded.set(metadata.name!, this.clock.monotonic());
+      if (needed.has(metadata.name)) this.unneeded.delete(metadata.name);
+      else if (!this.unneeded.has(metadata.name)) this.unneeded.set(metadata.name, this.clock.monotonic());
     }
   }
 

@@ -3,7 +3,7 @@ import type { ParsedCsr } from "@flotilla/pki";
 
 import { CLIENT_SIGNER, SIGNER_RULES } from "./signer-rules.ts";
 
-/** A request is approved with this message if its sender may create this subresource of requests. */
+/** A CSR is approved with this message if its requester may create this subresource of certificatesigningrequests. */
 export interface Permission {
   subresource: string;
   message: string;
@@ -19,8 +19,8 @@ const ANY_NODE: Permission = {
 };
 
 /**
- * Returns the permissions of which the sender needs one. There are none unless the request is for a kubelet's client certificate.
- * Serving certificates are left to an administrator: a node reports its addresses itself, so it could claim those of any server.
+ * Returns the permissions of which the requester needs one. There are none unless the CSR is for a kubelet's client certificate. Serving
+ * certificates are left to an administrator: a node reports its addresses itself, so it could claim those of any server.
  */
 export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCsr): Permission[] {
   const { signerName, usages = [], username } = request.spec;
@@ -28,7 +28,7 @@ export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCs
   return username === csr.subject.commonName ? [OWN_NODE, ANY_NODE] : [ANY_NODE];
 }
 
-/** Returns the question whether the sender of a request has a permission. */
+/** Builds the SubjectAccessReview that checks whether the requester has a permission. */
 export function reviewOf(request: CertificateSigningRequest, { subresource }: Permission): SubjectAccessReview {
   const { username: user, uid, groups, extra } = request.spec;
   const target = { group: "certificates.k8s.io", version: "*", resource: "certificatesigningrequests", subresource };

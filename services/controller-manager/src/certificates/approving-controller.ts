@@ -5,10 +5,10 @@ import { type ParsedCsr, parseCsr } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { hasCondition, permissionsFor, reviewOf } from "./approve.ts";
 
-const SHORTEST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 60_000;
+const BACKOFF_MS_MIN = 1_000;
+const BACKOFF_MS_MAX = 60_000;
 
-/** Approves the requests of kubelets that join the cluster or renew their client certificate, if the API server says that they may. */
+/** Approves the CSRs of kubelets that join the cluster or rotate their client certificate, if a SubjectAccessReview allows it. */
 export function startCsrApprovingController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers, log } = context;
   const requests = informers.informer(CertificateSigningRequests);
@@ -25,17 +25,19 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         await client.update(CertificateSigningRequests, approved(request, permission.message, clock.now()), { subresource: "approval" });
         return;
       }
-      log.debug("the sender of a certificate request lacks the permission for an automatic approval", { request: name });
-      return { requeueAfter_ms: pause_ms(request, clock.now()) };
+      log.debug("CSR not auto-approved: the SubjectAccessReview was denied", { request: name });
+      return { requeueAfter_ms: backoff_ms(request, clock.now()) };
     },
   });
   controller.watch(requests, ownKey);
 }
 
-/** No event tells when the sender gets the permission, so the question is repeated. The older the request is, the less often. */
-function pause_ms({ metadata }: Stored<CertificateSigningRequest>, now_ms: number): number {
+/**
+ * No event signals that the requester has gained the permission, so the review is retried, with a backoff that grows with the CSR's age.
+ */
+function backoff_ms({ metadata }: Stored<CertificateSigningRequest>, now_ms: number): number {
   const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
-  return Math.min(Math.max(age_ms, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS);
+  return Math.min(Math.max(age_ms, BACKOFF_MS_MIN), BACKOFF_MS_MAX);
 }
 
 function approved(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest {

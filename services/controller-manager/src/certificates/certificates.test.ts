@@ -31,8 +31,8 @@ interface Case {
 const BINDINGS = [`${JOINING.groups[0]} nodeclient`, "system:nodes selfnodeclient"];
 
 function start(one: Case, bindings: readonly string[]) {
-  const authority = createCa("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
-  const clusterSigning = { certPem: authority.cert, keyPem: authority.key, duration_ms: 86_400_000 };
+  const ca = createCa("ca", { now_ms: Date.UTC(2025, 0, 1), random: seededRandom(3) });
+  const clusterSigning = { certPem: ca.cert, keyPem: ca.key, duration_ms: 86_400_000 };
   const c = startControllers([startCsrApprovingController, startCsrSigningController], { clusterSigning });
   const reviews: SubjectAccessReview["spec"][] = [];
   c.api.react("create", "subjectaccessreviews", ({ body }: { body?: SubjectAccessReview }) => {
@@ -47,7 +47,7 @@ function start(one: Case, bindings: readonly string[]) {
   const condition = { type: "Approved", status: "True", reason: "KubectlApprove", lastUpdateTime: time, lastTransitionTime: time };
   const conditions = one.approved ? [condition] : [];
   c.api.seed(CertificateSigningRequests, { metadata: { name: "r" }, spec, status: { conditions } } as CertificateSigningRequest);
-  return { ...c, authority, reviews, status: () => c.api.all(CertificateSigningRequests)[0]!.status };
+  return { ...c, authority: ca, reviews, status: () => c.api.all(CertificateSigningRequests)[0]!.status };
 }
 
 async function outcome(one: Case, bindings = BINDINGS): Promise<string> {
@@ -94,7 +94,7 @@ test("permissions decide about an approval, and not the names of users and group
   assert.equal(await outcome(asks(NODE), ["system:nodes nodeclient"]), SIGNED);
 });
 
-test("a request is approved when its sender gets the permission later, and is reviewed rarely until then", async () => {
+test("a request is approved when its requester gets the permission later, and is retried with backoff until then", async () => {
   const bindings: string[] = [];
   const identity = { uid: "7", groups: NODE.groups, extra: { origin: ["rack 1"] } };
   const c = start({ signerName: CLIENT_SIGNER, usages: CLIENT, who: { ...NODE, ...identity } }, bindings);
@@ -141,15 +141,15 @@ test("a certificate has only the key usages that its request asks for", async ()
     [["key encipherment", "digital signature"], "05a0"],
     [[], undefined],
   ];
-  for (const [asked, expected] of cases) {
+  for (const [requested, expected] of cases) {
     const c = start(
-      { signerName: "kubernetes.io/kube-apiserver-client", usages: [...asked, "client auth"], who: NODE, approved: true },
+      { signerName: "kubernetes.io/kube-apiserver-client", usages: [...requested, "client auth"], who: NODE, approved: true },
       [],
     );
     await c.run(3_000);
     c.stop.abort();
     const hex = new X509Certificate(Buffer.from(c.status()!.certificate!, "base64")).raw.toString("hex");
     // Node doesn't show this extension. Its last two bytes are the number of unused bits, and the bits.
-    assert.equal(/0603551d0f0101ff04040302(.{4})/.exec(hex)?.[1], expected, asked.join());
+    assert.equal(/0603551d0f0101ff04040302(.{4})/.exec(hex)?.[1], expected, requested.join());
   }
 });

@@ -8,7 +8,7 @@ import { startCsrCleaner } from "./cleaner.ts";
 
 const HOUR_MS = 3600_000;
 
-test("answered requests are deleted after an hour, others after a day, and those with an expired certificate at once", async () => {
+test("issued and denied requests are deleted after an hour, others after a day, and those with an expired certificate immediately", async () => {
   const c = startControllers([]);
   const now_ms = c.clock.now();
   const time = rfc3339(now_ms);

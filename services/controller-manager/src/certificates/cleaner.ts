@@ -7,7 +7,7 @@ const HOUR_MS = 3600_000;
 const DAY_MS = 24 * HOUR_MS;
 const KEY = "all";
 
-/** Once an hour, deletes the certificate requests that nobody needs any more. The times are upstream's. */
+/** Once an hour, deletes CSRs that are no longer needed. The retention periods are upstream's. */
 export function startCsrCleaner(context: Needs<"client" | "informers">): void {
   const { client, clock, informers } = context;
   const requests = informers.informer(CertificateSigningRequests);
@@ -23,7 +23,7 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
   cleaner.queue.add(KEY);
 }
 
-/** The requester has an hour to fetch the answer. An approver or a signer has a day to give it. */
+/** The requester has an hour to fetch the result. An approver or a signer has a day to act. */
 function isObsolete({ metadata, status }: CertificateSigningRequest, now_ms: number): boolean {
   const { conditions = [], certificate } = status ?? {};
   const isOlder = (time: string | undefined, age_ms: number) => time !== undefined && now_ms - Date.parse(time) > age_ms;

@@ -12,14 +12,14 @@ const USAGE_NAMES: Record<string, Usage> = { "client auth": "client", "server au
 const KEY_USAGES: readonly KeyUsage[] = ["digital signature", "key encipherment"];
 const SYSTEM_MASTERS = "system:masters";
 /** The shortest duration that the API accepts. */
-const SHORTEST_MS = 600_000;
+const DURATION_MS_MIN = 600_000;
 
 /** Signs approved certificate requests with the cluster's CA. */
 export function startCsrSigningController(context: Needs<"client" | "informers", "clusterSigning">): void {
   const { client, clock, config, informers, random } = context;
   const signing = config.clusterSigning;
   if (!signing) return;
-  const authority = { cert: signing.certPem, key: signing.keyPem };
+  const ca = { cert: signing.certPem, key: signing.keyPem };
   const requests = informers.informer(CertificateSigningRequests);
 
   const controller = startReconciler(context, [requests], {
@@ -38,9 +38,9 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
   });
 
   function sign(request: CertificateSigningRequest): string {
-    const asked = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
-    const validity_ms = Math.max(SHORTEST_MS, Math.min(asked, signing!.duration_ms));
-    const pem = signCsr(authority, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
+    const requested = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+    const validity_ms = Math.max(DURATION_MS_MIN, Math.min(requested, signing!.duration_ms));
+    const pem = signCsr(ca, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
     return Buffer.from(pem).toString("base64");
   }
 
@@ -52,8 +52,8 @@ const groupProblem = ({ subject }: ParsedCsr): string | undefined =>
   subject.organizations.includes(SYSTEM_MASTERS) ? `organization ${SYSTEM_MASTERS} is not permitted` : undefined;
 
 function usagesOf(request: CertificateSigningRequest): { usages: Usage[]; keyUsages: KeyUsage[] } {
-  const asked = request.spec?.usages ?? [];
-  return { usages: asked.flatMap((name) => USAGE_NAMES[name] ?? []), keyUsages: KEY_USAGES.filter((name) => asked.includes(name)) };
+  const requested = request.spec?.usages ?? [];
+  return { usages: requested.flatMap((name) => USAGE_NAMES[name] ?? []), keyUsages: KEY_USAGES.filter((name) => requested.includes(name)) };
 }
 
 function failed(request: CertificateSigningRequest, message: string, now_ms: number): CertificateSigningRequest["status"] {

@@ -1,15 +1,15 @@
 import { type CronJob, CronJobs, controllerOf, isAlreadyExists, isNotFound, type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
-import { isNamespaceTerminating, type OwnWrites, semanticEqual } from "@flotilla/controller";
+import { isNamespaceTerminating, type MutationCache, semanticEqual } from "@flotilla/controller";
 import { type CronJobStatus, started } from "./plan.ts";
 
 /** Creates and deletes the Jobs of CronJobs, and writes the CronJobs' status. */
 export class CronJobActions {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
-  private readonly own: OwnWrites<CronJob>;
+  private readonly own: MutationCache<CronJob>;
 
-  constructor(client: ApiClient, recorder: EventRecorder, own: OwnWrites<CronJob>) {
+  constructor(client: ApiClient, recorder: EventRecorder, own: MutationCache<CronJob>) {
     this.client = client;
     this.recorder = recorder;
     this.own = own;
@@ -21,20 +21,20 @@ export class CronJobActions {
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
     const status = replace ? kept : (cronJob.status ?? {});
-    let made: Job;
+    let created: Job;
     try {
-      made = await this.client.create(Jobs, wanted);
+      created = await this.client.create(Jobs, wanted);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
       if (isAlreadyExists(error)) return this.adopt(cronJob, status, wanted, due_ms);
       this.recorder.event(cronJob, "Warning", "FailedCreate", `Error creating job: ${(error as Error).message}`);
       throw error;
     }
-    this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${made.metadata.name}`);
-    await this.write(cronJob, started(status, made, due_ms));
+    this.recorder.event(cronJob, "Normal", "SuccessfulCreate", `Created job ${created.metadata.name}`);
+    await this.write(cronJob, started(status, created, due_ms));
   }
 
-  /** Deletes old Jobs. A failure must not prevent the next start, so it is only reported. The next reconciliation tries again. */
+  /** Deletes old Jobs. A failure must not prevent the next run, so it is only reported. The next reconciliation retries. */
   async cleanUp(cronJob: CronJob, jobs: Job[]): Promise<void> {
     // `remove` has recorded the error as an event.
     for (const { metadata } of jobs) await this.remove(cronJob, metadata).catch(() => {});

@@ -1,6 +1,6 @@
 import { CronJobs } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { controllerKey, OwnWrites, ownKey } from "@flotilla/controller";
+import { controllerKey, MutationCache, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/notes.ts";
 import { CronJobActions } from "./actions.ts";
@@ -9,7 +9,7 @@ import { scheduleOf } from "./schedule.ts";
 import { CronJobSources } from "./sources.ts";
 
 /** Delay after the full minute. It prevents a missed start if the clock is set back slightly. */
-const LATE_MS = 100;
+const NEXT_SCHEDULE_DELTA_MS = 100;
 
 /** Creates Jobs for each CronJob according to its schedule, and deletes old ones. */
 export function startCronJobController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
@@ -17,7 +17,7 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
   const recorder = context.recorder("cronjob-controller");
   const sources = new CronJobSources(context);
   const { cronJobs, jobs } = sources;
-  const own = new OwnWrites(cronJobs);
+  const own = new MutationCache(cronJobs);
   const actions = new CronJobActions(client, recorder, own);
 
   const controller = startReconciler(context, [cronJobs, jobs], {
@@ -43,7 +43,7 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       if (plan.due_ms !== undefined) {
         await actions.start(cronJob, jobOf(cronJob, parsed.schedule, plan.due_ms), plan.due_ms, plan.replace);
       }
-      return plan.next_ms === undefined ? undefined : { requeueAfter_ms: plan.next_ms + LATE_MS - clock.now() };
+      return plan.next_ms === undefined ? undefined : { requeueAfter_ms: plan.next_ms + NEXT_SCHEDULE_DELTA_MS - clock.now() };
     },
   });
 

@@ -9,10 +9,10 @@ import { startCronJobController } from "./controller.ts";
 const MINUTE_MS = 60_000;
 
 /**
- * Simulates random events in the life of a CronJob: Jobs that end or vanish, suspension, an API server that refuses calls or ends
- * watches, and a second manager.
- * - Always: no minute has two Jobs, and with Forbid and Replace no two Jobs run at the same time.
- * - At the end, without further disturbance: one start each minute, and a status that lists exactly the running Jobs.
+ * Simulates random events for a CronJob: Jobs that finish or are deleted, suspension, an API server that rejects calls or closes watches,
+ * and a second manager.
+ * - Safety: no minute has two Jobs, and with Forbid and Replace no two Jobs run at the same time.
+ * - Liveness, once faults stop: one run each minute, and a status that lists exactly the running Jobs.
  */
 function world(random: Random) {
   const c = startControllers([startCronJobController]);
@@ -22,18 +22,18 @@ function world(random: Random) {
   const jobTemplate = { spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } } } };
   const spec = { schedule: "* * * * *", concurrencyPolicy, ...limits, jobTemplate };
   c.api.seed(CronJobs, { metadata: { name: "tick", namespace: "default" }, spec } as CronJob);
-  const made: string[] = [];
-  c.api.react("create", "jobs", ({ name }) => void made.push(name!));
+  const created: string[] = [];
+  c.api.react("create", "jobs", ({ name }) => void created.push(name!));
   const tick = () => c.api.all(CronJobs)[0]!;
   const running = () => c.api.all(Jobs).filter((job) => !job.status?.conditions && !job.metadata.deletionTimestamp);
   const refusals: (() => void)[] = [];
-  const end = async (type: "Complete" | "Failed") => {
+  const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
     if (job) await c.api.updateStatus(Jobs, { ...job, status: endedStatus(type, c.clock.now()) });
   };
   const steps: Record<string, () => unknown> = {
-    complete: () => end("Complete"),
-    fail: () => end("Failed"),
+    complete: () => condition("Complete"),
+    fail: () => condition("Failed"),
     delete: async () => {
       const [job] = running();
       if (job) await c.api.delete(Jobs, job.metadata.name!, { namespace: "default", propagationPolicy: "Background" });
@@ -69,11 +69,11 @@ function world(random: Random) {
     await c.run(pick(1_000, 20_000));
   };
   const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, concurrencyPolicy, limits, made, tick, running, end, suspend, step, calm };
+  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, calm };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
-  test(`a cron job starts once a minute despite disturbances, seed ${seed}`, async () => {
+  test(`a cron job runs once a minute despite faults, seed ${seed}`, async () => {
     const w = world(seededRandom(seed));
     for (let i = 0; i < 30; i++) {
       await w.step();

@@ -79,7 +79,7 @@ for (const [policy, jobs, active] of [
   });
 }
 
-test("a suspended cron job starts nothing, and after that only the latest missed start is made up for", async () => {
+test("a suspended cron job starts nothing, and on resume only the latest missed schedule runs", async () => {
   const w = await world({ suspend: true });
   await w.run(130 * MINUTE_MS);
   assert.equal(w.running().length, 0);
@@ -97,7 +97,7 @@ test("a start that is late by more than its deadline is skipped", async () => {
   w.stop.abort();
 });
 
-test("a new schedule doesn't make up for earlier times", async () => {
+test("a new schedule doesn't catch up on earlier times", async () => {
   const w = await world({ schedule: "@yearly" });
   await w.run(90 * MINUTE_MS);
   await w.edit({ schedule: "0 * * * *" });

@@ -7,34 +7,34 @@ import type { Note } from "../shared/notes.ts";
 export type CronJobStatus = NonNullable<CronJob["status"]>;
 
 const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-const END_TYPES = ["Complete", "Failed"] as const;
-export const endOf = ({ status }: Job): "Complete" | "Failed" | undefined =>
-  END_TYPES.find((type) => findCondition(status?.conditions, type)?.status === "True");
+const FINISHED_CONDITIONS = ["Complete", "Failed"] as const;
+export const finishedCondition = ({ status }: Job): "Complete" | "Failed" | undefined =>
+  FINISHED_CONDITIONS.find((type) => findCondition(status?.conditions, type)?.status === "True");
 
 /**
- * Updates the status according to the Jobs: which are running, which have ended, and which no longer exist.
+ * Updates the status according to the Jobs: which are running, which have finished, and which no longer exist.
  * @param missing uids of Jobs that the server doesn't know
  */
 export function reviewJobs(cronJob: CronJob, jobs: Stored<Job>[], missing: ReadonlySet<string>): { status: CronJobStatus; notes: Note[] } {
   const notes: Note[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
-  const ended = new Map<string, "Complete" | "Failed">();
+  const finished = new Map<string, "Complete" | "Failed">();
   for (const job of jobs) {
     const { name, uid } = job.metadata;
-    const end = endOf(job);
-    if (end) ended.set(uid, end);
-    if (end && listed.has(uid))
-      notes.push({ type: "Normal", reason: "SawCompletedJob", message: `Saw completed job: ${name}, condition: ${end}` });
-    if (!end && !listed.has(uid)) {
+    const condition = finishedCondition(job);
+    if (condition) finished.set(uid, condition);
+    if (condition && listed.has(uid))
+      notes.push({ type: "Normal", reason: "SawCompletedJob", message: `Saw completed job: ${name}, condition: ${condition}` });
+    if (!condition && !listed.has(uid)) {
       notes.push({ type: "Warning", reason: "UnexpectedJob", message: `Saw a job that the controller did not create or forgot: ${name}` });
     }
   }
   const active = (before.active ?? []).filter(({ uid, name }) => {
     if (missing.has(uid!)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
-    return !missing.has(uid!) && !ended.has(uid!);
+    return !missing.has(uid!) && !finished.has(uid!);
   });
-  const successes = jobs.filter((job) => ended.get(job.metadata.uid) === "Complete").map(({ status }) => status!.completionTime!);
+  const successes = jobs.filter((job) => finished.get(job.metadata.uid) === "Complete").map(({ status }) => status!.completionTime!);
   const lastSuccessfulTime = [before.lastSuccessfulTime, ...successes]
     .filter((time) => time !== undefined)
     .sort()
@@ -53,8 +53,8 @@ export interface StartPlan {
 }
 
 /**
- * Decides whether a start is due. If several starts were missed, only the latest one is made up for, and none from before
- * `since_ms`, when the schedule last changed.
+ * Decides whether a run is due. If several schedules were missed, only the latest one runs, and none from before `since_ms`, when the
+ * schedule last changed.
  */
 export function planStart(
   cronJob: Stored<CronJob>,
@@ -74,9 +74,9 @@ export function planStart(
   const warn = (reason: string, message: string) => plan.notes.push({ type: "Warning", reason, message });
   if (tooMany) warn("TooManyMissedTimes", "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
   const name = jobName(cronJob, due_ms);
-  const isMade = (status.active ?? []).some((each) => each.name === name);
+  const isCreated = (status.active ?? []).some((each) => each.name === name);
   const isRunning = (status.active ?? []).length > 0;
-  if (isMade) return plan;
+  if (isCreated) return plan;
   if (isRunning && concurrencyPolicy === "Forbid") {
     const message = "Not starting job because prior execution is running and concurrency policy is Forbid";
     plan.notes.push({ type: "Normal", reason: "JobAlreadyActive", message });
@@ -113,8 +113,8 @@ export function started(status: CronJobStatus, job: Job, due_ms: number): CronJo
 /** Returns the finished Jobs beyond the two history limits, oldest first. */
 export function planCleanup({ spec }: CronJob, jobs: Job[]): Job[] {
   const startOf = ({ status, metadata }: Job) => `${status?.startTime ?? "~"} ${metadata.name}`;
-  const surplus = (end: "Complete" | "Failed", limit: number | undefined) => {
-    const finished = jobs.filter((job) => endOf(job) === end && !job.metadata.deletionTimestamp);
+  const surplus = (condition: "Complete" | "Failed", limit: number | undefined) => {
+    const finished = jobs.filter((job) => finishedCondition(job) === condition && !job.metadata.deletionTimestamp);
     finished.sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
     return limit === undefined ? [] : finished.slice(0, Math.max(0, finished.length - limit));
   };

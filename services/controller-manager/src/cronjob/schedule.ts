@@ -2,7 +2,7 @@ import type { CronJob } from "@flotilla/api";
 import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import { type Note, warning } from "../shared/notes.ts";
 
-/** Parses the schedule of a CronJob. If it is invalid, the notes say why, and there is none. */
+/** Parses the schedule of a CronJob. If it is invalid, there is no schedule, and the returned events say why. */
 export function scheduleOf(cronJob: CronJob): { schedule?: Schedule; notes: Note[] } {
   const { schedule, timeZone } = cronJob.spec;
   const notes: Note[] = [];

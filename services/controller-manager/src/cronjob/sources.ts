@@ -32,8 +32,8 @@ export class CronJobSources {
   }
 
   /**
-   * Returns the uids of active Jobs that no longer exist. If a Job is not in the cache, the server is asked, since the cache may
-   * be behind.
+   * Returns the uids of active Jobs that no longer exist. A Job that is not in the cache is read from the API server, since the cache may
+   * be stale.
    */
   async missingOf({ status, metadata: { namespace } }: CronJob, children: Job[]): Promise<Set<string>> {
     const missing = new Set<string>();

@@ -7,9 +7,9 @@ import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { PodControl } from "../shared/pod-control.ts";
-import { createHistoryKeeper } from "./history-keeper.ts";
+import { FailedPodsBackoff } from "./failed-pods-backoff.ts";
+import { createHistoryControl } from "./history-control.ts";
 import { type DaemonSetPlan, planDaemonSet } from "./plan.ts";
-import { Replacements } from "./replacements.ts";
 import { daemonPod, targetNode } from "./template.ts";
 
 /** Keeps one pod of each DaemonSet on each matching node. */
@@ -20,9 +20,9 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
   const nodes = informers.informer(Nodes);
   const pods = informers.informer(Pods, { indexers: controllerIndex });
   const podControl = new PodControl({ client, clock, recorder }, DaemonSets, pods);
-  const replacements = new Replacements(clock, context.random);
+  const replacements = new FailedPodsBackoff(clock, context.random);
 
-  const history = createHistoryKeeper(context);
+  const history = createHistoryControl(context);
 
   const controller = startReconciler(context, [sets, nodes, pods, history.revisions], {
     name: "daemonset",
@@ -36,9 +36,9 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
       }
       const isCurrent = podControl.isCurrent(key);
       const owned = await claim(context, DaemonSets, set, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
-      const { hash, alike } = await history.keep(set, owned);
+      const { hash, alike } = await history.sync(set, owned);
       const plan = planDaemonSet({ set, hash, alike, nodes: nodes.lister.list(), pods: owned, now_ms: clock.now() });
-      const { error, wait_ms } = isCurrent ? await carryOut(key, set, hash, plan) : {};
+      const { error, wait_ms } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
       if (!semanticEqual(plan.status, set.status)) await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
       const available_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
@@ -47,27 +47,27 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
     },
   });
 
-  async function carryOut(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; wait_ms?: number }> {
+  async function syncNodes(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; wait_ms?: number }> {
     const due = replacements.due(set, plan.failed);
     record(recorder, set, [...plan.succeeded.map(successNote), ...due.pods.map(replacementNote)]);
     const { error } = await podControl.remove(key, set, [...plan.delete, ...plan.succeeded, ...due.pods]);
     if (error) return { error, wait_ms: due.wait_ms };
-    const made = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
-    return { error: made.error, wait_ms: due.wait_ms };
+    const created = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
+    return { error: created.error, wait_ms: due.wait_ms };
   }
 
   controller.watch(sets, ownKey);
-  // The revision of the current template is created again if somebody deletes it.
+  // The revision of the current template is recreated if it is deleted.
   controller.watch(history.revisions, controllerKey(DaemonSets), { on: ["delete"] });
   controller.watch(nodes, () => sets.lister.list().map(({ metadata }) => objectKey(metadata)), {
-    changed: (node, old) => looks(node) !== looks(old),
+    changed: (node, old) => schedulingFields(node) !== schedulingFields(old),
   });
   const adopts = (set: DaemonSet, pod: Pod) => matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(DaemonSets, sets.lister, adopts));
 }
 
 /** Returns the fields of a node that decide whether a daemon pod runs there. Heartbeats don't change them. */
-function looks(node: Node): string {
+function schedulingFields(node: Node): string {
   return JSON.stringify([node.metadata.labels, node.spec?.taints, node.spec?.unschedulable]);
 }
 

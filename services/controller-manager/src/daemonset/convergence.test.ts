@@ -8,10 +8,10 @@ import { startDaemonSetController } from "./controller.ts";
 import { targetNode } from "./template.ts";
 
 /**
- * Simulates random events in the life of a DaemonSet: new images (some bad), nodes that are added, removed and tainted, pods that
- * fail or are deleted, an API server that refuses calls or ends watches, and for a while a second manager.
- * - Always: no node has more than one pod, or two with maxSurge.
- * - At the end, without further disturbance: one good pod on each node.
+ * Simulates random events for a DaemonSet: new images (some bad), nodes that are added, removed and tainted, pods that fail or are deleted,
+ * an API server that rejects calls or closes watches, and for a while a second manager.
+ * - Safety: no node has more than one pod, or two with maxSurge.
+ * - Liveness, once faults stop: one healthy pod on each node.
  */
 function world(random: Random) {
   const c = startControllers([startDaemonSetController]);

@@ -194,7 +194,7 @@ for (const [name, over] of Object.entries({ maxUnavailable: {}, maxSurge: SURGE 
   });
 }
 
-test("a new template doesn't wait for the back-off of a pod that failed with the old one", async () => {
+test("a new template doesn't wait for the backoff of a pod that failed with the old one", async () => {
   const c = await running(["n1"]);
   await c.end("n1", "Failed");
   await c.end("n1", "Failed");
@@ -226,7 +226,7 @@ test("a pod that has succeeded is replaced without a delay or a warning", async 
   c.stop.abort();
 });
 
-test("a deleted pod is replaced as soon as it has ended, even if a finalizer holds it", async () => {
+test("a deleted pod is replaced as soon as it is terminal, even if a finalizer holds it", async () => {
   const c = await running(["n1"]);
   await c.linger("n1");
   assert.equal(c.where(), "n1:a");
@@ -235,7 +235,7 @@ test("a deleted pod is replaced as soon as it has ended, even if a finalizer hol
   c.stop.abort();
 });
 
-test("with maxSurge a deleted pod is replaced while it is still stopping", async () => {
+test("with maxSurge a deleted pod is replaced while it is still terminating", async () => {
   const c = await running(["n1"], SURGE);
   await c.linger("n1");
   assert.equal(c.where(), "n1:a n1:a");
@@ -256,7 +256,7 @@ test("of two pods for one node, the one that has been scheduled stays", async ()
   c.stop.abort();
 });
 
-test("a daemon pod tolerates an unreachable node for ever, whatever its template says", () => {
+test("a daemon pod tolerates an unreachable node forever, regardless of its template", () => {
   const daemons = set("a");
   const toleration = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" } as const;
   daemons.spec!.template.spec!.tolerations = [{ ...toleration, tolerationSeconds: 30 }];
@@ -267,7 +267,7 @@ test("a daemon pod tolerates an unreachable node for ever, whatever its template
   );
 });
 
-test("the name of its node takes the place of a daemon pod's required node affinity", () => {
+test("a daemon pod's required node affinity is replaced with its node's name", () => {
   const daemons = set("a");
   const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator: "Exists" as const }] }];
   daemons.spec!.template.spec!.affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };

@@ -1,6 +1,6 @@
 import { type DaemonSet, isPodAvailable, isPodReady, isPodTerminal, type Node, type Pod, type Stored, scaledValue } from "@flotilla/api";
 import { omitEmpty } from "@flotilla/controller";
-import { fitNode } from "./fit.ts";
+import { nodeShouldRunDaemonPod } from "./fit.ts";
 import { hashLabelOf } from "./history.ts";
 import { targetNode } from "./template.ts";
 
@@ -20,21 +20,21 @@ export interface DaemonSetPlan {
   /** Names of the nodes that need a new pod. */
   create: string[];
   delete: Stored<Pod>[];
-  /** Pods that have ended by themselves. They are deleted, too, the failed ones with a back-off for each node. */
+  /** Pods in a terminal phase. They are deleted too, the failed ones with a per-node backoff. */
   succeeded: Stored<Pod>[];
   failed: Stored<Pod>[];
   status: NonNullable<DaemonSet["status"]>;
 }
 
 /** A node that needs a pod or may keep the one that it has. */
-interface Place {
+interface NodePods {
   node: string;
   pods: Stored<Pod>[];
   shouldRun: boolean;
 }
 
 /** The pods of the current and of an old template on one node. */
-interface Pair extends Omit<Place, "pods"> {
+interface UpdatePair extends Omit<NodePods, "pods"> {
   fresh?: Stored<Pod>;
   stale?: Stored<Pod>;
 }
@@ -46,33 +46,33 @@ const byRank = (a: Pod, b: Pod): number => (rank(a) < rank(b) ? -1 : 1);
 /** Decides which pods of a DaemonSet to create and delete. */
 export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const { set, nodes } = view;
-  // A deleted pod that has ended uses nothing on its node any more, although a finalizer may hold it for long.
+  // A deleted pod in a terminal phase no longer uses its node, although a finalizer may hold it for long.
   const present = view.pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
   const onNode = Map.groupBy(present.sort(byRank), (pod) => targetNode(pod) ?? "");
   const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], succeeded: [], failed: [] };
-  const places: Place[] = [];
+  const nodePods: NodePods[] = [];
   let misscheduled = 0;
   for (const node of nodes) {
     const name = node.metadata.name!;
     const pods = onNode.get(name) ?? [];
-    const fit = fitNode(set, node);
-    if (fit.shouldRun || (fit.mayStay && pods.length > 0)) places.push({ node: name, pods, shouldRun: fit.shouldRun });
+    const fit = nodeShouldRunDaemonPod(set, node);
+    if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0)) nodePods.push({ node: name, pods, shouldRun: fit.shouldRun });
     if (!fit.shouldRun && pods.length > 0) misscheduled++;
-    placeOn(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view) : undefined, plan);
+    podsShouldBeOnNode(name, pods, fit, isSurging(set) ? (pod) => isCurrent(pod, view) : undefined, plan);
   }
   // Delete pods that were never scheduled and whose node is gone, because nothing else would delete them.
   const known = new Set<string | undefined>(nodes.map((n) => n.metadata.name));
   plan.delete.push(...view.pods.filter((p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p))));
-  if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, places, plan);
+  if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, nodePods, plan);
   if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
-  const wanted = places.filter(({ shouldRun }) => shouldRun);
+  const wanted = nodePods.filter(({ shouldRun }) => shouldRun);
   return { ...plan, status: statusOf(view, wanted, misscheduled) };
 }
 
-function placeOn(
+function podsShouldBeOnNode(
   node: string,
   pods: Stored<Pod>[],
-  fit: { shouldRun: boolean; mayStay: boolean },
+  fit: { shouldRun: boolean; shouldContinueRunning: boolean },
   /** Tells new pods from old ones. Only set for updates with maxSurge. */
   isNew: ((pod: Pod) => boolean) | undefined,
   plan: Omit<DaemonSetPlan, "status">,
@@ -80,7 +80,7 @@ function placeOn(
   const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
   // With maxSurge two pods can share a node, so the new one need not wait until a deleted one has stopped.
   if (fit.shouldRun && (isNew ? alive : pods).length === 0) plan.create.push(node);
-  else if (!fit.mayStay) plan.delete.push(...alive);
+  else if (!fit.shouldContinueRunning) plan.delete.push(...alive);
   else {
     plan.succeeded.push(...alive.filter((p) => p.status?.phase === "Succeeded"));
     plan.failed.push(...alive.filter((p) => p.status?.phase === "Failed"));
@@ -96,18 +96,18 @@ const isSurging = (set: DaemonSet): boolean => isRolling(set) && scaledValue((ro
 const isRolling = (set: DaemonSet): boolean => (set.spec?.updateStrategy?.type ?? "RollingUpdate") === "RollingUpdate";
 
 /** Replaces pods of an old template, within the limits of maxUnavailable or maxSurge. */
-function rollingUpdate(view: DaemonSetView, places: Place[], plan: Omit<DaemonSetPlan, "status">): void {
+function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<DaemonSetPlan, "status">): void {
   const { set, now_ms } = view;
   if (!isRolling(set)) return;
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
-  const wanted = places.filter(({ shouldRun }) => shouldRun);
-  const split = places.map(({ pods, ...place }): Pair => {
+  const wanted = nodePods.filter(({ shouldRun }) => shouldRun);
+  const split = nodePods.map(({ pods, ...rest }): UpdatePair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
-    // An old pod that has ended is being replaced anyway.
-    return { ...place, fresh: alive.find((p) => isCurrent(p, view)), stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)) };
+    // An old pod in a terminal phase is being replaced anyway.
+    return { ...rest, fresh: alive.find((p) => isCurrent(p, view)), stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)) };
   });
   if (isSurging(set)) {
-    surge(split, available, scaledValue(rolling(set)!.maxSurge as string, wanted.length, "up"), plan);
+    surge(split, available, scaledValue(rolling(set)?.maxSurge as string, wanted.length, "up"), plan);
     plan.delete.push(...withoutSuccessor(split, available, wanted.length));
     return;
   }
@@ -128,7 +128,7 @@ function rollingUpdate(view: DaemonSetView, places: Place[], plan: Omit<DaemonSe
 }
 
 /** Creates the new pod first, and deletes the old one when the new one is available. */
-function surge(split: Pair[], available: (pod: Pod) => boolean, max: number, plan: Omit<DaemonSetPlan, "status">): void {
+function surge(split: UpdatePair[], available: (pod: Pod) => boolean, max: number, plan: Omit<DaemonSetPlan, "status">): void {
   let surging = 0;
   const candidates: string[] = [];
   for (const { node, shouldRun, fresh, stale } of split) {
@@ -145,7 +145,7 @@ function surge(split: Pair[], available: (pod: Pod) => boolean, max: number, pla
  * Returns the old pods to delete from nodes that can get no new one. Those that are available only go while more than the desired
  * number are available.
  */
-function withoutSuccessor(split: Pair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
+function withoutSuccessor(split: UpdatePair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
   const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
   const last = split.flatMap(({ shouldRun, fresh, stale }) => (stale && !fresh && !shouldRun ? [stale] : []));
   return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];

@@ -10,7 +10,7 @@ import {
   withDisruptionAllowed,
 } from "@flotilla/api";
 import { type EventRecorder, splitKey } from "@flotilla/client";
-import { keysAround, OwnWrites, ownKey, semanticEqual } from "@flotilla/controller";
+import { keysInNamespace, MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { printedSelector } from "../shared/printed-selector.ts";
 import { OwnerScales } from "./owners.ts";
@@ -31,7 +31,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
   const budgets = informers.informer(PodDisruptionBudgets);
   const pods = informers.informer(Pods);
   const owners = new OwnerScales(context);
-  const own = new OwnWrites(budgets);
+  const own = new MutationCache(budgets);
 
   const controller = startReconciler(context, [budgets, pods, ...owners.informers], {
     name: "disruption",
@@ -76,7 +76,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
 
   const covers = ({ spec }: PodDisruptionBudget, pod: Pod) =>
     spec?.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels);
-  const budgetsOf = keysAround(budgets.lister, covers);
+  const budgetsOf = keysInNamespace(budgets.lister, covers);
   controller.watch(budgets, ownKey);
   controller.watch(pods, budgetsOf);
   warnOfSeveralBudgets(recorder, pods, budgetsOf);

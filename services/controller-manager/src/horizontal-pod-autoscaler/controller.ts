@@ -1,6 +1,6 @@
 import { HorizontalPodAutoscalers, isConflict } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { OwnWrites, ownKey, semanticEqual } from "@flotilla/controller";
+import { MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/notes.ts";
 import type { History } from "./pace.ts";
@@ -18,7 +18,7 @@ export function startAutoscalerController(
   const recorder = context.recorder("horizontal-pod-autoscaler");
   const sources = new AutoscalerSources(context);
   const { autoscalers, scales } = sources;
-  const own = new OwnWrites(autoscalers);
+  const own = new MutationCache(autoscalers);
   const histories = new Map<string, History>();
 
   const controller = startReconciler(context, sources.informers, {

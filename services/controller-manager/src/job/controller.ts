@@ -1,7 +1,7 @@
 import { isConditionTrue, type Job, Jobs, matchesLabelSelector, type Pod, Pods, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
-import { claimantKeys, OwnWrites, ownKey } from "@flotilla/controller";
+import { claimantKeys, MutationCache, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
@@ -26,7 +26,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
   const jobs = informers.informer(Jobs, { indexers: controllerIndex });
   const pods = informers.informer(Pods, { indexers: controllerIndex });
   const podControl = new PodControl({ client, clock, recorder }, Jobs, pods);
-  const work = new PodWork(client, podControl, new OwnWrites(pods));
+  const work = new PodWork(client, podControl, new MutationCache(pods));
   const progress = new JobProgress({ client, recorder }, jobs);
 
   const controller = startReconciler(context, [jobs, pods], {

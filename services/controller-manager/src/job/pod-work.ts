@@ -1,6 +1,6 @@
 import { isPodActive, type Job, type Pod, Pods, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import type { OwnWrites } from "@flotilla/controller";
+import type { MutationCache } from "@flotilla/controller";
 import { forEachPod, type PodControl } from "../shared/pod-control.ts";
 import { isTracked, TRACKING_FINALIZER } from "./pods.ts";
 import { podOf } from "./template.ts";
@@ -10,9 +10,9 @@ import type { JobView } from "./view.ts";
 export class PodWork {
   private readonly client: ApiClient;
   private readonly control: PodControl;
-  private readonly own: OwnWrites<Pod>;
+  private readonly own: MutationCache<Pod>;
 
-  constructor(client: ApiClient, control: PodControl, own: OwnWrites<Pod>) {
+  constructor(client: ApiClient, control: PodControl, own: MutationCache<Pod>) {
     this.client = client;
     this.control = control;
     this.own = own;

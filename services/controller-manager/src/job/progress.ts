@@ -1,6 +1,6 @@
 import { type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { OwnWrites, semanticEqual } from "@flotilla/controller";
+import { MutationCache, semanticEqual } from "@flotilla/controller";
 import { type FailureStreak, NO_FAILURES } from "./backoff.ts";
 import { withDecision, withEnd } from "./conditions.ts";
 import type { Outcome } from "./outcome.ts";
@@ -15,14 +15,14 @@ export class JobProgress {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
   private readonly jobs: Informer<Job>;
-  private readonly own: OwnWrites<Job>;
+  private readonly own: MutationCache<Job>;
   private readonly streaks = new Map<string, FailureStreak>();
 
   constructor({ client, recorder }: { client: ApiClient; recorder: EventRecorder }, jobs: Informer<Job>) {
     this.client = client;
     this.recorder = recorder;
     this.jobs = jobs;
-    this.own = new OwnWrites(jobs);
+    this.own = new MutationCache(jobs);
   }
 
   latest(cached: Stored<Job>): Stored<Job> {

@@ -11,7 +11,7 @@ import {
   storageClassOf,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, type InformerSync, objectKey, splitKey } from "@flotilla/client";
-import { OwnWrites } from "@flotilla/controller";
+import { MutationCache } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
 import { claimsOf } from "../storage-protection/protection.ts";
 import type { ClaimView } from "./claim-plan.ts";
@@ -27,8 +27,8 @@ export class BindingSources {
   readonly volumes: Informer<PersistentVolume>;
   readonly claims: Informer<PersistentVolumeClaim>;
   readonly classes: Informer<StorageClass>;
-  readonly ownVolumes: OwnWrites<PersistentVolume>;
-  readonly ownClaims: OwnWrites<PersistentVolumeClaim>;
+  readonly ownVolumes: MutationCache<PersistentVolume>;
+  readonly ownClaims: MutationCache<PersistentVolumeClaim>;
   private readonly pods;
   private readonly client: ApiClient;
 
@@ -40,8 +40,8 @@ export class BindingSources {
     this.pods = informers.informer(Pods, {
       indexers: { claim: (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) },
     });
-    this.ownVolumes = new OwnWrites(this.volumes);
-    this.ownClaims = new OwnWrites(this.claims);
+    this.ownVolumes = new MutationCache(this.volumes);
+    this.ownClaims = new MutationCache(this.claims);
   }
 
   get informers(): InformerSync[] {

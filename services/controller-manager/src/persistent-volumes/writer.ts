@@ -11,7 +11,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { type OwnWrites, semanticEqual } from "@flotilla/controller";
+import { type MutationCache, semanticEqual } from "@flotilla/controller";
 import { withoutClaim } from "./volume-plan.ts";
 
 type ClaimStatus = NonNullable<PersistentVolumeClaim["status"]>;
@@ -25,10 +25,10 @@ const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
  */
 export class BindingWriter {
   private readonly client: ApiClient;
-  private readonly volumes: OwnWrites<PersistentVolume>;
-  private readonly claims: OwnWrites<PersistentVolumeClaim>;
+  private readonly volumes: MutationCache<PersistentVolume>;
+  private readonly claims: MutationCache<PersistentVolumeClaim>;
 
-  constructor(client: ApiClient, volumes: OwnWrites<PersistentVolume>, claims: OwnWrites<PersistentVolumeClaim>) {
+  constructor(client: ApiClient, volumes: MutationCache<PersistentVolume>, claims: MutationCache<PersistentVolumeClaim>) {
     this.client = client;
     this.volumes = volumes;
     this.claims = claims;

@@ -1,6 +1,6 @@
 import { type Pod, Pods, ResourceClaims } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { Expectations, semanticEqual } from "@flotilla/controller";
+import { ControllerExpectations, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { claimFrom, type MadeClaim, madeClaims } from "./plan.ts";
@@ -11,7 +11,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
   const { client, clock } = context;
   const { pods, claims, templates } = sources;
   const recorder = context.recorder("resource_claim");
-  const expectations = new Expectations(clock);
+  const expectations = new ControllerExpectations(clock);
 
   const loop = startReconciler(context, [pods, claims, templates], {
     name: "resource_claim_pods",

@@ -1,6 +1,6 @@
 import { ignoreNotFound, type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { keysAround, ownKey } from "@flotilla/controller";
+import { keysInNamespace, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import { signLegacyToken } from "./legacy-token.ts";
@@ -66,7 +66,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     },
   });
   controller.watch(secrets, (secret) => (secret.type === TYPE ? ownKey(secret) : undefined));
-  const tokensOf = keysAround(
+  const tokensOf = keysInNamespace(
     secrets.lister,
     ({ type, metadata }, account: ServiceAccount) => type === TYPE && metadata.annotations?.[NAME] === account.metadata.name,
   );

@@ -1,6 +1,6 @@
 import { type EndpointSlice, EndpointSlices, type Endpoints, EndpointsResource, type Service, Services } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { controllerRef, Expectations, ownKey } from "@flotilla/controller";
+import { ControllerExpectations, controllerRef, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { limitSubsets, MIRRORED_PER_SUBSET } from "./mirroring-limit.ts";
 import { allowedFor, sliceOwner, writeSlices } from "./slice-controller.ts";
@@ -20,7 +20,7 @@ export function startMirroringController(context: Needs<"client" | "informers" |
   const services = informers.informer(Services);
   const endpoints = informers.informer(EndpointsResource);
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
-  const expectations = new Expectations(clock);
+  const expectations = new ControllerExpectations(clock);
   const recorder = context.recorder("endpoint-slice-mirroring-controller");
   const groupsWithinLimit = (object: Endpoints) => {
     const { subsets, skipped } = limitSubsets(object.subsets ?? []);

@@ -1,13 +1,13 @@
 import { matchesLabels, type Pod, type Service } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
-import { keysAround, ownKey, type Reconciler } from "@flotilla/controller";
+import { keysInNamespace, ownKey, type Reconciler } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";
 
 /** Queues each service that a change of a service or pod may affect. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
   const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesLabels(service.spec.selector!, pod.metadata.labels);
   controller.watch(services, ownKey);
-  controller.watch(pods, keysAround(services.lister, selects), { changed: isVisible });
+  controller.watch(pods, keysInNamespace(services.lister, selects), { changed: isVisible });
 }
 
 /** Whether an update of the pod can change endpoints. Most status updates can't. */

@@ -1,7 +1,7 @@
 import { EndpointSlices, isConflict, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
-import { Expectations, isNamespaceTerminating } from "@flotilla/controller";
+import { ControllerExpectations, isNamespaceTerminating } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, watchServices } from "./service-triggers.ts";
@@ -18,7 +18,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
   const pods = informers.informer(Pods);
   const nodes = informers.informer(Nodes);
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
-  const expectations = new Expectations(clock);
+  const expectations = new ControllerExpectations(clock);
   const triggers = new TriggerTimes();
   const recorder = context.recorder("endpoint-slice-controller");
   const nodeOf = (name: string) => nodes.lister.get(name);
@@ -103,7 +103,7 @@ export async function writeSlices(
   client: ApiClient,
   writes: SliceWrite[],
   key: string,
-  expectations: Expectations,
+  expectations: ControllerExpectations,
   failed?: (write: SliceWrite, error: Error) => void,
 ): Promise<void> {
   for (const write of writes) {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
-import { OwnWrites } from "@flotilla/controller";
+import { MutationCache } from "@flotilla/controller";
 import { startControllers } from "../testing/controllers.ts";
 
 test("a write is visible before the cache shows it, and an old copy never replaces a newer one", async () => {
   const c = startControllers([]);
   const informer = c.context.informers.informer(Pods);
   informer.start(c.stop.signal);
-  const own = new OwnWrites(informer);
+  const own = new MutationCache(informer);
   const [pod] = c.api.seed(Pods, {
     metadata: { name: "a", namespace: "default", finalizers: ["x/y"] },
     spec: { containers: [{ name: "c", image: "i" }] },

@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { Expectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
+import { ControllerExpectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
 import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
@@ -39,7 +39,7 @@ export class PodControl {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
   private readonly pods: Informer<Pod>;
-  private readonly expectations: Expectations;
+  private readonly expectations: ControllerExpectations;
 
   /** @param type the kind of the owners */
   constructor(
@@ -50,7 +50,7 @@ export class PodControl {
     this.client = client;
     this.recorder = recorder;
     this.pods = pods;
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     observePods(pods, type, this.expectations);
   }
 

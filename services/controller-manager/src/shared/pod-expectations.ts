@@ -1,9 +1,9 @@
 import { controllerOf, isOfType, isPodTerminating, type Pod, type ResourceType, type Stored } from "@flotilla/api";
 import { type Informer, objectKey } from "@flotilla/client";
-import type { Expectations } from "@flotilla/controller";
+import type { ControllerExpectations } from "@flotilla/controller";
 
 /** Reports pods that appear in or disappear from the cache to the expectations of their owner, if that is of this type. */
-export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, expectations: Expectations): void {
+export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, expectations: ControllerExpectations): void {
   const ownerOf = ({ metadata }: Pod) => {
     const owner = controllerOf({ metadata });
     return owner && isOfType(owner, type) ? objectKey({ namespace: metadata.namespace, name: owner.name }) : undefined;

@@ -11,7 +11,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { Expectations, slowStart } from "@flotilla/controller";
+import { ControllerExpectations, slowStart } from "@flotilla/controller";
 import { observePods, showsDeletion } from "../shared/pod-expectations.ts";
 import { hasForeignController } from "./claims.ts";
 import type { Step } from "./plan.ts";
@@ -24,13 +24,13 @@ export class StatefulPodControl {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
   private readonly pods: Informer<Pod>;
-  private readonly expectations: Expectations;
+  private readonly expectations: ControllerExpectations;
 
   constructor({ client, clock, recorder }: { client: ApiClient; clock: Clock; recorder: EventRecorder }, pods: Informer<Pod>) {
     this.client = client;
     this.recorder = recorder;
     this.pods = pods;
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     observePods(pods, StatefulSets, this.expectations);
   }
 

@@ -1,7 +1,7 @@
 import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { isNonEmpty, rfc3339 } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { controllerKey, controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { controllerKey, controllerRef, MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import { planSchedule, type SchedulePlan } from "../../flow/plan-schedule.ts";
 import { shortHash } from "../../flow/short-hash.ts";
 import { validateSchedule } from "../../flow/validate.ts";
@@ -29,13 +29,13 @@ type Child = ChaosObject | WorkflowObject;
 /** Starts faults and workflows again and again, as Schedules say. */
 export class ScheduleController {
   private readonly ports: ObjectPorts;
-  private readonly own: OwnWrites<ScheduleObject>;
+  private readonly own: MutationCache<ScheduleObject>;
   /** The start about which each schedule has complained last, by its uid and the reason, so that it does so once. */
   private readonly told = new Map<string, Map<string, number>>();
 
   constructor(ports: ObjectPorts) {
     this.ports = ports;
-    this.own = new OwnWrites(ports.informers.informer(Schedules));
+    this.own = new MutationCache(ports.informers.informer(Schedules));
   }
 
   start(signal: AbortSignal): Reconciler {

@@ -1,6 +1,6 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { OwnWrites, ownKey, Reconciler, type Result } from "@flotilla/controller";
+import { MutationCache, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ObjectPorts } from "../ports.ts";
@@ -10,7 +10,7 @@ import { type StatusCheckObject, StatusChecks } from "../types.ts";
 export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reconciler {
   const { clock, api, informers, requests, events } = ports;
   const checks = informers.informer(StatusChecks);
-  const own = new OwnWrites(checks);
+  const own = new MutationCache(checks);
 
   const write = async (check: Stored<StatusCheckObject>, status: StatusCheckStatus): Promise<void> => {
     const { name, namespace } = check.metadata;

@@ -11,7 +11,7 @@ import {
 } from "@flotilla/api";
 import { errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
-import { controllerRef, OwnWrites, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { controllerRef, MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import type { TaskResult } from "../../flow/branches.ts";
 import { planWorkflow, type Step, type WorkflowPlan } from "../../flow/plan.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
@@ -46,13 +46,13 @@ const KINDS: readonly ResourceType[] = [...CHAOS_TYPES.values(), Schedules, Stat
 /** Carries out what `planWorkflow` decides. It keeps steps as WorkflowNodes, and creates objects for their work. */
 export class WorkflowController {
   private readonly ports: ObjectPorts;
-  private readonly ownNodes: OwnWrites<WorkflowNodeObject>;
+  private readonly ownNodes: MutationCache<WorkflowNodeObject>;
   /** What the tasks have printed and how they have ended, by the name of their node. */
   private readonly results = new Map<string, TaskResult>();
 
   constructor(ports: ObjectPorts) {
     this.ports = ports;
-    this.ownNodes = new OwnWrites(ports.informers.informer(WorkflowNodes));
+    this.ownNodes = new MutationCache(ports.informers.informer(WorkflowNodes));
   }
 
   start(signal: AbortSignal): Reconciler {

@@ -2,7 +2,7 @@ import type { KubeObject, ResourceType } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
-import { callRest, open, restPorts } from "@flotilla/client/rest/call.ts";
+import { callRest, open, restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 
@@ -25,7 +25,7 @@ export function connectRest(clock: Clock, config: ClientConfig): ApiAccess {
     throw new Error("credentials of clusters are in Secrets, not in files");
   };
   const ports = { clock, readFile, http: createNodeHttp(config.server, config.tls) };
-  const rest = restPorts(ports, config);
+  const rest = restDeps(ports, config);
   const client = createRestClient(ports, config);
   return {
     client,

@@ -1,5 +1,5 @@
 /** Performs HTTP requests. The REST transport uses this interface so that its tests need no sockets. */
-export interface HttpPort {
+export interface HttpTransport {
   /** Rejects if there was no response. A response with an error status still resolves. */
   request(request: HttpRequest): Promise<HttpResponse>;
   close(): void;

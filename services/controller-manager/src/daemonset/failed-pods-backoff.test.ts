@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { Replacements } from "./replacements.ts";
+import { FailedPodsBackoff } from "./failed-pods-backoff.ts";
 
 test("a pod that keeps failing is replaced with growing delays, which are forgotten after half an hour", () => {
   const clock = new FakeClock();
-  const replacements = new Replacements(clock, seededRandom(1));
+  const replacements = new FailedPodsBackoff(clock, seededRandom(1));
   assert.deepEqual([replacements.begin("set/n1"), replacements.begin("set/n1"), replacements.begin("set/n2")], [0, 1000, 0]);
   clock.advance(1000);
   assert.deepEqual([replacements.begin("set/n1"), replacements.begin("set/n1")], [0, 2000]);

@@ -2,11 +2,11 @@ import type { Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 
 /**
- * Lets a controller read its own writes. The cache shows them only after a while, and a controller that counts objects would
- * count the same one again until then.
- * Invariant: it only remembers objects of which the cache has an older version, so it never outgrows the cache.
+ * A mutation cache, like client-go's MutationCache: lets a controller read its own writes. The informer cache lags behind them, and until
+ * it catches up a controller that counts objects would count the same one again. Invariant: it only holds objects of which the informer has
+ * an older version, so it never outgrows the informer's cache.
  */
-export class OwnWrites<T> {
+export class MutationCache<T> {
   private readonly informer: Informer<T>;
   private readonly newer = new Map<string, Stored<T>>();
 

@@ -6,18 +6,18 @@ import { createRevision, deleteRevisions, ownRevisions } from "../shared/revisio
 import { alikeHashes, hashLabelOf, planHistory } from "./history.ts";
 import type { DaemonSetView } from "./plan.ts";
 
-export interface HistoryKeeper {
-  /** The cache of this informer must be filled before `keep` is called. */
+export interface HistoryControl {
+  /** This informer must have synced before `sync` is called. */
   revisions: Informer<ControllerRevision>;
   /** Updates the ControllerRevisions. @returns the values of the hash label for pods of the current template */
-  keep(set: Stored<DaemonSet>, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
+  sync(set: Stored<DaemonSet>, pods: Pod[]): Promise<Pick<DaemonSetView, "hash" | "alike">>;
 }
 
-export function createHistoryKeeper({ client, informers }: Needs<"client" | "informers">): HistoryKeeper {
+export function createHistoryControl({ client, informers }: Needs<"client" | "informers">): HistoryControl {
   const revisions = informers.informer(ControllerRevisions, { indexers: controllerIndex });
   return {
     revisions,
-    async keep(set, pods) {
+    async sync(set, pods) {
       const own = await ownRevisions(client, revisions, DaemonSets, set);
       const plan = planHistory(set, own, pods);
       const hashes = { hash: plan.hash, alike: alikeHashes(set, own, pods) };

@@ -1,0 +1,38 @@
+/** A key counts as immediately requeued if it is added again within this time after it was processed. */
+const IMMEDIATE_MS = 100;
+/** This many consecutive requeues are not delayed, because a busy object legitimately has many events. */
+const UNTHROTTLED_REQUEUES = 100;
+/** Each further requeue waits one millisecond longer than the previous one, up to this limit. */
+const WAIT_MS_MAX = 1_000;
+
+/**
+ * Counts the consecutive immediate requeues of each key. This detects hot loops, such as two controllers that undo each other's changes.
+ * Invariant: it only tracks keys that are in the queue or have just left it, so its size is bounded by theirs.
+ */
+export class HotLoopDetector {
+  /** Immediately requeued keys that are now queued or being processed, with their number of consecutive requeues. */
+  private readonly present = new Map<string, number>();
+  /** Keys that have just been processed, oldest first. */
+  private readonly recent = new Map<string, { times: number; at_ms: number }>();
+
+  /** Records that the key was added. @returns its number of consecutive requeues, and the resulting delay */
+  added(key: string, now_ms: number): { times: number; wait_ms: number } {
+    const before = this.recent.get(key);
+    this.recent.delete(key);
+    const again = before !== undefined && now_ms - before.at_ms <= IMMEDIATE_MS;
+    const times = again ? before.times + 1 : (this.present.get(key) ?? 0);
+    if (times > 0) this.present.set(key, times);
+    return { times, wait_ms: Math.min(Math.max(times - UNTHROTTLED_REQUEUES, 0), WAIT_MS_MAX) };
+  }
+
+  /** Records that the key has been processed. */
+  processed(key: string, now_ms: number): void {
+    this.recent.delete(key);
+    this.recent.set(key, { times: this.present.get(key) ?? 0, at_ms: now_ms });
+    this.present.delete(key);
+    for (const [old, { at_ms }] of this.recent) {
+      if (now_ms - at_ms <= IMMEDIATE_MS) break;
+      this.recent.delete(old);
+    }
+  }
+}
