@@ -7,8 +7,8 @@ import { Kubelet } from "./kubelet.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { startHealthz } from "./server/healthz.ts";
 import { startNodeServer } from "./server/node-server.ts";
-import { pagesOf } from "./server/pages/index.ts";
-import { statsPages } from "./server/pages/stats.ts";
+import { createRoutes } from "./server/pages/index.ts";
+import { statsRoutes } from "./server/pages/stats.ts";
 import { startPodResources } from "./server/pod-resources.ts";
 import { KubeletMetrics } from "./server/stats/kubelet-metrics.ts";
 
@@ -24,7 +24,7 @@ export async function createKubelet(
   const runtime = metrics.timed(given.runtime);
   const ports = { ...given, metrics, runtime, host: createLinuxHost({ ...given, runtime }, config) };
   const kubelet = new Kubelet(ports, config);
-  metrics.observe(() => running(kubelet.parts.kit.podCache.known()));
+  metrics.observe(() => running(kubelet.components.kit.podCache.known()));
   const { server } = config;
   const healthz =
     server.healthzPort > 0 ? await startHealthz(server.healthzAddress, server.healthzPort, () => kubelet.healthy()) : undefined;
@@ -32,11 +32,11 @@ export async function createKubelet(
     startNodeServer(
       { ...ports, client: ports.api?.client, metrics },
       config,
-      pagesOf(kubelet, config, statsPages(kubelet.parts.kit, config, metrics), given.zPages),
+      createRoutes(kubelet, config, statsRoutes(kubelet.components.kit, config, metrics), given.zPages),
     );
   const node = server.port >= 0 ? await serve() : undefined;
   kubelet.start(node?.port ?? 0);
-  const podResources = startPodResources(kubelet.parts, config.rootDirectory).catch((error) => {
+  const podResources = startPodResources(kubelet.components, config.rootDirectory).catch((error) => {
     given.log.error("monitoring tools can't ask for the pods' devices", { error: messageOf(error) });
     return undefined;
   });

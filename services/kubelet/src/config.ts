@@ -2,7 +2,7 @@ import type { Taint } from "@flotilla/api";
 import type { AuthenticationConfig, AuthorizationConfig } from "@flotilla/client";
 import type { LogRotationSettings } from "./containers/log-rotation.ts";
 import type { EvictionSettings } from "./eviction/manager.ts";
-import type { CollectionSettings } from "./images/collector.ts";
+import type { ImageGCPolicy } from "./images/collector.ts";
 import type { VerificationSettings } from "./images/pull-records.ts";
 import type { StartSettings } from "./starts/start-queue.ts";
 
@@ -49,9 +49,9 @@ export interface KubeletConfig {
   maxContainerRestartPeriod_ms: number;
   starts: StartSettings;
   /** Whether /logs/?query=NAME returns the logs of the machine's services. */
-  answersLogQueries: boolean;
+  enableSystemLogQuery: boolean;
   imageVerification: VerificationSettings;
-  imageCollection: CollectionSettings;
+  imageCollection: ImageGCPolicy;
   logRotation: LogRotationSettings;
   /** How pods end when the machine is switched off, with rising priorities. */
   shutdownSteps: readonly ShutdownStep[];

@@ -6,31 +6,31 @@ import { PodCache } from "./cri/pod-cache.ts";
 import { createPodEvents } from "./events/pod-events.ts";
 import { ImageManager } from "./images/manager.ts";
 import { PullRecords } from "./images/pull-records.ts";
-import { createNodeFacts } from "./node/facts.ts";
-import type { OwnNode } from "./node/own-node.ts";
+import { createNodeInfo } from "./node/facts.ts";
+import type { LocalNode } from "./node/own-node.ts";
 import type { RuntimeWatch } from "./node/runtime-watch.ts";
-import type { Notices } from "./notices.ts";
+import type { Emitters } from "./notices.ts";
 import type { NodePlugins } from "./plugins/node-plugins.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { ProbeManager } from "./probes/manager.ts";
-import { createApiFacts, noApiFacts } from "./sources/api-facts.ts";
+import { createApiReader, standaloneApiReader } from "./sources/api-facts.ts";
 import { StartQueue } from "./starts/start-queue.ts";
-import type { StatusWriter } from "./status/writer.ts";
+import type { StatusManager } from "./status/writer.ts";
 import { VolumeManager } from "./volumes/manager.ts";
-import type { Kit } from "./worker/kit.ts";
+import type { WorkerDeps } from "./worker/kit.ts";
 
-export interface KitParts {
-  notices: Notices;
-  node: OwnNode;
+export interface WorkerComponents {
+  notices: Emitters;
+  node: LocalNode;
   runtimeWatch: RuntimeWatch;
-  status: StatusWriter;
+  status: StatusManager;
   /** Both are undefined if there is no API server. */
   recorder: EventRecorder | undefined;
   plugins: NodePlugins | undefined;
 }
 
 /** Creates what the workers of all pods share. */
-export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: KitParts): Kit {
+export function createWorkerDeps(ports: KubeletPorts, config: KubeletConfig, parts: WorkerComponents): WorkerDeps {
   const { clock, random, log, host, runtime, api, metrics } = ports;
   const { notices, node, runtimeWatch, plugins } = parts;
   const { rootDirectory } = config;
@@ -60,8 +60,8 @@ export function createKit(ports: KubeletPorts, config: KubeletConfig, parts: Kit
     images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
     volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) => events.emit(pod, "Warning", reason, message)),
     devices: host.createDevices(() => notices.node.send()),
-    node: createNodeFacts(config, { own: node, host, runtimeWatch }),
-    api: api ? createApiFacts({ client: api.client, clock, informers: api.informers }) : noApiFacts,
+    node: createNodeInfo(config, { own: node, host, runtimeWatch }),
+    api: api ? createApiReader({ client: api.client, clock, informers: api.informers }) : standaloneApiReader,
     restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriod_ms),
     starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limit_ms),
     logDirectory: config.podLogsDirectory,

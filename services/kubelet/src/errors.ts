@@ -45,11 +45,11 @@ export class SyncError extends Error {
 }
 
 /** A pod can never run on this node. It fails with this reason, so that its controller makes another one. */
-export class PodRejection extends Error {
+export class PodRejectionError extends Error {
   override name = "PodRejection";
   readonly reason: "VolumeAttachmentLimitExceeded";
 
-  constructor(reason: PodRejection["reason"], message: string) {
+  constructor(reason: PodRejectionError["reason"], message: string) {
     super(message);
     this.reason = reason;
   }

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { Checkpoint } from "./checkpoint.ts";
+import type { Pod } from "./pods/pod.ts";
 import { userNamespaceOf } from "./pods/user-ids.ts";
 import { writeAtomically } from "./volumes/atomic-writer.ts";
 import { prepareHostPath } from "./volumes/host-path.ts";

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { ConfigMaps, Leases, Nodes, type Pod, Pods, Secrets, Services } from "@flotilla/api";
+import { ConfigMaps, Leases, Nodes, Pods, Secrets, Services } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
+import type { Pod } from "./pods/pod.ts";
 import { makePod, NODE, startHarness } from "./testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;
@@ -284,11 +285,11 @@ test("the tokens of a pod are forgotten when it is gone", async () => {
     return { status: { token: `token-${asked}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
-  const { kit } = h.kubelet.kubelet.parts;
+  const { kit } = h.kubelet.kubelet.components;
   const token = () => kit.api.token(pod, undefined, 3600);
   await eventually("the pod is ready", () => isReady("with-token"));
   assert.deepEqual([await token(), await token()], ["token-1", "token-1"]);
   await h.api.delete(Pods, "with-token", { namespace: "default" });
-  await eventually("the pod is gone", () => !h.kubelet.kubelet.parts.workers.get(pod.metadata.uid!));
+  await eventually("the pod is gone", () => !h.kubelet.kubelet.components.workers.get(pod.metadata.uid!));
   assert.equal(await token(), "token-2", "the old token would be kept for ever");
 });

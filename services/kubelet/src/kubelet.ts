@@ -1,15 +1,15 @@
-import type { Pod } from "@flotilla/api";
 import type { KubeletConfig } from "./config.ts";
 import { runPleg } from "./cri/pleg.ts";
 import { messageOf } from "./errors.ts";
-import { createParts, type KubeletParts } from "./parts.ts";
+import { createComponents, type KubeletComponents } from "./parts.ts";
+import type { Pod } from "./pods/pod.ts";
 import type { KubeletPorts } from "./ports.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
 import { startNode } from "./start-node.ts";
 
-/** The agent of one node. `createParts` makes its parts, and this class starts and stops what they do. */
+/** The agent of one node. `createComponents` makes its parts, and this class starts and stops what they do. */
 export class Kubelet {
-  readonly parts: KubeletParts;
+  readonly components: KubeletComponents;
   private readonly ports: KubeletPorts;
   private readonly config: KubeletConfig;
   private readonly shutdown = new AbortController();
@@ -18,7 +18,7 @@ export class Kubelet {
   constructor(ports: KubeletPorts, config: KubeletConfig) {
     this.ports = ports;
     this.config = config;
-    this.parts = createParts(ports, config, this.shutdown.signal);
+    this.components = createComponents(ports, config, this.shutdown.signal);
   }
 
   /**
@@ -28,7 +28,7 @@ export class Kubelet {
   start(port: number): void {
     const { clock, log, host, api } = this.ports;
     const { signal } = this.shutdown;
-    const { kit, network, runtimeWatch, sources, workers, notices } = this.parts;
+    const { kit, network, runtimeWatch, sources, workers, notices } = this.components;
     const { podCache, runtime, devices } = kit;
     const nodeChanged = () => notices.node.send();
     devices.start().catch((error) => log.error("device plug-ins cannot register", { error: messageOf(error) }));
@@ -41,14 +41,14 @@ export class Kubelet {
     void runPleg({ clock, log, podCache, runtime }, (uid) => workers.wake(uid), relisted, signal);
     const refused = (message: string) => {
       log.error(message);
-      this.parts.nodeEvents.warn("InvalidStaticPodManifest", message);
+      this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
     };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
     void host.watchStaticPods({ clock, log, podCache, refused }, deliver, signal);
-    if (api) startNode({ ...this.ports, api }, this.config, this.parts, port, signal);
-    void this.parts.eviction.run(signal);
+    if (api) startNode({ ...this.ports, api }, this.config, this.components, port, signal);
+    void this.components.eviction.run(signal);
     void host.rotateLogs(podCache, signal);
-    void runHousekeeping(this.parts, signal);
+    void runHousekeeping(this.components, signal);
   }
 
   healthy(): boolean {
@@ -56,16 +56,16 @@ export class Kubelet {
   }
 
   /** Ends the pods, because the machine is being switched off. Resolves when their last status is written. */
-  async switchOff(): Promise<void> {
+  async shutdownNode(): Promise<void> {
     if (this.config.shutdownSteps.length === 0) return;
-    const { switchingOff, workers, status } = this.parts;
+    const { switchingOff, workers, status } = this.components;
     await switchingOff.run();
-    await Promise.all(workers.all().map(({ pod }) => status.flush(pod.metadata.uid!)));
+    await Promise.all(workers.all().map(({ pod }) => status.flush(pod.metadata.uid)));
   }
 
   async stop(): Promise<void> {
     this.shutdown.abort();
-    this.parts.kit.probes.close();
-    await this.parts.kit.devices.stop();
+    this.components.kit.probes.close();
+    await this.components.kit.devices.stop();
   }
 }

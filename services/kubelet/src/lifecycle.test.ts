@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { ConfigMaps, type Container, Nodes, type Pod, Pods, RuntimeClasses, Secrets } from "@flotilla/api";
+import { ConfigMaps, type Container, Nodes, Pods, RuntimeClasses, Secrets } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import { ANNOTATION } from "./cri/labels.ts";
+import type { Pod } from "./pods/pod.ts";
 import { makePod, NODE, startHarness } from "./testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;

@@ -6,8 +6,8 @@ import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { renewCertificate } from "./bootstrap/renew.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
-import { joinRuntimes } from "./cri/joined.ts";
-import { withLateCauses } from "./cri/late-causes.ts";
+import { multiplexRuntimes } from "./cri/joined.ts";
+import { withOomKillDetection } from "./cri/late-causes.ts";
 import { connectRuntime } from "./cri/runtime.ts";
 import { systemExec } from "./exec.ts";
 import { KUBELET_FLAGS } from "./flags.ts";
@@ -20,11 +20,11 @@ async function start(flags: KubeletFlags, ports: MainPorts): Promise<Component> 
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
     ([handler, endpoint]) => [handler, connectRuntime(endpoint, ports.clock, flags["runtime-request-timeout"])] as const,
   );
-  const main = withLateCauses(
+  const main = withOomKillDetection(
     connectRuntime(flags["container-runtime-endpoint"], ports.clock, flags["runtime-request-timeout"]),
     ports.clock,
   );
-  const runtime = others.length > 0 ? joinRuntimes(main, new Map(others)) : main;
+  const runtime = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
   const connect = (client: ClientConfig) => createClient({ ...ports, readFile }, { ...client, userAgent: "kubelet" });
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
@@ -39,7 +39,7 @@ async function start(flags: KubeletFlags, ports: MainPorts): Promise<Component> 
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
   const kubelet = await createKubelet({ ...ports, runtime, exec: systemExec, bindMount, api }, config);
   // Init systems use this signal to announce that the machine is being switched off.
-  process.on("SIGPWR", () => void kubelet.kubelet.switchOff().finally(() => process.kill(process.pid, "SIGTERM")));
+  process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const own = { directory: flags["cert-dir"], nodeName: config.nodeName };

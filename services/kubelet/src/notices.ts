@@ -1,5 +1,5 @@
 /** Lets a part tell others that something has happened. The part doesn't know them, and they may be made after it. */
-export class Notice<T = void> {
+export class Emitter<T = void> {
   private readonly listeners: ((value: T) => void)[] = [];
 
   subscribe(listener: (value: T) => void): void {
@@ -12,13 +12,13 @@ export class Notice<T = void> {
 }
 
 /** What the parts of a kubelet tell each other. */
-export interface Notices {
+export interface Emitters {
   /** The pod with this uid must be checked again. */
-  pod: Notice<string>;
+  pod: Emitter<string>;
   /** The node's network or devices have changed. All pods must be checked, since some may have waited for this. */
-  node: Notice;
+  node: Emitter;
   /** Something else in the node's status has changed. */
-  nodeStatus: Notice;
+  nodeStatus: Emitter;
 }
 
-export const createNotices = (): Notices => ({ pod: new Notice(), node: new Notice(), nodeStatus: new Notice() });
+export const createEmitters = (): Emitters => ({ pod: new Emitter(), node: new Emitter(), nodeStatus: new Emitter() });

@@ -1,32 +1,32 @@
 import { Nodes, Pods } from "@flotilla/api";
 import { createEventRecorder } from "@flotilla/client";
 import type { KubeletConfig } from "./config.ts";
-import { createKit } from "./create-kit.ts";
+import { createWorkerDeps } from "./create-kit.ts";
 import { createNodeEvents } from "./events/node-events.ts";
 import { EvictionManager } from "./eviction/manager.ts";
-import { OwnNode } from "./node/own-node.ts";
+import { LocalNode } from "./node/own-node.ts";
 import { RuntimeWatch } from "./node/runtime-watch.ts";
-import { NodeShutdown } from "./node/shutdown.ts";
-import { createNotices } from "./notices.ts";
+import { NodeShutdownManager } from "./node/shutdown.ts";
+import { createEmitters } from "./notices.ts";
 import { isStaticPod } from "./pods/pod.ts";
 import type { KubeletPorts } from "./ports.ts";
-import { PodGate } from "./sources/gate.ts";
-import { KnownPods, podsOf } from "./sources/known-pods.ts";
-import { MirrorPods } from "./sources/mirror-pods.ts";
-import { createPodLife } from "./sources/pod-life.ts";
-import { PodSources } from "./sources/pod-sources.ts";
-import { StatusWriter } from "./status/writer.ts";
+import { PodAdmitter } from "./sources/gate.ts";
+import { PodManager, podsOf } from "./sources/known-pods.ts";
+import { MirrorClient } from "./sources/mirror-pods.ts";
+import { createPodCallbacks } from "./sources/pod-life.ts";
+import { PodConfig } from "./sources/pod-sources.ts";
+import { StatusManager } from "./status/writer.ts";
 import { PodWorkers } from "./worker/workers.ts";
 
-export type KubeletParts = ReturnType<typeof createParts>;
+export type KubeletComponents = ReturnType<typeof createComponents>;
 
 /**
  * Creates the parts of a kubelet. Each gets only parts that exist already, so the order below is the only one that works. What
  * a part has to tell a later one goes through a notice.
  */
-export function createParts(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
+export function createComponents(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
   const known = createSources(ports, config, shutdown);
-  const pods = createPodParts(ports, config, known, shutdown);
+  const pods = createPodComponents(ports, config, known, shutdown);
   return { ...known, ...pods };
 }
 
@@ -34,12 +34,12 @@ export function createParts(ports: KubeletPorts, config: KubeletConfig, shutdown
 function createSources(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
   const { clock, random, log, runtime, host, api } = ports;
   const { nodeName } = config;
-  const notices = createNotices();
-  const node = new OwnNode(host, config);
+  const notices = createEmitters();
+  const node = new LocalNode(host, config);
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
-  const known = new KnownPods(api?.informers.informer(Pods, { ...podsOf(nodeName), newest: config.newestPods }));
-  const status = new StatusWriter({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
+  const known = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), newest: config.newestPods }));
+  const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
   const recorder =
     ports.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
   const nodeEvents = createNodeEvents(recorder, nodeName);
@@ -49,18 +49,18 @@ function createSources(ports: KubeletPorts, config: KubeletConfig, shutdown: Abo
 }
 
 /** What runs the pods, and what decides which of them may start and which must end. */
-function createPodParts(ports: KubeletPorts, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
+function createPodComponents(ports: KubeletPorts, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
   const { clock, log, api, metrics } = ports;
   const { notices, node, network, known, status, nodeEvents } = from;
   const client = api?.client;
-  const kit = createKit(ports, config, from);
+  const kit = createWorkerDeps(ports, config, from);
   const { podCache, devices, events } = kit;
-  const mirrors = client && new MirrorPods({ clock, log, client, known, node, notices }, shutdown);
+  const mirrors = client && new MirrorClient({ clock, log, client, known, node, notices }, shutdown);
   const forget = (uid: string) => metrics?.forget(uid);
-  const life = createPodLife({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
+  const life = createPodCallbacks({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
   const workers = new PodWorkers(kit, life, shutdown);
   const changed = () => notices.nodeStatus.send();
-  const switchingOff = new NodeShutdown({ clock, log, workers, event: nodeEvents.tell, changed }, config.shutdownSteps);
+  const switchingOff = new NodeShutdownManager({ clock, log, workers, event: nodeEvents.normal, changed }, config.shutdownSteps);
   const eviction = new EvictionManager(
     { kit, stats: ports.host.stats, workers, changed, event: nodeEvents.warn },
     config.eviction,
@@ -75,14 +75,14 @@ function createPodParts(ports: KubeletPorts, config: KubeletConfig, from: Return
     switchingOff: switchingOff.active,
   });
   const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
-  const gate = new PodGate({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
-  const sources = new PodSources({
+  const gate = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
+  const sources = new PodConfig({
     log,
     client,
     known,
     workers,
-    admit: (pod) => gate.enter(pod),
-    admitStatic: (pod) => gate.enterStatic(pod),
+    admit: (pod) => gate.admit(pod),
+    admitStatic: (pod) => gate.admitStatic(pod),
     shown: (uid, pod) => status.reconcile(uid, pod),
     mirrorChanged() {
       for (const worker of workers.all()) if (isStaticPod(worker.pod)) worker.wake();

@@ -2,13 +2,13 @@ import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client
 import type { BasePorts } from "@flotilla/process";
 import type { Runtime } from "./cri/runtime.ts";
 import type { Host } from "./host/host.ts";
-import type { WorkCounter } from "./worker/work-counter.ts";
+import type { KubeletMetricsRecorder } from "./worker/work-counter.ts";
 
 /** The services that a kubelet uses. */
 export interface KubeletPorts extends BasePorts {
   runtime: Runtime;
   host: Host;
-  metrics?: WorkCounter;
+  metrics?: KubeletMetricsRecorder;
   /** By default, events are written to the API server. */
   recorder?: EventRecorder | undefined;
   /** Undefined if there is no API server. The kubelet runs only static pods then. */

@@ -32,7 +32,7 @@ test("ten restarts of a kubelet change nothing while 50 pods run", async () => {
   for (let i = 0; i < RESTARTS; i++) {
     await h.stop(true);
     h = await startHarness({ root: h.root, runtime: h.runtime, api: h.api });
-    await eventually("the kubelet knows its pods", () => h.kubelet.kubelet.parts.workers.all().length === PODS);
+    await eventually("the kubelet knows its pods", () => h.kubelet.kubelet.components.workers.all().length === PODS);
   }
   // By now each probe of the last kubelet has run at least once.
   await new Promise((resolve) => setTimeout(resolve, 2_500));

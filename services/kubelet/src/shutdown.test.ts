@@ -23,7 +23,7 @@ test("when the machine is switched off, ordinary pods end before critical ones, 
     await h.api.create(Pods, makePod(name, { priority, containers, terminationGracePeriodSeconds: 25 }));
   }
   await eventually("both run", () => names.every((name) => h.pod(name)?.status?.phase === "Running"));
-  await h.kubelet.kubelet.switchOff();
+  await h.kubelet.kubelet.shutdownNode();
   assert.deepEqual(
     h.runtime.calls.filter((call) => /^stop (critical|ordinary)/.test(call)),
     ["stop ordinary 20", "stop critical 10"],

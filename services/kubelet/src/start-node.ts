@@ -1,11 +1,11 @@
 import { type Node, Nodes } from "@flotilla/api";
 import type { KubeletConfig } from "./config.ts";
-import { NodeAgent } from "./node/agent.ts";
-import { followNode } from "./node/follow.ts";
+import { NodeStatusUpdater } from "./node/agent.ts";
+import { onNodeUpdate } from "./node/follow.ts";
 import { runLease } from "./node/lease.ts";
 import { createNodeReport } from "./node/report.ts";
 import { watchNodes } from "./node/watch-nodes.ts";
-import type { KubeletParts } from "./parts.ts";
+import type { KubeletComponents } from "./parts.ts";
 import type { KubeletPorts } from "./ports.ts";
 
 /**
@@ -15,16 +15,16 @@ import type { KubeletPorts } from "./ports.ts";
 export function startNode(
   ports: KubeletPorts & Required<Pick<KubeletPorts, "api">>,
   config: KubeletConfig,
-  parts: KubeletParts,
+  parts: KubeletComponents,
   port: number,
   signal: AbortSignal,
 ): void {
   const { clock, log, api } = ports;
   const { client, informers } = api;
   const { node, network, workers, notices, nodeEvents } = parts;
-  const seen = (object: Node) => followNode({ own: node, ...parts }, object);
+  const seen = (object: Node) => onNodeUpdate({ own: node, ...parts }, object);
   const report = createReport(ports, parts, port);
-  const agent = new NodeAgent({ clock, log, client, report, event: nodeEvents.tell, seen }, node.identity, config.registerNode);
+  const agent = new NodeStatusUpdater({ clock, log, client, report, event: nodeEvents.normal, seen }, node.identity, config.registerNode);
   notices.node.subscribe(() => agent.changed());
   notices.nodeStatus.subscribe(() => agent.changed());
 
@@ -44,13 +44,13 @@ export function startNode(
     workers.wakeAll();
     parts.status.resync();
   });
-  nodeEvents.tell("Starting", "Starting kubelet.");
+  nodeEvents.normal("Starting", "Starting kubelet.");
   void parts.plugins?.run(signal);
   void agent.run(config.nodeStatusFrequency_ms, signal);
   void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDuration_s, signal);
 }
 
-function createReport(ports: KubeletPorts, parts: KubeletParts, port: number) {
+function createReport(ports: KubeletPorts, parts: KubeletComponents, port: number) {
   const { node, network, runtimeWatch, kit, eviction, switchingOff } = parts;
   const { machine, capacity, reserved } = node;
   return createNodeReport({ ...ports, network, watch: runtimeWatch }, () => ({

@@ -70,7 +70,7 @@ export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): 
     // There are no processes, cgroups or image files that the kubelet could look at.
     ownProcess: async () => undefined,
     mainProcess: async () => undefined,
-    imageFolder: async () => undefined,
+    imageDirectory: async () => undefined,
     updatePodSandboxResources: unimplemented("pod cgroups"),
     reopenContainerLog: unimplemented("log rotation by the kubelet"),
     exec: unimplemented("streaming URLs"),

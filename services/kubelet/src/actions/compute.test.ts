@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { containerHash } from "../cri/labels.ts";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
+import type { Pod } from "../pods/pod.ts";
 import { computePodActions, type PodActions } from "./compute.ts";
 
 const container = (name: string, extra: Partial<Container> = {}): Container => ({ name, image: "i:v1", ...extra }) as Container;

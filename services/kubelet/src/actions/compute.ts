@@ -1,11 +1,11 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { containerHash } from "../cri/labels.ts";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
-import { ephemeralContainers, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import { ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import { restartPolicyOf, restartSources, restartsAfter } from "../pods/restart.ts";
 
 /** The results of probes by container id. undefined means that there is no result yet. */
-export interface ProbeVerdicts {
+export interface ProbeResults {
   startup(containerId: string): boolean | undefined;
   liveness(containerId: string): boolean | undefined;
 }
@@ -26,7 +26,7 @@ export type PodActions =
   | { kind: "adjust"; sandboxId: string; kills: Kill[]; init: Container[]; containers: Container[] };
 
 /** Compares what should run of a pod with what does run, and returns the actions that are needed. */
-export function computePodActions(pod: Pod, observed: ObservedPod, probes: ProbeVerdicts): PodActions {
+export function computePodActions(pod: Pod, observed: ObservedPod, probes: ProbeResults): PodActions {
   const ready = observed.sandboxes.filter((s) => s.ready);
   const newest = observed.sandboxes[0];
   if (!newest?.ready || ready.length > 1) return recreate(pod, observed);
@@ -50,7 +50,8 @@ function resetOrder(pod: Pod, observed: ObservedPod, sources: readonly ObservedC
 
 function recreate(pod: Pod, observed: ObservedPod): PodActions {
   const init = initContainers(pod);
-  const attempt = observed.sandboxes.length === 0 ? 0 : observed.sandboxes[0]!.attempt + 1;
+  const [newest] = observed.sandboxes;
+  const attempt = newest ? newest.attempt + 1 : 0;
   const wanted = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
   // An init container that may run only once is stopped first. Its exit code then decides whether the pod goes on.
   const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && restartPolicyOf(pod, c) === "Never");
@@ -70,7 +71,7 @@ function shouldStart(pod: Pod, container: Container, last: ObservedContainer | u
   return restartsAfter(pod, container, last.exitCode);
 }
 
-function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: string, probes: ProbeVerdicts): PodActions {
+function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: string, probes: ProbeResults): PodActions {
   const actions = { kind: "adjust" as const, sandboxId, kills: [] as Kill[], init: [] as Container[], containers: [] as Container[] };
   // Ephemeral containers don't wait for the init containers, because they may be needed to find out why these don't end.
   actions.containers.push(...ephemeralContainers(pod).filter((c) => !latest(all, c.name)));
@@ -84,36 +85,36 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
       if (current?.state === "unknown") actions.kills.push({ container: current, message: "Container is in unknown state" });
       continue;
     }
-    const ending = endingOf(pod, container, current, probes);
-    if (!ending) keep++;
+    const decision = killDecision(pod, container, current, probes);
+    if (!decision) keep++;
     else {
-      actions.kills.push(ending.kill);
-      if (ending.restarts) actions.containers.push(container);
+      actions.kills.push(decision.kill);
+      if (decision.restarts) actions.containers.push(container);
     }
   }
-  const over = keep === 0 && actions.containers.length === 0 && actions.kills.length === 0;
+  const done = keep === 0 && actions.containers.length === 0 && actions.kills.length === 0;
   const hasSidecar = initContainers(pod).some((c) => isSidecar(c) && latest(inSandbox, c.name)?.state === "running");
   // All main containers have ended for good. The sidecars are stopped in their order, as when a pod is deleted.
-  return over && hasSidecar ? { kind: "recreate", create: false, attempt: all.sandboxes[0]!.attempt, kill: true, containers: [] } : actions;
+  return done && hasSidecar ? { kind: "recreate", create: false, attempt: all.sandboxes[0]!.attempt, kill: true, containers: [] } : actions;
 }
 
 /** How a running container has to end, and whether it starts again afterwards. */
-interface Ending {
+interface KillDecision {
   kill: Kill;
   restarts: boolean;
 }
 
 /** Returns undefined if the running container can stay. */
-function endingOf(pod: Pod, container: Container, current: ObservedContainer, probes: ProbeVerdicts): Ending | undefined {
+function killDecision(pod: Pod, container: Container, current: ObservedContainer, probes: ProbeResults): KillDecision | undefined {
   const { name, livenessProbe, startupProbe } = container;
-  const ending = (what: string, restarts: boolean, grace_s?: unknown): Ending => {
+  const decision = (what: string, restarts: boolean, grace_s?: unknown): KillDecision => {
     const isInit = initContainers(pod).some((init) => init.name === name);
     const message = isInit ? `Init container ${name} ${what}` : `Container ${name} ${what}${restarts ? ", will be restarted" : ""}`;
     return { kill: { container: current, message, ...(grace_s !== undefined && { grace_s: Number(grace_s) }) }, restarts };
   };
-  if (current.hash !== "" && current.hash !== containerHash(container)) return ending("definition changed", true);
+  if (current.hash !== "" && current.hash !== containerHash(container)) return decision("definition changed", true);
   const failed = (kind: string, probe: typeof livenessProbe) =>
-    ending(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never", probe?.terminationGracePeriodSeconds);
+    decision(`failed ${kind} probe`, restartPolicyOf(pod, container) !== "Never", probe?.terminationGracePeriodSeconds);
   if (probes.liveness(current.id) === false) return failed("liveness", livenessProbe);
   if (probes.startup(current.id) === false) return failed("startup", startupProbe);
   return undefined;
@@ -124,22 +125,22 @@ function planInit(
   pod: Pod,
   inSandbox: ObservedPod,
   all: ObservedPod,
-  probes: ProbeVerdicts,
+  probes: ProbeResults,
   actions: { kills: Kill[]; init: Container[] },
 ): boolean {
   // Initialization is over as soon as a main container was created in this sandbox. After that only sidecars are restarted.
-  const over = mainContainers(pod).some((c) => latest(inSandbox, c.name) !== undefined);
+  const done = mainContainers(pod).some((c) => latest(inSandbox, c.name) !== undefined);
   const newest = initContainers(pod).findLastIndex((c) => latest(inSandbox, c.name) !== undefined);
   for (const [i, container] of initContainers(pod).entries()) {
     const current = latest(inSandbox, container.name);
     if (isSidecar(container)) {
       // Later containers only wait for a sidecar's first start, which is over if one of them exists.
-      const awaited = !over && i >= newest;
+      const awaited = !done && i >= newest;
       if (current?.state === "running") {
-        const ending = endingOf(pod, container, current, probes);
-        if (ending) actions.kills.push(ending.kill);
-        if (!ending && (!container.startupProbe || probes.startup(current.id) === true)) continue;
-        if (ending) actions.init.push(container);
+        const decision = killDecision(pod, container, current, probes);
+        if (decision) actions.kills.push(decision.kill);
+        if (!decision && (!container.startupProbe || probes.startup(current.id) === true)) continue;
+        if (decision) actions.init.push(container);
         if (awaited) return false;
         continue;
       }
@@ -147,7 +148,7 @@ function planInit(
       if (awaited) return false;
       continue;
     }
-    if (over) continue;
+    if (done) continue;
     if (current?.state === "exited" && current.exitCode === 0) continue;
     if (current?.state === "running") return false;
     const last = current ?? latest(all, container.name);

@@ -40,7 +40,7 @@ export class RestartDelays extends KeyedBackoff {
   }
 
   /** Calls `changed` when the delays are suspended or a fault has released containers, because containers may be waiting. */
-  follow(changed: () => void, signal: AbortSignal): void {
+  watchFaults(changed: () => void, signal: AbortSignal): void {
     this.faults.watch(changed, signal);
   }
 

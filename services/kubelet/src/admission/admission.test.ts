@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, type Host } from "./admission.ts";
+import { type AdmissionContext, admit } from "./admission.ts";
 
-const host: Host = {
+const host: AdmissionContext = {
   node: { metadata: {} },
   allocatable: {},
   pressures: [],

@@ -2,21 +2,20 @@ import {
   findUntoleratedTaint,
   matchesNodeAffinity,
   type Node,
-  type Pod,
   podQosClass,
   podRequests,
   quantityMilliValue,
   quantityValue,
   type ResourceList,
 } from "@flotilla/api";
-import { claimedResources, isCritical, isTerminalPhase } from "../pods/pod.ts";
+import { claimedResources, isCritical, isTerminalPhase, type Pod } from "../pods/pod.ts";
 import { isExtendedResource } from "../pods/quantity.ts";
 import type { PodFailure } from "../status/generate.ts";
 import { hostPortsCollide } from "./host-ports.ts";
 import { forbiddenSysctl } from "./sysctls.ts";
 
 /** The properties of the node that decide which pods it admits. */
-export interface Host {
+export interface AdmissionContext {
   node: Node;
   allocatable: ResourceList;
   /** The pressure conditions that are true now, e.g. DiskPressure. */
@@ -27,10 +26,10 @@ export interface Host {
   switchingOff: boolean;
 }
 
-type Check = (pod: Pod, others: readonly Pod[], host: Host) => PodFailure | undefined;
+type AdmitHandler = (pod: Pod, others: readonly Pod[], host: AdmissionContext) => PodFailure | undefined;
 
 /** All checks in upstream's order. The first one that refuses a pod gives the reason. */
-const CHECKS: readonly Check[] = [
+const ADMIT_HANDLERS: readonly AdmitHandler[] = [
   shutdown,
   pressure,
   sysctls,
@@ -48,18 +47,18 @@ const CHECKS: readonly Check[] = [
  * Returns why a pod may not run beside the others on this node, or undefined if it may.
  * @param amounts "unlimited" skips the check for sufficient resources
  */
-export function admit(pod: Pod, others: readonly Pod[], host: Host, amounts?: "unlimited"): PodFailure | undefined {
-  const active = beside(pod, others);
-  for (const check of CHECKS) {
+export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, amounts?: "unlimited"): PodFailure | undefined {
+  const active = otherActivePods(pod, others);
+  for (const check of ADMIT_HANDLERS) {
     if (check === resources && amounts === "unlimited") continue;
-    const refusal = check(pod, active, host);
-    if (refusal) return refusal;
+    const rejection = check(pod, active, host);
+    if (rejection) return rejection;
   }
   return undefined;
 }
 
 /** Returns the other pods that use resources, which are those that haven't ended. */
-export const beside = (pod: Pod, others: readonly Pod[]): Pod[] =>
+export const otherActivePods = (pod: Pod, others: readonly Pod[]): Pod[] =>
   others.filter((p) => !isTerminalPhase(p.status?.phase) && p.metadata.uid !== pod.metadata.uid);
 
 const predicateFailed = (name: string, why: string): PodFailure => ({ reason: name, message: `Predicate ${name} failed: ${why}` });
@@ -68,7 +67,7 @@ const predicateFailed = (name: string, why: string): PodFailure => ({ reason: na
  * Refuses all but critical pods while the node has a pressure condition. If only memory is short, only BestEffort pods are
  * refused.
  */
-function pressure(pod: Pod, _others: readonly Pod[], { pressures }: Host): PodFailure | undefined {
+function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionContext): PodFailure | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   if (pressures.every((p) => p === "MemoryPressure")) {
     const taint = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" };
@@ -77,12 +76,12 @@ function pressure(pod: Pod, _others: readonly Pod[], { pressures }: Host): PodFa
   return { reason: "Evicted", message: `The node had condition: [${pressures.join(" ")}]. ` };
 }
 
-function shutdown(_pod: Pod, _others: readonly Pod[], { switchingOff }: Host): PodFailure | undefined {
+function shutdown(_pod: Pod, _others: readonly Pod[], { switchingOff }: AdmissionContext): PodFailure | undefined {
   if (!switchingOff) return undefined;
   return { reason: "NodeShutdown", message: "Pod was rejected as the node is shutting down." };
 }
 
-function sysctls(pod: Pod, _others: readonly Pod[], { allowedUnsafeSysctls }: Host): PodFailure | undefined {
+function sysctls(pod: Pod, _others: readonly Pod[], { allowedUnsafeSysctls }: AdmissionContext): PodFailure | undefined {
   const why = forbiddenSysctl(pod, allowedUnsafeSysctls);
   return why === undefined ? undefined : { reason: "SysctlForbidden", message: `forbidden sysctl: ${why}` };
 }
@@ -97,7 +96,7 @@ function operatingSystem(pod: Pod): PodFailure | undefined {
   return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
 }
 
-function appArmor({ spec }: Pod, _others: readonly Pod[], host: Host): PodFailure | undefined {
+function appArmor({ spec }: Pod, _others: readonly Pod[], host: AdmissionContext): PodFailure | undefined {
   const contexts = [spec, ...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((of) => of?.securityContext);
   const wanted = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
   if (!wanted || host.appArmor) return undefined;
@@ -105,7 +104,7 @@ function appArmor({ spec }: Pod, _others: readonly Pod[], host: Host): PodFailur
 }
 
 /** Refuses a pod that needs an optional feature which this node doesn't have. The scheduler doesn't check these. */
-function features({ spec }: Pod, _others: readonly Pod[], { node }: Host): PodFailure | undefined {
+function features({ spec }: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
   if (spec?.securityContext?.supplementalGroupsPolicy !== "Strict" || node.status?.features?.supplementalGroupsPolicy) return undefined;
   return { reason: "SupplementalGroupsPolicyNotSupported", message: "SupplementalGroupsPolicy=Strict is not supported in this node" };
 }
@@ -125,7 +124,7 @@ export interface Shortage {
 export const amountOf = (name: string, list: ResourceList): number => (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
 
 /** Returns the reason if the node can't satisfy the pod's requests beside the others. Resizing a pod uses this check too. */
-export function resources(pod: Pod, others: readonly Pod[], host: Pick<Host, "allocatable">): PodFailure | undefined {
+export function resources(pod: Pod, others: readonly Pod[], host: Pick<AdmissionContext, "allocatable">): PodFailure | undefined {
   const [first] = shortagesOf(pod, others, host);
   if (!first) return undefined;
   const { name, requested, used, capacity } = first;
@@ -141,7 +140,7 @@ function requestsOf(pod: Pod): ResourceList {
   return Object.fromEntries(Object.entries(podRequests(pod.spec)).filter(([name]) => !claimed.has(name)));
 }
 
-export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: Pick<Host, "allocatable">): Shortage[] {
+export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: Pick<AdmissionContext, "allocatable">): Shortage[] {
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
   if (others.length + 1 > pods) shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
@@ -159,12 +158,12 @@ export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: P
   return shortages;
 }
 
-function nodeAffinity(pod: Pod, _others: readonly Pod[], { node }: Host): PodFailure | undefined {
+function nodeAffinity(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
   if (matchesNodeAffinity(pod.spec, node)) return undefined;
   return predicateFailed("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
 }
 
-function nodeName(pod: Pod, _others: readonly Pod[], { node }: Host): PodFailure | undefined {
+function nodeName(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
   if (!pod.spec?.nodeName || pod.spec.nodeName === node.metadata.name) return undefined;
   return predicateFailed("NodeName", "node(s) didn't match the requested node name");
 }
@@ -174,7 +173,7 @@ function hostPorts(pod: Pod, others: readonly Pod[]): PodFailure | undefined {
   return predicateFailed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
 }
 
-function taints(pod: Pod, _others: readonly Pod[], { node }: Host): PodFailure | undefined {
+function taints(pod: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
   if (!findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"])) return undefined;
   return predicateFailed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
 }

@@ -1,5 +1,4 @@
-import type { Pod } from "@flotilla/api";
-import { allContainers, initContainers, isSidecar, mainContainers, usesHostNetwork } from "../pods/pod.ts";
+import { allContainers, initContainers, isSidecar, mainContainers, type Pod, usesHostNetwork } from "../pods/pod.ts";
 
 /** Whether any pod has a host port that must be forwarded to it. */
 export function wantsHostPorts(pods: readonly Pod[]): boolean {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type Pod, Pods } from "@flotilla/api";
+import { Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
+import type { Pod } from "../pods/pod.ts";
 import { makePod, startHarness } from "../testing/harness.ts";
 import { shortagesOf } from "./admission.ts";
-import { choosePreempted } from "./preemption.ts";
+import { getPodsToPreempt } from "./preemption.ts";
 
 /**
  * Creates a pod from amounts such as "1 2Gi" for cpu and memory. With "=" at the end the limits are the same, so the pod is
@@ -23,7 +24,7 @@ const check = (what: string, wanted: string, others: Pod[], expected: string[] |
     const by = pod("by", wanted, CRITICAL);
     const shortages = shortagesOf(by, others, { allocatable: { cpu: "2", memory: "2Gi" } });
     assert.deepEqual(
-      choosePreempted(by, others, shortages)?.map(({ metadata }) => metadata.name),
+      getPodsToPreempt(by, others, shortages)?.map(({ metadata }) => metadata.name),
       expected,
     );
   });

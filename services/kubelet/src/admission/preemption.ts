@@ -1,6 +1,6 @@
 /** Chooses the pods that have to end so that a critical pod can run, as upstream does (pkg/kubelet/preemption). */
-import { type Pod, podQosClass, podRequests } from "@flotilla/api";
-import { isCritical } from "../pods/pod.ts";
+import { podQosClass, podRequests } from "@flotilla/api";
+import { isCritical, type Pod } from "../pods/pod.ts";
 import { amountOf, type Shortage } from "./admission.ts";
 
 /** The amounts that still have to be freed, by the name of the resource. */
@@ -17,42 +17,47 @@ export function isPreemptable(by: Pod, pod: Pod): boolean {
  * Chooses as few pods as possible. BestEffort pods are preferred, then Burstable, then Guaranteed ones. Returns undefined if even
  * all candidates together don't free enough.
  */
-export function choosePreempted(by: Pod, others: readonly Pod[], shortages: readonly Shortage[]): Pod[] | undefined {
+export function getPodsToPreempt(by: Pod, others: readonly Pod[], shortages: readonly Shortage[]): Pod[] | undefined {
   const missing: Missing = new Map(shortages.map(({ name, requested, used, capacity }) => [name, used + requested - capacity]));
   const candidates = others.filter((pod) => isPreemptable(by, pod));
   if (without(missing, candidates).size > 0) return undefined;
   const of = (qos: string) => candidates.filter((pod) => podQosClass(pod.spec) === qos);
   const [bestEffort, burstable] = [of("BestEffort"), of("Burstable")];
   // Pods of a better class only have to free what all pods of the lower classes together can't.
-  const guaranteed = nearest(of("Guaranteed"), without(missing, [...bestEffort, ...burstable]));
-  const fromBurstable = nearest(burstable, without(missing, [...bestEffort, ...guaranteed]));
-  const fromBestEffort = nearest(bestEffort, without(missing, [...fromBurstable, ...guaranteed]));
+  const guaranteed = getPodsToPreemptByDistance(of("Guaranteed"), without(missing, [...bestEffort, ...burstable]));
+  const fromBurstable = getPodsToPreemptByDistance(burstable, without(missing, [...bestEffort, ...guaranteed]));
+  const fromBestEffort = getPodsToPreemptByDistance(bestEffort, without(missing, [...fromBurstable, ...guaranteed]));
   return [...fromBestEffort, ...fromBurstable, ...guaranteed];
 }
 
 /** Chooses pods one after another, always the one after which the least is missing. Among equal ones it is the smaller one. */
-function nearest(pods: readonly Pod[], missing: Missing): Pod[] {
+function getPodsToPreemptByDistance(pods: readonly Pod[], missing: Missing): Pod[] {
   const chosen: Pod[] = [];
   for (let left = missing; left.size > 0; left = without(left, [chosen.at(-1)!])) {
     const [best] = pods
       .filter((pod) => !chosen.includes(pod))
-      .sort((a, b) => distance(left, a) - distance(left, b) || give(a, "memory") - give(b, "memory") || give(a, "cpu") - give(b, "cpu"));
+      .sort(
+        (a, b) =>
+          distance(left, a) - distance(left, b) ||
+          requestOf(a, "memory") - requestOf(b, "memory") ||
+          requestOf(a, "cpu") - requestOf(b, "cpu"),
+      );
     if (!best) break;
     chosen.push(best);
   }
   return chosen;
 }
 
-const give = (pod: Pod, name: string): number => (name === "pods" ? 1 : amountOf(name, podRequests(pod.spec)));
+const requestOf = (pod: Pod, name: string): number => (name === "pods" ? 1 : amountOf(name, podRequests(pod.spec)));
 
 /** Returns how much would still be missing without a pod. Each resource counts the same, whatever its unit is. */
 function distance(missing: Missing, pod: Pod): number {
   let sum = 0;
-  for (const [name, amount] of missing) sum += (Math.max(0, amount - give(pod, name)) / amount) ** 2;
+  for (const [name, amount] of missing) sum += (Math.max(0, amount - requestOf(pod, name)) / amount) ** 2;
   return sum;
 }
 
 function without(missing: Missing, pods: readonly Pod[]): Missing {
-  const left = [...missing].map(([name, amount]) => [name, pods.reduce((rest, pod) => rest - give(pod, name), amount)] as const);
+  const left = [...missing].map(([name, amount]) => [name, pods.reduce((rest, pod) => rest - requestOf(pod, name), amount)] as const);
   return new Map(left.filter(([, amount]) => amount > 0));
 }

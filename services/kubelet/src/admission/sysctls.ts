@@ -1,5 +1,4 @@
-import type { Pod } from "@flotilla/api";
-import { usesHostNetwork } from "../pods/pod.ts";
+import { type Pod, usesHostNetwork } from "../pods/pod.ts";
 
 /** Kernel settings that can't harm other pods (upstream's list of safe sysctls). */
 const SAFE = new Set([

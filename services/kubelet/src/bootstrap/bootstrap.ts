@@ -36,7 +36,7 @@ export async function bootstrap(
     while (!signal.aborted) {
       try {
         const cert = await requestCertificate(ports, client, key.csr, signal);
-        if (cert) return await writeAccess(paths, config, nodeName, cert, key.key);
+        if (cert) return await writeKubeconfig(paths, config, nodeName, cert, key.key);
       } catch (error) {
         ports.log.warn("certificate not obtained", { error: (error as Error).message });
       }
@@ -93,15 +93,15 @@ export async function requestCertificate(
   ports.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
   while (!signal.aborted) {
     if (current.status?.certificate) return Buffer.from(current.status.certificate, "base64").toString("utf8");
-    const refused = current.status?.conditions?.find((c) => c.type === "Denied" || c.type === "Failed");
-    if (refused) throw new Error(`certificate signing request ${current.metadata.name} was refused: ${refused.message ?? refused.reason}`);
+    const denied = current.status?.conditions?.find((c) => c.type === "Denied" || c.type === "Failed");
+    if (denied) throw new Error(`certificate signing request ${current.metadata.name} was refused: ${denied.message ?? denied.reason}`);
     await sleep(ports.clock, POLL_MS, signal);
     current = await client.get(CertificateSigningRequests, current.metadata.name);
   }
   return undefined;
 }
 
-async function writeAccess(
+async function writeKubeconfig(
   paths: { kubeconfig: string; certDirectory: string },
   config: ClientConfig,
   nodeName: string,

@@ -19,8 +19,8 @@ test("the certificate is renewed in the last third of its life, after failures a
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
   const random = seededRandom(1);
-  const authority = createCa("kubernetes", { now_ms: clock.now(), random });
-  const sign = (csr: string) => signCsr(authority, csr, { usages: ["client"], validity_ms: 100 * DAY_MS }, { now_ms: clock.now(), random });
+  const ca = createCa("kubernetes", { now_ms: clock.now(), random });
+  const sign = (csr: string) => signCsr(ca, csr, { usages: ["client"], validity_ms: 100 * DAY_MS }, { now_ms: clock.now(), random });
   const api = new FakeApiClient(clock);
   const ports = { clock, random, log: silentLogger };
   const own = { directory, nodeName: "w1" };

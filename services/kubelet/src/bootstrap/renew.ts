@@ -6,7 +6,7 @@ import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
 /** How long to wait before another attempt. */
-const PAUSE_MS = 60 * 60_000;
+const RETRY_INTERVAL_MS = 60 * 60_000;
 /** How often the wall clock is read. One long timer would be late, because timers stop while the host sleeps. */
 const POLL_INTERVAL_MS = 60_000;
 
@@ -41,7 +41,7 @@ export async function renewCertificate(
         log.warn("could not renew the client certificate", { error: (error as Error).message, until: validTo });
       }
     }
-    await sleep(clock, left_ms > 0 ? Math.min(left_ms, POLL_INTERVAL_MS) : PAUSE_MS, signal);
+    await sleep(clock, left_ms > 0 ? Math.min(left_ms, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
   }
   return false;
 }

@@ -16,8 +16,8 @@ export async function servingCertificate(
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT")) throw error; // a key that is only unreadable must not be overwritten
     const env = { now_ms: ports.clock.now(), random: ports.random };
-    const authority = createCa(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
-    const pair = issue(authority, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);
+    const ca = createCa(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
+    const pair = issue(ca, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);
     await mkdir(directory, { recursive: true });
     await writeFile(certFile, pair.cert, { mode: 0o644 });
     await writeFile(keyFile, pair.key, { mode: 0o600 });

@@ -65,8 +65,8 @@ export async function readCgroup(pid: number, containerId: string, proc = "/proc
  * "".
  */
 function membershipOf(line: string): [string, string][] {
-  const [, controllers, path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
-  return path === undefined ? [] : controllers!.split(",").map((controller) => [controller, path]);
+  const [, controllers = "", path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
+  return path === undefined ? [] : controllers.split(",").map((controller) => [controller, path]);
 }
 
 async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
@@ -76,11 +76,21 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
     files("memory", "memory.stat"),
     files("pids", "pids.current"),
   ]);
-  const [usage, max, failures, limit] = await Promise.all(
-    ["usage_in_bytes", "max_usage_in_bytes", "failcnt", "limit_in_bytes"].map((file) => files("memory", `memory.${file}`)),
-  );
-  const [period, quota, shares] = await Promise.all(["cfs_period_us", "cfs_quota_us", "shares"].map((file) => files("cpu", `cpu.${file}`)));
-  const [served, bytes] = await Promise.all(["serviced", "service_bytes"].map((file) => files("blkio", `blkio.throttle.io_${file}`)));
+  const [usage, max, failures, limit] = await Promise.all([
+    files("memory", "memory.usage_in_bytes"),
+    files("memory", "memory.max_usage_in_bytes"),
+    files("memory", "memory.failcnt"),
+    files("memory", "memory.limit_in_bytes"),
+  ]);
+  const [period, quota, shares] = await Promise.all([
+    files("cpu", "cpu.cfs_period_us"),
+    files("cpu", "cpu.cfs_quota_us"),
+    files("cpu", "cpu.shares"),
+  ]);
+  const [served, bytes] = await Promise.all([
+    files("blkio", "blkio.throttle.io_serviced"),
+    files("blkio", "blkio.throttle.io_service_bytes"),
+  ]);
   const ticks = (name: string) => times(field(cpuacct, name), 1e9 / USER_HZ);
   return {
     cpu: {
@@ -91,22 +101,22 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
       throttled_ns: field(cpu, "throttled_time"),
     },
     memory: {
-      usage: number(usage!),
-      max: number(max!),
-      failures: number(failures!),
+      usage: number(usage),
+      max: number(max),
+      failures: number(failures),
       rss: field(memory, "total_rss"),
       cache: field(memory, "total_cache"),
       swap: field(memory, "total_swap"),
       mappedFile: field(memory, "total_mapped_file"),
     },
     faults: { minor: field(memory, "total_pgfault"), major: field(memory, "total_pgmajfault") },
-    io: ioV1(served!, bytes!),
+    io: ioV1(served, bytes),
     processes: number(processes),
     limits: {
-      cpuPeriod_us: number(period!),
-      cpuQuota_us: positive(number(quota!)),
-      cpuShares: number(shares!),
-      memory_bytes: positive(number(limit!)),
+      cpuPeriod_us: number(period),
+      cpuQuota_us: positive(number(quota)),
+      cpuShares: number(shares),
+      memory_bytes: positive(number(limit)),
     },
   };
 }
@@ -116,11 +126,14 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
   const [cpu = "", memory = "", usage = "", max = "", swap = "", events = "", limit = ""] = await Promise.all(
     names.map((file) => files("", file)),
   );
-  const [io, processes, quota, weight] = await Promise.all(
-    ["io.stat", "pids.current", "cpu.max", "cpu.weight"].map((file) => files("", file)),
-  );
-  const [quota_us, period_us] = quota!.split(" ");
-  const shares = number(weight!);
+  const [io, processes, quota, weight] = await Promise.all([
+    files("", "io.stat"),
+    files("", "pids.current"),
+    files("", "cpu.max"),
+    files("", "cpu.weight"),
+  ]);
+  const [quota_us, period_us] = quota.split(" ");
+  const shares = number(weight);
   return {
     cpu: {
       user_ns: times(field(cpu, "user_usec"), 1000),
@@ -139,8 +152,8 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
       mappedFile: field(memory, "file_mapped"),
     },
     faults: { minor: field(memory, "pgfault"), major: field(memory, "pgmajfault") },
-    io: ioV2(io!),
-    processes: number(processes!),
+    io: ioV2(io),
+    processes: number(processes),
     limits: {
       cpuPeriod_us: number(period_us ?? ""),
       cpuQuota_us: number(quota_us ?? ""),
@@ -157,9 +170,10 @@ function ioV1(served: string, bytes: string): DeviceIo[] {
   const devices = new Map<string, DeviceIo>();
   const count = (text: string, read: "reads" | "read_bytes", write: "writes" | "written_bytes") => {
     for (const [, device, kind, value] of text.matchAll(/^(\d+:\d+) (Read|Write) (\d+)$/gm)) {
-      const known = devices.get(device!) ?? { device: device!, reads: 0, writes: 0, read_bytes: 0, written_bytes: 0 };
+      if (device === undefined) continue;
+      const known = devices.get(device) ?? { device, reads: 0, writes: 0, read_bytes: 0, written_bytes: 0 };
       known[kind === "Read" ? read : write] = Number(value);
-      devices.set(device!, known);
+      devices.set(device, known);
     }
   };
   count(served, "reads", "writes");
@@ -169,9 +183,10 @@ function ioV1(served: string, bytes: string): DeviceIo[] {
 
 /** Parses lines such as "8:0 rbytes=1 wbytes=2 rios=3 wios=4 dbytes=0 dios=0". */
 function ioV2(text: string): DeviceIo[] {
-  return [...text.matchAll(/^(\d+:\d+) (.*)$/gm)].map(([, device, rest]) => {
-    const value = (name: string) => Number(new RegExp(`\\b${name}=(\\d+)`).exec(rest!)?.[1] ?? 0);
-    return { device: device!, reads: value("rios"), writes: value("wios"), read_bytes: value("rbytes"), written_bytes: value("wbytes") };
+  return [...text.matchAll(/^(\d+:\d+) (.*)$/gm)].flatMap(([, device, rest]) => {
+    if (device === undefined || rest === undefined) return [];
+    const value = (name: string) => Number(new RegExp(`\\b${name}=(\\d+)`).exec(rest)?.[1] ?? 0);
+    return { device, reads: value("rios"), writes: value("wios"), read_bytes: value("rbytes"), written_bytes: value("wbytes") };
   });
 }
 

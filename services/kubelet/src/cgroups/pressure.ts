@@ -3,11 +3,11 @@ import { readFile } from "node:fs/promises";
 /** How long processes have waited for a resource (the kernel's Pressure Stall Information, KEP-4205). */
 export interface PressureStall {
   /** While at least one process waited, and while all of them did. */
-  some: Waiting;
-  full: Waiting;
+  some: StallStats;
+  full: StallStats;
 }
 
-interface Waiting {
+interface StallStats {
   /** In nanoseconds, as in the Summary API. */
   total: number;
   /** Percent of the last 10, 60 and 300 seconds. */
@@ -21,17 +21,17 @@ export type PressureStalls = Record<"cpu" | "memory" | "io", PressureStall | und
 
 /** Reads the pressure of each resource. @param read returns a file's text, or "" if there is none */
 export async function readPressures(read: (resource: keyof PressureStalls) => Promise<string>): Promise<PressureStalls> {
-  const [cpu, memory, io] = await Promise.all((["cpu", "memory", "io"] as const).map(read));
-  return { cpu: parsePressure(cpu!), memory: parsePressure(memory!), io: parsePressure(io!) };
+  const [cpu, memory, io] = await Promise.all([read("cpu"), read("memory"), read("io")]);
+  return { cpu: parsePressure(cpu), memory: parsePressure(memory), io: parsePressure(io) };
 }
 
 /** A kernel without Pressure Stall Information has no such files, or refuses to read them. */
-export const machinePressures = (): Promise<PressureStalls> =>
+export const nodePressures = (): Promise<PressureStalls> =>
   readPressures((resource) => readFile(`/proc/pressure/${resource}`, "utf8").catch(() => ""));
 
 /** Parses two lines such as "some avg10=1.50 avg60=0.20 avg300=0.00 total=12345". */
 function parsePressure(text: string): PressureStall | undefined {
-  const waiting = (kind: string): Waiting | undefined => {
+  const waiting = (kind: string): StallStats | undefined => {
     const [, avg10, avg60, avg300, total] =
       new RegExp(`^${kind} avg10=(\\S+) avg60=(\\S+) avg300=(\\S+) total=(\\d+)`, "m").exec(text) ?? [];
     if (total === undefined) return undefined;

@@ -28,7 +28,7 @@ export async function configOf(flags: KubeletFlags, ports: BasePorts): Promise<K
     ...nodeSettings(flags),
     ...podSettings(flags),
     ...imageSettings(flags),
-    answersLogQueries: flags["enable-system-log-query"],
+    enableSystemLogQuery: flags["enable-system-log-query"],
     server: await serverSettings(flags, ports, nodeName, nodeIPs),
   };
 }

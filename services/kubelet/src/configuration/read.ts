@@ -27,7 +27,7 @@ function thresholds(map: Record<string, string>): string {
  */
 export function flagsOfFile(text: string, path: string): Map<string, string> {
   const flags = new Map<string, string>();
-  const faults: string[] = [];
+  const problems: string[] = [];
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
@@ -35,15 +35,15 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
     } else if (ONLY[field]) {
       if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value))) return;
       const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");
-      faults.push(`${field}: ${JSON.stringify(value)} is not supported${known ? `, only ${known}` : ""}`);
+      problems.push(`${field}: ${JSON.stringify(value)} is not supported${known ? `, only ${known}` : ""}`);
     } else if (isObject(value) && [...Object.keys(FLAG_OF), ...Object.keys(ONLY)].some((known) => known.startsWith(`${field}.`))) {
       for (const [name, child] of Object.entries(value)) visit(child, `${field}.${name}`);
-    } else faults.push(`unknown field "${field}"`);
+    } else problems.push(`unknown field "${field}"`);
   };
   const document = parseDocument(text, path);
-  if (document["kind"] !== "KubeletConfiguration") faults.push('kind: must be "KubeletConfiguration"');
+  if (document["kind"] !== "KubeletConfiguration") problems.push('kind: must be "KubeletConfiguration"');
   for (const [name, value] of Object.entries(document)) visit(value, name);
-  if (faults.length > 0) throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${faults.join("; ")}`);
+  if (problems.length > 0) throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${problems.join("; ")}`);
   return flags;
 }
 
@@ -53,8 +53,9 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
  */
 export function withConfigFile(argv: readonly string[], readFile: (path: string) => string): string[] {
   const at = argv.findIndex((arg) => arg === "--config" || arg.startsWith("--config="));
-  if (at < 0) return [...argv];
-  const path = argv[at]!.includes("=") ? argv[at]!.slice("--config=".length) : (argv[at + 1] ?? "");
+  const flag = argv[at];
+  if (flag === undefined) return [...argv];
+  const path = flag.includes("=") ? flag.slice("--config=".length) : (argv[at + 1] ?? "");
   let text: string;
   try {
     text = readFile(path);

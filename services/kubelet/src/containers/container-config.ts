@@ -1,7 +1,8 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import * as cri from "@flotilla/rpc/cri";
 import { ANNOTATION, containerAnnotations, containerLabels } from "../cri/labels.ts";
 import { expand } from "../env/expand.ts";
+import type { Pod } from "../pods/pod.ts";
 import { linuxResources } from "./resources.ts";
 import { containerSecurity, type SecuritySetting } from "./security.ts";
 

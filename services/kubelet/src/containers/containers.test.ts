@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { containerConfig } from "./container-config.ts";
 import { parseResolvConf, podDns } from "./dns.ts";
 import { hostnameOf, hostsFile, kernelHostname } from "./hosts.ts";
@@ -101,8 +102,8 @@ test("guaranteed pods are killed last if memory runs out", () => {
 test("a sidecar without requests is killed no earlier than the containers that need it", () => {
   const main = { name: "main", resources: { requests: { memory: "1Gi" } } } as Container;
   const sidecar = { name: "sidecar", restartPolicy: "Always" } as Container;
-  const whole = pod({ containers: [main], initContainers: [sidecar] });
-  assert.deepEqual([oomScoreAdj(whole, main, 2 ** 32), oomScoreAdj(whole, sidecar, 2 ** 32)], [750, 750]);
+  const podLevel = pod({ containers: [main], initContainers: [sidecar] });
+  assert.deepEqual([oomScoreAdj(podLevel, main, 2 ** 32), oomScoreAdj(podLevel, sidecar, 2 ** 32)], [750, 750]);
 });
 
 test("runAsNonRoot refuses a container that would run as root", () => {

@@ -1,5 +1,5 @@
-import type { Pod } from "@flotilla/api";
 import type { DNSConfig } from "@flotilla/rpc/cri";
+import type { Pod } from "../pods/pod.ts";
 
 export interface ResolvConf {
   servers: string[];
@@ -47,7 +47,7 @@ export function podDns(
   const allSearches = unique([...base.searches, ...(extra?.searches ?? [])]);
   const servers = atMost(SERVERS_MAX, allServers, "Nameserver", "nameservers", "nameserver");
   const searches = atMost(SEARCHES_MAX, allSearches, "Search Line", "search paths", "search");
-  const options = new Map(base.options.map((o) => [o.split(":")[0]!, o]));
+  const options = new Map(base.options.map((o) => [o.split(":")[0], o]));
   for (const o of extra?.options ?? []) if (o.name) options.set(o.name, o.value ? `${o.name}:${o.value}` : o.name);
   return { servers, searches, options: [...options.values()] };
 }

@@ -1,4 +1,4 @@
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 
 const HEADER = "# Kubernetes-managed hosts file";
 
@@ -6,9 +6,9 @@ const HEADER = "# Kubernetes-managed hosts file";
  * Returns the text of /etc/hosts for a pod's containers. A pod in the host's network gets the host's file and its own aliases.
  */
 export function hostsFile(pod: Pod, ips: readonly string[], hostname: string, domain: string | undefined, hostFile: string): string {
-  const aliases = (pod.spec?.hostAliases ?? [])
-    .filter((a) => a.ip && a.hostnames?.length)
-    .map((a) => `${a.ip}\t${a.hostnames!.join("\t")}`);
+  const aliases = (pod.spec?.hostAliases ?? []).flatMap(({ ip, hostnames }) =>
+    ip && hostnames?.length ? [`${ip}\t${hostnames.join("\t")}`] : [],
+  );
   const tail = aliases.length ? `\n# Entries added by HostAliases.\n${aliases.join("\n")}\n` : "";
   if (pod.spec?.hostNetwork) return `${HEADER} (host network).\n${hostFile}${tail}`;
   const lines = [
@@ -31,7 +31,7 @@ export function hostsFile(pod: Pod, ips: readonly string[], hostname: string, do
 export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): { hostname: string; domain?: string } {
   if (pod.spec?.hostNetwork) return { hostname: nodeName };
   if (pod.spec?.hostnameOverride) return { hostname: pod.spec.hostnameOverride };
-  const hostname = (pod.spec?.hostname ?? pod.metadata.name!).slice(0, 63).replace(/[-.]+$/, "");
+  const hostname = (pod.spec?.hostname ?? pod.metadata.name).slice(0, 63).replace(/[-.]+$/, "");
   if (!pod.spec?.subdomain) return { hostname };
   return { hostname, domain: `${pod.spec.subdomain}.${pod.metadata.namespace}.svc.${clusterDomain}` };
 }

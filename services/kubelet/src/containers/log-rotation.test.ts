@@ -8,13 +8,13 @@ import { FakeClock } from "@flotilla/testing";
 import { streamLog } from "./log-file.ts";
 import { rotateIfLarge } from "./log-rotation.ts";
 
-let folder: string;
+let dir: string;
 let path: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "rotation-"));
-  path = join(folder, "0.log");
+  dir = mkdtempSync(join(tmpdir(), "rotation-"));
+  path = join(dir, "0.log");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const SETTINGS = { max_bytes: 10, maxFiles: 3, period_ms: 10_000 };
 const line = (text: string) => `2026-01-02T15:04:05.000000000Z stdout F ${text}\n`;
@@ -27,12 +27,12 @@ test("a large log is renamed and opened again; older ones are compressed, and th
     await rotateIfLarge({ clock, runtime: { reopenContainerLog } }, SETTINGS, "c", path);
     clock.advance(60_000);
   }
-  const [current, ...older] = readdirSync(folder).sort();
+  const [current, ...older] = readdirSync(dir).sort();
   assert.equal(current, "0.log");
   assert.match(older.join(" "), /^0\.log\.\d{8}-\d{6}\.gz 0\.log\.\d{8}-\d{6}$/);
-  assert.equal(gunzipSync(readFileSync(join(folder, older[0]!))).toString(), line("three"));
+  assert.equal(gunzipSync(readFileSync(join(dir, older[0]!))).toString(), line("three"));
   await rotateIfLarge({ clock, runtime: { reopenContainerLog } }, SETTINGS, "c", path);
-  assert.equal(readdirSync(folder).length, 3, "the new log is small");
+  assert.equal(readdirSync(dir).length, 3, "the new log is small");
 });
 
 test("the log keeps its name if the runtime can't open a new one, and Docker's are left alone", async () => {
@@ -42,9 +42,9 @@ test("the log keeps its name if the runtime can't open a new one, and Docker's a
   };
   writeFileSync(path, line("one"));
   await assert.rejects(rotateIfLarge({ clock, runtime: { reopenContainerLog: refuse } }, SETTINGS, "c", path));
-  symlinkSync(path, join(folder, "link"));
-  await rotateIfLarge({ clock, runtime: { reopenContainerLog: refuse } }, SETTINGS, "c", join(folder, "link"));
-  assert.deepEqual(readdirSync(folder).sort(), ["0.log", "link"]);
+  symlinkSync(path, join(dir, "link"));
+  await rotateIfLarge({ clock, runtime: { reopenContainerLog: refuse } }, SETTINGS, "c", join(dir, "link"));
+  assert.deepEqual(readdirSync(dir).sort(), ["0.log", "link"]);
 });
 
 test("a reader that follows the log misses nothing, even if the container ends right after a rotation", async () => {

@@ -66,13 +66,13 @@ export async function rotateIfLarge(
 
 /** Removes the oldest files until `kept` are left, and compresses these. */
 async function removeAndCompress(path: string, kept: number): Promise<void> {
-  const folder = dirname(path);
-  const names = (await readdir(folder)).filter((name) => name.startsWith(`${basename(path)}.`)).sort();
-  for (const name of names.filter((each) => each.endsWith(".tmp"))) await rm(join(folder, name)); // an earlier kubelet was interrupted
+  const dir = dirname(path);
+  const names = (await readdir(dir)).filter((name) => name.startsWith(`${basename(path)}.`)).sort();
+  for (const name of names.filter((each) => each.endsWith(".tmp"))) await rm(join(dir, name)); // an earlier kubelet was interrupted
   const older = names.filter((name) => !name.endsWith(".tmp"));
   const removed = older.slice(0, Math.max(0, older.length - kept));
-  for (const name of removed) await rm(join(folder, name));
-  for (const name of older.slice(removed.length)) if (!name.endsWith(".gz")) await compress(join(folder, name));
+  for (const name of removed) await rm(join(dir, name));
+  for (const name of older.slice(removed.length)) if (!name.endsWith(".gz")) await compress(join(dir, name));
 }
 
 async function compress(path: string): Promise<void> {

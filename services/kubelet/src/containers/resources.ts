@@ -2,7 +2,6 @@ import {
   type Container,
   containerResources,
   hasPodLevelResources,
-  type Pod,
   type PodSpec,
   podLimits,
   podQosClass,
@@ -10,7 +9,7 @@ import {
   quantityValue,
 } from "@flotilla/api";
 import * as cri from "@flotilla/rpc/cri";
-import { isSidecar, isStaticPod } from "../pods/pod.ts";
+import { isSidecar, isStaticPod, type Pod } from "../pods/pod.ts";
 import { bytes, milliCpu } from "../pods/quantity.ts";
 
 const SHARES_MIN = 2;
@@ -95,7 +94,7 @@ export function oomScoreAdj(pod: Pod, container: Container, memory_bytes: number
 
 /** Returns a container's share of the memory that the pod requests in addition to its containers' requests, in bytes. */
 function sharedRequest_bytes({ spec }: Pod): number {
-  const whole = bytes(spec.resources?.requests?.["memory"]);
-  const rest = whole - bytes(containerResources(spec, "requests")["memory"]);
+  const podLevel = bytes(spec.resources?.requests?.["memory"]);
+  const rest = podLevel - bytes(containerResources(spec, "requests")["memory"]);
   return rest > 0 ? Math.floor(rest / spec.containers.length) : 0;
 }

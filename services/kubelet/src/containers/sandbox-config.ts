@@ -1,8 +1,7 @@
 import { join } from "node:path";
-import type { Pod } from "@flotilla/api";
 import * as cri from "@flotilla/rpc/cri";
 import { podLabels } from "../cri/labels.ts";
-import { allContainers, initContainers, isSidecar, mainContainers, usesHostNetwork } from "../pods/pod.ts";
+import { allContainers, initContainers, isSidecar, mainContainers, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import { podResources } from "./resources.ts";
 
 export interface SandboxSetting {
@@ -23,7 +22,7 @@ export function podLogDirectory(logRoot: string, pod: Pod): string {
 export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting): cri.PodSandboxConfig {
   const security = pod.spec?.securityContext ?? {};
   return cri.PodSandboxConfig.create({
-    metadata: { name: pod.metadata.name!, namespace: pod.metadata.namespace!, uid: pod.metadata.uid!, attempt },
+    metadata: { name: pod.metadata.name, namespace: pod.metadata.namespace, uid: pod.metadata.uid, attempt },
     hostname: setting.hostname,
     logDirectory: podLogDirectory(setting.logRoot, pod),
     dnsConfig: setting.dns,

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import * as cri from "@flotilla/rpc/cri";
 import { StartError } from "../errors.ts";
-import { describePod } from "../pods/pod.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
 import { namespaceOptions, supplementalGroups } from "./sandbox-config.ts";
 
 /** Files that are hidden from containers without privileges (procMount: Default). */
@@ -80,8 +80,8 @@ function profile(wanted: Profile | undefined, privileged: boolean, locate: (name
 function requireNonRoot(pod: Pod, container: Container, uid: number | undefined, image: cri.Image | undefined): void {
   const where = `(pod: ${JSON.stringify(describePod(pod))}, container: ${container.name})`;
   const refuse = (why: string) => new StartError("CreateContainerConfigError", `${why} ${where}`);
-  const asked = container.securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser;
-  if (asked === 0) throw refuse("container's runAsUser breaks non-root policy");
+  const requested = container.securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser;
+  if (requested === 0) throw refuse("container's runAsUser breaks non-root policy");
   if (uid !== undefined && uid > 0) return;
   if (uid === undefined && image?.username) {
     throw refuse(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`);

@@ -4,7 +4,7 @@ import { ContainerEventType } from "@flotilla/rpc/cri";
 import type { Runtime } from "./runtime.ts";
 
 /** A stream that has been open for this time is reliable. Before, the runtime may still refuse it. */
-const SETTLED_MS = 1_000;
+const MIN_STREAM_AGE_MS = 1_000;
 
 type State = { kind: "open"; since_ms: number } | { kind: "closed" } | { kind: "unsupported" };
 
@@ -32,11 +32,11 @@ export class ExitEvents {
   /** Whether all events have arrived for a while. If not, this tries to open the stream again. */
   reliable(): boolean {
     if (this.state.kind === "closed") void this.open();
-    return this.settled();
+    return this.isEstablished();
   }
 
-  private settled(): boolean {
-    return this.state.kind === "open" && this.ports.clock.monotonic() - this.state.since_ms >= SETTLED_MS;
+  private isEstablished(): boolean {
+    return this.state.kind === "open" && this.ports.clock.monotonic() - this.state.since_ms >= MIN_STREAM_AGE_MS;
   }
 
   private async open(): Promise<void> {
@@ -46,7 +46,7 @@ export class ExitEvents {
         if (event.containerEventType === ContainerEventType.CONTAINER_STOPPED_EVENT) this.waiting.abort();
       }, this.signal);
     } catch (error) {
-      const wasReliable = this.settled();
+      const wasReliable = this.isEstablished();
       const unsupported = error instanceof RpcError && error.code === Code.UNIMPLEMENTED;
       this.state = { kind: unsupported ? "unsupported" : "closed" };
       if (unsupported) this.ports.log.info("the runtime has no events, so its pods are listed once a second");

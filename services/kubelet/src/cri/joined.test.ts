@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as cri from "@flotilla/rpc/cri";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
-import { joinRuntimes } from "./joined.ts";
+import { multiplexRuntimes } from "./joined.ts";
 
 /** A runtime whose ids begin with its name, since two fake ones would use the same. */
 class Named extends FakeRuntime {
@@ -24,11 +24,11 @@ const config = (name: string) => cri.PodSandboxConfig.create({ metadata: { name,
 
 test("pods run in the runtime of their handler, and are found there again by another kubelet", async () => {
   const [main, plain] = [new Named("main"), new Named("plain")];
-  const before = joinRuntimes(main, new Map([["process", plain]]));
+  const before = multiplexRuntimes(main, new Map([["process", plain]]));
   const ids = [await before.runPodSandbox(config("a"), ""), await before.runPodSandbox(config("b"), "process")];
   assert.deepEqual([main.sandboxes.size, plain.sandboxes.size], [1, 1]);
 
-  const after = joinRuntimes(main, new Map([["process", plain]]));
+  const after = multiplexRuntimes(main, new Map([["process", plain]]));
   await after.stopPodSandbox(ids[1]!);
   assert.deepEqual(
     [main, plain].map(({ sandboxes }) => [...sandboxes.values()][0]!.ready),
@@ -45,7 +45,7 @@ test("the node is only ready if all runtimes are", async () => {
   const [main, plain] = [new Named("main"), new Named("plain")];
   plain.status = async () =>
     cri.StatusResponse.create({ status: { conditions: [{ type: "NetworkReady", status: false, reason: "Down", message: "" }] } });
-  const { status } = await joinRuntimes(main, new Map([["process", plain]])).status();
+  const { status } = await multiplexRuntimes(main, new Map([["process", plain]])).status();
   assert.deepEqual(
     status!.conditions.map((c) => [c.type, c.status]),
     [

@@ -6,7 +6,7 @@ import type { Runtime } from "./runtime.ts";
  * Uses several runtimes as one. Each runs the pods of its own runtime handlers, and `main` those of all others. Pods and containers
  * are found again by their ids. Since every listing teaches their owners, this also works after a restart of the kubelet.
  */
-export function joinRuntimes(main: Runtime, byHandler: ReadonlyMap<string, Runtime>): Runtime {
+export function multiplexRuntimes(main: Runtime, byHandler: ReadonlyMap<string, Runtime>): Runtime {
   const group = new RuntimeGroup(main, byHandler);
   return { ...runtimeCalls(group), ...sandboxCalls(group), ...containerCalls(group), ...streamCalls(group), ...imageCalls(group) };
 }
@@ -54,9 +54,9 @@ const runtimeCalls = ({ main, all }: RuntimeGroup): Pick<Runtime, "version" | "s
     const conditions = worst(replies.flatMap(({ status }) => status?.conditions ?? []));
     return { ...replies[0]!, status: { ...replies[0]!.status, conditions } };
   },
-  watchContainers: (happened, signal) => {
+  watchContainers: (onEvent, signal) => {
     const end = new AbortController(); // the other streams are of no use if one has ended
-    const watches = all.map((runtime) => runtime.watchContainers(happened, AbortSignal.any([signal, end.signal])));
+    const watches = all.map((runtime) => runtime.watchContainers(onEvent, AbortSignal.any([signal, end.signal])));
     return Promise.race(watches).finally(() => end.abort());
   },
   close: () => {
@@ -132,7 +132,7 @@ const streamCalls = (group: RuntimeGroup): Pick<Runtime, "execSync" | "exec" | "
 });
 
 const imageCalls = (group: RuntimeGroup): Pick<Runtime, "imageFolder" | "imageStatus" | "listImages" | "pullImage" | "removeImage"> => ({
-  imageFolder: () => group.main.imageFolder(),
+  imageDirectory: () => group.main.imageDirectory(),
   imageStatus: (image, handler) => group.handling(handler).imageStatus(image, handler),
   listImages: async () => (await Promise.all(group.all.map((runtime) => runtime.listImages()))).flat(),
   pullImage: (request, signal) => group.handling(request.image?.runtimeHandler ?? "").pullImage(request, signal),

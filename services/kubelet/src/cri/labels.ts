@@ -1,4 +1,5 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 
 /** Labels and annotations that identify sandboxes and containers after a restart. The names are upstream's. */
 export const LABEL = {
@@ -26,17 +27,17 @@ export const ANNOTATION = {
 export function podLabels(pod: Pod): Record<string, string> {
   return {
     ...pod.metadata.labels,
-    [LABEL.podName]: pod.metadata.name!,
-    [LABEL.podNamespace]: pod.metadata.namespace!,
-    [LABEL.podUid]: pod.metadata.uid!,
+    [LABEL.podName]: pod.metadata.name,
+    [LABEL.podNamespace]: pod.metadata.namespace,
+    [LABEL.podUid]: pod.metadata.uid,
   };
 }
 
 export function containerLabels(pod: Pod, container: Container): Record<string, string> {
   return {
-    [LABEL.podName]: pod.metadata.name!,
-    [LABEL.podNamespace]: pod.metadata.namespace!,
-    [LABEL.podUid]: pod.metadata.uid!,
+    [LABEL.podName]: pod.metadata.name,
+    [LABEL.podNamespace]: pod.metadata.namespace,
+    [LABEL.podUid]: pod.metadata.uid,
     [LABEL.containerName]: container.name,
   };
 }

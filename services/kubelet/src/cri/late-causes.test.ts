@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as cri from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
-import { withLateCauses } from "./late-causes.ts";
+import { withOomKillDetection } from "./late-causes.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** A runtime that tells only 200 ms after a container's end that it had no memory left. */
@@ -20,7 +20,7 @@ function lateRuntime(exitCode = 137) {
       finishedAt: `${ended_ms}000000`,
     });
   };
-  const runtime = withLateCauses({ containerStatus, stopContainer: async () => {} } as unknown as Runtime, clock);
+  const runtime = withOomKillDetection({ containerStatus, stopContainer: async () => {} } as unknown as Runtime, clock);
   return { runtime, clock, asked: () => asked };
 }
 

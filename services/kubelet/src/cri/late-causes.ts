@@ -7,7 +7,7 @@ import type { Runtime } from "./runtime.ts";
 const KILLED = 137;
 /** For this time after a container's end, the runtime may not know its cause yet. */
 const RECENT_MS = 1_000;
-const NEWS_MS = 300;
+const OOM_EVENT_DELAY_MS = 300;
 /** How many containers are remembered that the kubelet has stopped. Their end is only looked at within a second. */
 const STOPPED_MAX = 1_000;
 
@@ -15,9 +15,9 @@ const STOPPED_MAX = 1_000;
  * Waits for the cause of a container's end. Containerd learns from two events that a container has ended and that it had no memory
  * left, and these come in any order. The kubelet asks only once, so it would report "Error" instead of "OOMKilled".
  */
-export function withLateCauses(runtime: Runtime, clock: Clock): Runtime {
+export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
   const stopped = new Set<string>();
-  const mayLackMemory = ({ id, state, exitCode, reason, finishedAt }: cri.ContainerStatus): boolean =>
+  const mayBeOomKilled = ({ id, state, exitCode, reason, finishedAt }: cri.ContainerStatus): boolean =>
     state === cri.ContainerState.CONTAINER_EXITED &&
     exitCode === KILLED &&
     reason !== "OOMKilled" &&
@@ -32,8 +32,8 @@ export function withLateCauses(runtime: Runtime, clock: Clock): Runtime {
     },
     async containerStatus(id) {
       const status = await runtime.containerStatus(id);
-      if (!mayLackMemory(status)) return status;
-      await sleep(clock, NEWS_MS);
+      if (!mayBeOomKilled(status)) return status;
+      await sleep(clock, OOM_EVENT_DELAY_MS);
       return runtime.containerStatus(id);
     },
   };

@@ -18,7 +18,7 @@ test("the end of a container is reported to the pod's worker even if a client ha
 
   runtime.exit(id, 0);
   clock.advance(10);
-  assert.equal((await podCache.look("u")).containers[0]?.state, "exited");
+  assert.equal((await podCache.fetch("u")).containers[0]?.state, "exited");
   clock.advance(10);
   assert.deepEqual(await podCache.relist(), ["u"]);
   clock.advance(10);

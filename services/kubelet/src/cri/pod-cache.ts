@@ -61,13 +61,13 @@ export class PodCache {
    */
   async observe(uid: string): Promise<ObservedPod> {
     const at_ms = this.clock.monotonic();
-    const pod = await this.look(uid);
+    const pod = await this.fetch(uid);
     this.store(uid, pod, at_ms);
     return pod;
   }
 
   /** Reads the state of a pod for other callers. The next relist still reports all changes to the pod's worker. */
-  async look(uid: string): Promise<ObservedPod> {
+  async fetch(uid: string): Promise<ObservedPod> {
     const labels = { [LABEL.podUid]: uid };
     const [sandboxes, containers] = await Promise.all([this.runtime.listPodSandboxes(labels), this.runtime.listContainers(labels)]);
     return this.assemble(uid, sandboxes, containers);
@@ -129,7 +129,7 @@ export class PodCache {
   private async sandbox(listed: cri.PodSandbox): Promise<ObservedSandbox> {
     const ready = listed.state === cri.PodSandboxState.SANDBOX_READY;
     if (ready && !this.addresses.has(listed.id)) {
-      const status = await this.runtime.podSandboxStatus(listed.id).catch(absent);
+      const status = await this.runtime.podSandboxStatus(listed.id).catch(ignoreNotFound);
       const ips = [status?.network?.ip ?? "", ...(status?.network?.additionalIps ?? []).map((a) => a.ip)].filter((ip) => ip !== "");
       // A sandbox may get its address late. It is read again in this case.
       if (ips.length > 0) this.addresses.set(listed.id, ips);
@@ -147,7 +147,7 @@ export class PodCache {
     const state = containerState(listed.state);
     const known = this.details.get(listed.id);
     if (known?.state === state) return known.detail;
-    const status = await this.runtime.containerStatus(listed.id).catch(absent);
+    const status = await this.runtime.containerStatus(listed.id).catch(ignoreNotFound);
     if (!status) return undefined;
     const detail = observedContainer(listed, status);
     this.details.set(listed.id, { state: detail.state, detail });
@@ -165,7 +165,7 @@ export class PodCache {
  * Ignores the error that a sandbox or container was removed after it was listed. Any other error makes the observation fail.
  * Otherwise a container could seem to be missing, and would be started again.
  */
-function absent(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (!isRpcNotFound(error)) throw error;
 }
 
@@ -181,8 +181,14 @@ function group(sandboxes: cri.PodSandbox[], containers: cri.Container[]): Map<st
     groups.set(uid, found);
     return found;
   };
-  for (const s of sandboxes) if (s.labels[LABEL.podUid]) of(s.labels[LABEL.podUid]!).sandboxes.push(s);
-  for (const c of containers) if (c.labels[LABEL.podUid]) of(c.labels[LABEL.podUid]!).containers.push(c);
+  for (const s of sandboxes) {
+    const uid = s.labels[LABEL.podUid];
+    if (uid) of(uid).sandboxes.push(s);
+  }
+  for (const c of containers) {
+    const uid = c.labels[LABEL.podUid];
+    if (uid) of(uid).containers.push(c);
+  }
   return groups;
 }
 

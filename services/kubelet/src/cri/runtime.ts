@@ -40,7 +40,7 @@ export interface Runtime {
    * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be missed, and at once with
    * UNIMPLEMENTED if the runtime has no events.
    */
-  watchContainers(happened: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
+  watchContainers(onEvent: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
   /** Runs a command in a container and waits for its end. A timeout of 0 means that it may take any time. */
   execSync(id: string, command: string[], timeout_s: number): Promise<cri.ExecSyncResponse>;
   /** These three calls return a URL of the runtime's streaming server. */
@@ -51,7 +51,7 @@ export interface Runtime {
   /** Includes the size of the writable layer, which listContainerStats leaves out. */
   containerStats(id: string): Promise<cri.ContainerStats | undefined>;
   /** Returns the folder with the images on this machine, or undefined if the runtime doesn't report it. */
-  imageFolder(): Promise<string | undefined>;
+  imageDirectory(): Promise<string | undefined>;
   /** @param runtimeHandler the handler whose images are searched, since each one may have its own */
   imageStatus(image: string, runtimeHandler: string): Promise<cri.Image | undefined>;
   listImages(): Promise<cri.Image[]>;
@@ -68,59 +68,59 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number)
   const channel = new Channel(endpoint, { clock });
   const runtime = cri.RuntimeServiceService;
   const images = cri.ImageServiceService;
-  const ask = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = limit_ms) => channel.call(method, request, { timeout_ms });
+  const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = limit_ms) => channel.call(method, request, { timeout_ms });
   /** Makes a call that has no time limit. */
   const start = <Q, R>(method: UnaryMethod<Q, R>, request: Q, signal?: AbortSignal) => channel.call(method, request, { signal });
   const labelled = (labelSelector: Record<string, string>) => ({ id: "", state: undefined, labelSelector, podSandboxId: "" });
   return {
-    version: () => ask(runtime.version, { version: "v1" }, 5_000),
-    status: () => ask(runtime.status, { verbose: false }, 5_000),
+    version: () => call(runtime.version, { version: "v1" }, 5_000),
+    status: () => call(runtime.status, { verbose: false }, 5_000),
     ownProcess: async () => {
-      const { info } = await ask(runtime.status, { verbose: true }, 5_000);
+      const { info } = await call(runtime.status, { verbose: true }, 5_000);
       return info.process === undefined ? undefined : (JSON.parse(info.process) as ProcessId);
     },
     runPodSandbox: async (config, runtimeHandler, signal) =>
       (await start(runtime.runPodSandbox, { config, runtimeHandler }, signal)).podSandboxId,
-    stopPodSandbox: async (podSandboxId) => void (await ask(runtime.stopPodSandbox, { podSandboxId })),
-    removePodSandbox: async (podSandboxId) => void (await ask(runtime.removePodSandbox, { podSandboxId })),
-    podSandboxStatus: async (podSandboxId) => (await ask(runtime.podSandboxStatus, { podSandboxId, verbose: false })).status!,
-    listPodSandboxes: async (labels) => (await ask(runtime.listPodSandbox, { filter: labels && labelled(labels) })).items,
+    stopPodSandbox: async (podSandboxId) => void (await call(runtime.stopPodSandbox, { podSandboxId })),
+    removePodSandbox: async (podSandboxId) => void (await call(runtime.removePodSandbox, { podSandboxId })),
+    podSandboxStatus: async (podSandboxId) => (await call(runtime.podSandboxStatus, { podSandboxId, verbose: false })).status!,
+    listPodSandboxes: async (labels) => (await call(runtime.listPodSandbox, { filter: labels && labelled(labels) })).items,
     updatePodSandboxResources: async (podSandboxId, resources) =>
-      void (await ask(runtime.updatePodSandboxResources, { podSandboxId, resources })),
+      void (await call(runtime.updatePodSandboxResources, { podSandboxId, resources })),
     createContainer: async (podSandboxId, config, sandboxConfig) =>
       (await start(runtime.createContainer, { podSandboxId, config, sandboxConfig })).containerId,
     startContainer: async (containerId) => void (await start(runtime.startContainer, { containerId })),
     stopContainer: async (containerId, timeout_s) =>
-      void (await ask(runtime.stopContainer, { containerId, timeout: timeout_s }, timeout_s * 1000 + limit_ms)),
-    removeContainer: async (containerId) => void (await ask(runtime.removeContainer, { containerId })),
+      void (await call(runtime.stopContainer, { containerId, timeout: timeout_s }, timeout_s * 1000 + limit_ms)),
+    removeContainer: async (containerId) => void (await call(runtime.removeContainer, { containerId })),
     updateContainerResources: async (containerId, linux) =>
-      void (await ask(runtime.updateContainerResources, { containerId, linux, windows: undefined, annotations: {} })),
-    reopenContainerLog: async (containerId) => void (await ask(runtime.reopenContainerLog, { containerId })),
-    listContainers: async (labels) => (await ask(runtime.listContainers, { filter: labels && labelled(labels) })).containers,
-    containerStatus: async (containerId) => (await ask(runtime.containerStatus, { containerId, verbose: false })).status!,
+      void (await call(runtime.updateContainerResources, { containerId, linux, windows: undefined, annotations: {} })),
+    reopenContainerLog: async (containerId) => void (await call(runtime.reopenContainerLog, { containerId })),
+    listContainers: async (labels) => (await call(runtime.listContainers, { filter: labels && labelled(labels) })).containers,
+    containerStatus: async (containerId) => (await call(runtime.containerStatus, { containerId, verbose: false })).status!,
     mainProcess: async (containerId) => {
-      const { info } = await ask(runtime.containerStatus, { containerId, verbose: true }, 10_000);
+      const { info } = await call(runtime.containerStatus, { containerId, verbose: true }, 10_000);
       return (JSON.parse(info.info ?? "{}") as { pid?: number }).pid || undefined;
     },
-    watchContainers: async (happened, signal) => {
-      for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal })) happened(event);
+    watchContainers: async (onEvent, signal) => {
+      for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal })) onEvent(event);
       throw new RpcError(Code.UNAVAILABLE, "the runtime has ended the stream of events");
     },
     execSync: (containerId, cmd, timeout_s) =>
       timeout_s > 0
-        ? ask(runtime.execSync, { containerId, cmd, timeout: timeout_s }, timeout_s * 1000 + 5_000)
+        ? call(runtime.execSync, { containerId, cmd, timeout: timeout_s }, timeout_s * 1000 + 5_000)
         : start(runtime.execSync, { containerId, cmd, timeout: 0 }),
-    exec: async (request) => (await ask(runtime.exec, request)).url,
-    attach: async (request) => (await ask(runtime.attach, request)).url,
-    portForward: async (podSandboxId, port) => (await ask(runtime.portForward, { podSandboxId, port })).url,
-    listContainerStats: async () => (await ask(runtime.listContainerStats, { filter: undefined }, 10_000)).stats,
-    containerStats: async (containerId) => (await ask(runtime.containerStats, { containerId }, 10_000)).stats,
-    imageFolder: async () => (await ask(images.imageFsInfo, {})).imageFilesystems[0]?.fsId?.mountpoint,
+    exec: async (request) => (await call(runtime.exec, request)).url,
+    attach: async (request) => (await call(runtime.attach, request)).url,
+    portForward: async (podSandboxId, port) => (await call(runtime.portForward, { podSandboxId, port })).url,
+    listContainerStats: async () => (await call(runtime.listContainerStats, { filter: undefined }, 10_000)).stats,
+    containerStats: async (containerId) => (await call(runtime.containerStats, { containerId }, 10_000)).stats,
+    imageDirectory: async () => (await call(images.imageFsInfo, {})).imageFilesystems[0]?.fsId?.mountpoint,
     imageStatus: async (image, runtimeHandler) =>
-      (await ask(images.imageStatus, { image: cri.ImageSpec.create({ image, runtimeHandler }), verbose: false })).image,
-    listImages: async () => (await ask(images.listImages, { filter: undefined })).images,
+      (await call(images.imageStatus, { image: cri.ImageSpec.create({ image, runtimeHandler }), verbose: false })).image,
+    listImages: async () => (await call(images.listImages, { filter: undefined })).images,
     pullImage: async (request, signal) => (await channel.call(images.pullImage, request, { signal })).imageRef,
-    removeImage: async (image) => void (await ask(images.removeImage, { image: cri.ImageSpec.create({ image }) })),
+    removeImage: async (image) => void (await call(images.removeImage, { image: cri.ImageSpec.create({ image }) })),
     close: () => channel.close(),
   };
 }

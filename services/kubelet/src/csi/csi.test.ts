@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
-import { CSIDrivers, CSINodes, Nodes, PersistentVolumeClaims, PersistentVolumes, type Pod, Pods, VolumeAttachments } from "@flotilla/api";
+import { CSIDrivers, CSINodes, Nodes, PersistentVolumeClaims, PersistentVolumes, Pods, VolumeAttachments } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
 import { eventually } from "@flotilla/testing";
 import type { KubeletConfig } from "../config.ts";
+import type { Pod } from "../pods/pod.ts";
 import { startCsiDriver } from "../testing/csi-driver.ts";
 import { makePod, makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 import { attachmentName } from "./requests.ts";
@@ -134,7 +135,7 @@ describe("storage drivers", { concurrency: true }, () => {
     const mounts: Record<string, string> = {};
     const k = await world(t, false, { hostPathMounts: mounts });
     mounts["/var/lib/kubelet"] = k.kubeletRoot;
-    const driver = await startCsiDriver(k.kubeletRoot, NAME, { kubeletFolder: "/var/lib/kubelet" });
+    const driver = await startCsiDriver(k.kubeletRoot, NAME, { kubeletDirectory: "/var/lib/kubelet" });
     t.after(() => driver.stop());
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
@@ -163,11 +164,11 @@ describe("storage drivers", { concurrency: true }, () => {
   test("a pod waits for its driver, then until the volume is attached, and its events say so", async (t) => {
     const k = await world(t, true);
     await k.api.create(Pods, k.usesIt("a"));
-    const told = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
-    await told(`driver name ${NAME} not found in the list of registered CSI drivers`);
+    const csiDriver = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
+    await csiDriver(`driver name ${NAME} not found in the list of registered CSI drivers`);
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
-    await told(`waiting for the volume v to be attached to node ${NODE}`);
+    await csiDriver(`waiting for the volume v to be attached to node ${NODE}`);
     k.api.seed(VolumeAttachments, {
       metadata: { name: attachmentName("disk-1", NAME, NODE) },
       spec: { attacher: NAME, nodeName: NODE, source: { persistentVolumeName: "v" } },
@@ -214,9 +215,9 @@ describe("storage drivers", { concurrency: true }, () => {
 
   test("a larger volume is expanded while a pod uses it, or at the next mount if the driver needs this", async (t) => {
     const k = await world(t, false, { syncFrequency_ms: 100 });
-    let refusal: object | undefined;
+    let rejection: object | undefined;
     const before = (call: string) => {
-      if (call === "expand" && refusal) throw refusal;
+      if (call === "expand" && rejection) throw rejection;
     };
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { expands: true, before });
     t.after(() => driver.stop());
@@ -245,17 +246,17 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.equal(volumePath, join(k.kubeletRoot, "pods", k.pod("a")!.metadata.uid!, "volumes/kubernetes.io~csi/v/mount"));
     assert.equal(capacityRange.requiredBytes, 2 * 1024 ** 3);
     await eventually("both events", () => k.events("FileSystemResizeSuccessful").length === 2);
-    const told = k.events("FileSystemResizeSuccessful");
-    assert.deepEqual(told.map(({ involvedObject }) => involvedObject.kind).sort(), ["PersistentVolumeClaim", "Pod"]);
-    assert.equal(told[0]!.message, `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`);
+    const csiDriver = k.events("FileSystemResizeSuccessful");
+    assert.deepEqual(csiDriver.map(({ involvedObject }) => involvedObject.kind).sort(), ["PersistentVolumeClaim", "Pod"]);
+    assert.equal(csiDriver[0]!.message, `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`);
 
-    refusal = { code: 9, message: "in use" };
+    rejection = { code: 9, message: "in use" };
     await grow("2Gi", "3Gi");
     const failed = await eventually("the failure", () => k.events("VolumeResizeFailed")[0]);
     assert.match(failed.message!, /^NodeExpandVolume.NodeExpandVolume failed for volume "v" : .*code = FailedPrecondition desc = in use$/);
     await k.api.delete(Pods, "a", { namespace: "default" });
     await k.gone("a");
-    refusal = undefined;
+    rejection = undefined;
     await k.api.create(Pods, k.usesIt("b"));
     await has("3Gi");
     assert.match(expansions().at(-1).volumePath, /globalmount$/);

@@ -35,12 +35,12 @@ export class CsiDriver {
     this.nameFor = nameFor;
   }
 
-  info = (): Promise<NodeGetInfoResponse> => this.ask(NodeService.nodeGetInfo, {});
-  stage = (request: NodeStageVolumeRequest) => this.ask(NodeService.nodeStageVolume, request);
-  unstage = (request: NodeUnstageVolumeRequest) => this.ask(NodeService.nodeUnstageVolume, request);
-  publish = (request: NodePublishVolumeRequest) => this.ask(NodeService.nodePublishVolume, request);
-  unpublish = (request: NodeUnpublishVolumeRequest) => this.ask(NodeService.nodeUnpublishVolume, request);
-  expand = (request: NodeExpandVolumeRequest) => this.ask(NodeService.nodeExpandVolume, request);
+  info = (): Promise<NodeGetInfoResponse> => this.call(NodeService.nodeGetInfo, {});
+  stage = (request: NodeStageVolumeRequest) => this.call(NodeService.nodeStageVolume, request);
+  unstage = (request: NodeUnstageVolumeRequest) => this.call(NodeService.nodeUnstageVolume, request);
+  publish = (request: NodePublishVolumeRequest) => this.call(NodeService.nodePublishVolume, request);
+  unpublish = (request: NodeUnpublishVolumeRequest) => this.call(NodeService.nodeUnpublishVolume, request);
+  expand = (request: NodeExpandVolumeRequest) => this.call(NodeService.nodeExpandVolume, request);
 
   /** Whether a volume has to be prepared once for the node before pods can use it. */
   stages = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
@@ -64,11 +64,11 @@ export class CsiDriver {
   }
 
   private async capabilities(): Promise<ReadonlySet<number>> {
-    const { capabilities } = await this.ask(NodeService.nodeGetCapabilities, {});
+    const { capabilities } = await this.call(NodeService.nodeGetCapabilities, {});
     return new Set(capabilities.flatMap(({ type }) => (type ? [type.value.type] : [])));
   }
 
-  private ask<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
+  private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     const paths = Object.entries(request as Record<string, unknown>).filter(([field, path]) => PATHS.has(field) && path !== "");
     const named = Object.fromEntries(paths.map(([field, path]) => [field, this.nameFor(path as string)]));
     return this.channel.call(method, { ...request, ...named }, { timeout_ms: CALL_LIMIT_MS });

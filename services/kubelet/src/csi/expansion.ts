@@ -1,6 +1,7 @@
-import { compareQuantity, type PersistentVolumeClaim, type Pod, parseQuantity, quantityValue } from "@flotilla/api";
+import { compareQuantity, type PersistentVolumeClaim, parseQuantity, quantityValue } from "@flotilla/api";
 import { Code } from "@flotilla/rpc";
 import { messageOf } from "../errors.ts";
+import type { Pod } from "../pods/pod.ts";
 import type { CsiUse } from "./requests.ts";
 
 export interface ExpansionPorts {
@@ -38,7 +39,7 @@ export interface Expansion {
 /** With these codes, a driver says that another attempt with the same size is useless. The user may then ask for a smaller one. */
 const INFEASIBLE: readonly unknown[] = [Code.INVALID_ARGUMENT, Code.OUT_OF_RANGE, Code.NOT_FOUND];
 /** In these steps it is the node's turn. A controller that is older than KEP-1790 names no step. */
-const STEPS_OF_THE_NODE = [undefined, "NodeResizePending", "NodeResizeInProgress"];
+const NODE_RESIZE_STATUSES = [undefined, "NodeResizePending", "NodeResizeInProgress"];
 
 /** Does the node's part of an expansion: after a volume has grown, the file system on it is enlarged, and its claim shows this. */
 export class VolumeExpansion {
@@ -59,7 +60,7 @@ export class VolumeExpansion {
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
     if (has === undefined || use.readOnly || this.settled.get(keyOf(use)) === use.size) return false;
-    return STEPS_OF_THE_NODE.includes(stepOf(claim!)) && isSmaller(has, use.size);
+    return NODE_RESIZE_STATUSES.includes(stepOf(claim!)) && isSmaller(has, use.size);
   }
 
   /** Expands the file system if necessary. @throws Error if this fails for a volume that isn't mounted yet */

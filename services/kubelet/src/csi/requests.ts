@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { type CSIDriver, type PersistentVolume, type Pod, storageCapacity } from "@flotilla/api";
+import { type CSIDriver, type PersistentVolume, storageCapacity } from "@flotilla/api";
 import type { VolumeCapability } from "@flotilla/rpc/csi";
 import { VolumeCapability_AccessMode_Mode as Mode } from "@flotilla/rpc/csi";
-import type { Volume } from "../pods/pod.ts";
+import type { Pod, Volume } from "../pods/pod.ts";
 
 /** The name of a secret or a claim. */
 export interface NamespacedName {
@@ -34,7 +34,7 @@ export interface CsiUse {
 }
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
-export const stagingFolder = (handle: string): string => sha256(handle);
+export const stagingDirName = (handle: string): string => sha256(handle);
 /** Returns the name of the VolumeAttachment object for a volume and a node. */
 export const attachmentName = (handle: string, driver: string, node: string): string => `csi-${sha256(handle + driver + node)}`;
 
@@ -103,9 +103,9 @@ export function capabilityOf(use: CsiUse, group: number | undefined, countsWrite
 /** Returns the facts about the pod that drivers with podInfoOnMount get. */
 export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
   return {
-    "csi.storage.k8s.io/pod.name": pod.metadata.name!,
-    "csi.storage.k8s.io/pod.namespace": pod.metadata.namespace!,
-    "csi.storage.k8s.io/pod.uid": pod.metadata.uid!,
+    "csi.storage.k8s.io/pod.name": pod.metadata.name,
+    "csi.storage.k8s.io/pod.namespace": pod.metadata.namespace,
+    "csi.storage.k8s.io/pod.uid": pod.metadata.uid,
     "csi.storage.k8s.io/serviceAccount.name": pod.spec?.serviceAccountName ?? "",
     "csi.storage.k8s.io/ephemeral": String(inline),
   };

@@ -3,27 +3,27 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import type { CsiDriver } from "./driver.ts";
-import { keepVolumeLimits } from "./volume-limits.ts";
+import { syncVolumeLimits } from "./volume-limits.ts";
 
 test("a driver is asked for its limit as often as its CSIDriver says, even after a failure", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
-  const told: string[] = [];
+  const csiDriver: string[] = [];
   const periods: Record<string, number | undefined> = { often: 10, rarely: 60, never: undefined };
-  void keepVolumeLimits(
+  void syncVolumeLimits(
     {
       clock,
       log: silentLogger,
       drivers: () => new Map(Object.keys(periods).map((name) => [name, {} as CsiDriver])),
       csiDriver: async (name) => ({ metadata: { name }, spec: { nodeAllocatableUpdatePeriodSeconds: periods[name] } }),
-      tell: async (name) => {
-        told.push(name);
-        if (told.length === 1) throw new Error("busy");
+      updateLimit: async (name) => {
+        csiDriver.push(name);
+        if (csiDriver.length === 1) throw new Error("busy");
       },
     },
     stop.signal,
   );
   for (let i = 0; i < 6; i++) await clock.advanceAsync(10_000);
   stop.abort();
-  assert.deepEqual(told, ["often", "rarely", "often", "often", "often", "often", "often"]);
+  assert.deepEqual(csiDriver, ["often", "rarely", "often", "often", "often", "often", "often"]);
 });

@@ -4,7 +4,7 @@ import { messageOf } from "../errors.ts";
 import type { CsiDriver } from "./driver.ts";
 
 /** The shortest period that a CSIDriver may set. */
-const LOOK_MS = 10_000;
+const POLL_INTERVAL_MS = 10_000;
 
 interface Ports {
   clock: Clock;
@@ -12,23 +12,23 @@ interface Ports {
   drivers(): ReadonlyMap<string, CsiDriver>;
   csiDriver(name: string): Promise<CSIDriver | undefined>;
   /** Asks the driver for the node's limit, and writes it to CSINode. */
-  tell(name: string, driver: CsiDriver): Promise<void>;
+  updateLimit(name: string, driver: CsiDriver): Promise<void>;
 }
 
 /**
  * Updates the number of volumes that the node can hold (KEP-4876). It changes if other devices are attached to the node. A driver
  * is asked again after nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets this.
  */
-export async function keepVolumeLimits({ clock, log, drivers, csiDriver, tell }: Ports, signal: AbortSignal): Promise<void> {
-  const asked_ms = new Map<string, number>();
+export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: tell }: Ports, signal: AbortSignal): Promise<void> {
+  const queried_ms = new Map<string, number>();
   while (!signal.aborted) {
-    await sleep(clock, LOOK_MS, signal);
+    await sleep(clock, POLL_INTERVAL_MS, signal);
     for (const [name, driver] of drivers()) {
       try {
         const period_seconds = (await csiDriver(name))?.spec?.nodeAllocatableUpdatePeriodSeconds;
         const now_ms = clock.monotonic();
-        if (!period_seconds || now_ms - (asked_ms.get(name) ?? Number.NEGATIVE_INFINITY) < Number(period_seconds) * 1_000) continue;
-        asked_ms.set(name, now_ms);
+        if (!period_seconds || now_ms - (queried_ms.get(name) ?? Number.NEGATIVE_INFINITY) < Number(period_seconds) * 1_000) continue;
+        queried_ms.set(name, now_ms);
         await tell(name, driver);
       } catch (error) {
         log.debug("could not update the number of volumes that the node can hold", { driver: name, why: messageOf(error) });

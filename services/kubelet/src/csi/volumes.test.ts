@@ -4,9 +4,10 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { PersistentVolume, Pod, VolumeAttachment } from "@flotilla/api";
+import type { PersistentVolume, VolumeAttachment } from "@flotilla/api";
 import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/csi";
-import { stagingFolder, useOf } from "./requests.ts";
+import type { Pod } from "../pods/pod.ts";
+import { stagingDirName, useOf } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
 /** A node whose driver and API server are only pretended. Each pod has the volume of its own name. */
@@ -115,7 +116,7 @@ test("an I/O error doesn't make a volume count as unmounted or unused", async (t
     renameSync(path, join(w.root, "away"));
     symlinkSync(path, path); // reading it fails with ELOOP, even for root
     await assert.rejects(w.volumes.unmount("a"), { code: "ELOOP" });
-    await w.volumes.tellAgain();
+    await w.volumes.resyncVolumesInUse();
     assert.deepEqual(w.state.listed, ["a"]);
   }
 });
@@ -123,7 +124,7 @@ test("an I/O error doesn't make a volume count as unmounted or unused", async (t
 const skip = process.getuid?.() !== 0 && "needs root";
 
 test("a volume keeps its data if the driver reports success but leaves it mounted", { skip }, async (t) => {
-  for (const left of ["pods/a/volumes/kubernetes.io~csi/a/mount", `plugins/kubernetes.io/csi/toy/${stagingFolder("a")}/globalmount`]) {
+  for (const left of ["pods/a/volumes/kubernetes.io~csi/a/mount", `plugins/kubernetes.io/csi/toy/${stagingDirName("a")}/globalmount`]) {
     const w = world(t);
     w.state.stages = true;
     await w.mount("a");

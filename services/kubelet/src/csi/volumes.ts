@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { CSIDriver, PersistentVolumeClaim, Pod, VolumeAttachment } from "@flotilla/api";
+import type { CSIDriver, PersistentVolumeClaim, VolumeAttachment } from "@flotilla/api";
 import { csiVolumeName, isApiError } from "@flotilla/api";
 import { ignoreErrorCodes, KeyedMutex, Mutex } from "@flotilla/base";
 import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
@@ -9,10 +9,11 @@ import { Code } from "@flotilla/rpc";
 import type { NodeExpandVolumeRequest } from "@flotilla/rpc/csi";
 import { Checkpoint } from "../checkpoint.ts";
 import type { ObjectSource } from "../env/resolve.ts";
-import { PodRejection } from "../errors.ts";
+import { PodRejectionError } from "../errors.ts";
+import type { Pod } from "../pods/pod.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
 import { type Expander, type ExpansionPorts, VolumeExpansion } from "./expansion.ts";
-import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingFolder, takesGroup } from "./requests.ts";
+import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingDirName, takesGroup } from "./requests.ts";
 
 /** Reads the API objects that describe drivers, attached volumes and claims. */
 export interface CsiSource {
@@ -44,7 +45,7 @@ interface VolumeData {
   staged: boolean;
 }
 
-const FOLDER = "kubernetes.io~csi";
+const CSI_VOLUMES_DIR = "kubernetes.io~csi";
 const PLUGINS = "plugins/kubernetes.io/csi";
 const DATA = "vol_data.json";
 
@@ -67,9 +68,9 @@ export class CsiVolumes {
   private readonly ready = new Set<string>();
   private readonly expansion: VolumeExpansion;
   /** The volumes that the node's status lists, or undefined if we can't be sure of them. */
-  private told: string | undefined;
+  private reported: string | undefined;
   /** Whether the node's status may list other volumes than those in use. */
-  private mustTell: boolean;
+  private mustReport: boolean;
   private readonly statusUpdates = new Mutex();
 
   constructor(ports: CsiPorts, root: string, nodeName: string) {
@@ -78,7 +79,7 @@ export class CsiVolumes {
     this.nodeName = nodeName;
     this.expansion = new VolumeExpansion({ ...ports.expansion, nodeName });
     // The previous kubelet may have ended between unstaging a volume and saying so.
-    this.mustTell = existsSync(join(root, PLUGINS));
+    this.mustReport = existsSync(join(root, PLUGINS));
   }
 
   /**
@@ -88,15 +89,15 @@ export class CsiVolumes {
   mount(pod: Pod, use: CsiUse, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
     return this.withVolumeLock(use, async () => {
       const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
-      const told = await sources.objects.csiDriver(use.driver);
-      const path = join(this.folder(pod.metadata.uid!, use.name), "mount");
+      const csiDriver = await sources.objects.csiDriver(use.driver);
+      const path = join(this.dir(pod.metadata.uid, use.name), "mount");
       const key = `${pod.metadata.uid}/${use.name}`;
       const group = pod.spec?.securityContext?.fsGroup;
       const delegated = group !== undefined && (await driver.setsGroup());
-      const result = { path, takesGroup: !delegated && takesGroup(use, told) };
+      const result = { path, takesGroup: !delegated && takesGroup(use, csiDriver) };
       const mounted = this.ready.has(key);
       const claim = use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
-      if (mounted && !told?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
+      if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = { driverName: use.driver, volumeHandle: use.handle, inline: use.inline, staged };
       const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.countsWriters());
@@ -104,18 +105,18 @@ export class CsiVolumes {
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
       const expand = (volumePath: string) =>
         this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), { pod, use, claim, mounted });
-      if (mounted && !told?.spec?.requiresRepublish) {
+      if (mounted && !csiDriver?.spec?.requiresRepublish) {
         await expand(path);
         return result;
       }
-      checkMode(use, told);
-      if (use.accessModes.includes("ReadWriteOncePod") && (await this.othersWith(pod.metadata.uid!, data)).length > 0)
+      checkMode(use, csiDriver);
+      if (use.accessModes.includes("ReadWriteOncePod") && (await this.othersWith(pod.metadata.uid, data)).length > 0)
         throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
-      const needsAttachment = !use.inline && told?.spec?.attachRequired !== false;
-      const publishContext = needsAttachment ? await this.attached(pod, use, told, sources.objects) : {};
-      this.record(pod.metadata.uid!, use.name).save(data);
+      const needsAttachment = !use.inline && csiDriver?.spec?.attachRequired !== false;
+      const publishContext = needsAttachment ? await this.attached(pod, use, csiDriver, sources.objects) : {};
+      this.record(pod.metadata.uid, use.name).save(data);
       await this.unused(data).remove();
-      await this.tellInUse();
+      await this.reportVolumesInUse();
       const common = { ...at, publishContext };
       if (staged) {
         await mkdir(stagingTargetPath, { recursive: true, mode: 0o750 });
@@ -124,16 +125,16 @@ export class CsiVolumes {
           await driver.stage({ ...common, secrets, volumeContext: use.attributes });
         } catch (error) {
           // The driver must not be asked to undo what it hasn't done, unless another pod has the volume staged already.
-          if (isFinal(error) && (await this.othersWith(pod.metadata.uid!, data)).length === 0)
-            this.record(pod.metadata.uid!, use.name).save({ ...data, staged: false });
+          if (isFinal(error) && (await this.othersWith(pod.metadata.uid, data)).length === 0)
+            this.record(pod.metadata.uid, use.name).save({ ...data, staged: false });
           throw error;
         }
         // Some drivers can only expand a file system before a pod uses it.
         if (!use.block && !mounted) await expand(stagingTargetPath);
       }
-      const tokens = await tokensFor(pod, told, sources);
-      const inSecrets = told?.spec?.serviceAccountTokenInSecrets === true;
-      const about = told?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
+      const tokens = await tokensFor(pod, csiDriver, sources);
+      const inSecrets = csiDriver?.spec?.serviceAccountTokenInSecrets === true;
+      const about = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
       const volumeContext = { ...use.attributes, ...about, ...(inSecrets ? {} : tokens) };
       const secrets = { ...(await secretsOf(use.publishSecret, sources)), ...(inSecrets ? tokens : {}) };
       await driver.publish({ ...common, targetPath: path, readonly: use.readOnly, secrets, volumeContext });
@@ -148,7 +149,7 @@ export class CsiVolumes {
    * succeeds.
    */
   async unmount(uid: string): Promise<void> {
-    const names = await readdir(join(this.root, "pods", uid, "volumes", FOLDER)).catch(undefinedIfAbsent);
+    const names = await readdir(join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR)).catch(undefinedIfAbsent);
     if (!names) return;
     for (const name of names) {
       const data = this.record(uid, name).load();
@@ -156,14 +157,14 @@ export class CsiVolumes {
       await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
     }
     // If the folder is empty, an earlier attempt has unmounted everything, but may have failed to say so.
-    await this.tellInUse();
+    await this.reportVolumesInUse();
   }
 
   private async release(uid: string, name: string, data: VolumeData): Promise<void> {
     const driver = this.driver(data.driverName);
-    const targetPath = join(this.folder(uid, name), "mount");
+    const targetPath = join(this.dir(uid, name), "mount");
     await driver.unpublish({ volumeId: data.volumeHandle, targetPath });
-    assertNoMountsIn(this.folder(uid, name)); // if the driver is wrong, the volume's data would be deleted below
+    assertNoMountsIn(this.dir(uid, name)); // if the driver is wrong, the volume's data would be deleted below
     this.ready.delete(`${uid}/${name}`);
     const others = await this.othersWith(uid, data);
     if (others.length === 0) this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
@@ -171,8 +172,8 @@ export class CsiVolumes {
       this.unused(data).save(data);
       await this.unstage(data).catch(() => {}); // unstageUnused repeats it, and reports the error
     }
-    await rm(this.folder(uid, name), { recursive: true, force: true });
-    this.mustTell = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
+    await rm(this.dir(uid, name), { recursive: true, force: true });
+    this.mustReport = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
   }
 
   private async unstage(data: VolumeData): Promise<void> {
@@ -196,13 +197,13 @@ export class CsiVolumes {
         failure = error;
       });
     }
-    if (left.length > 0 || this.mustTell) await this.tellInUse();
+    if (left.length > 0 || this.mustReport) await this.reportVolumesInUse();
     if (failure) throw failure;
   }
 
   private async leftStaged(): Promise<VolumeData[]> {
-    const folders = await namesIn(join(this.root, PLUGINS));
-    const staged = folders.map(async (driver) =>
+    const dirs = await namesIn(join(this.root, PLUGINS));
+    const staged = dirs.map(async (driver) =>
       (await namesIn(join(this.root, PLUGINS, driver))).flatMap(
         (volume) => new Checkpoint<VolumeData>(join(this.root, PLUGINS, driver, volume, DATA)).load() ?? [],
       ),
@@ -214,21 +215,21 @@ export class CsiVolumes {
    * Returns the metadata that the attachment of the volume has produced.
    * @throws Error if the volume isn't attached yet; PodRejection if the node holds fewer volumes than the scheduler knew (KEP-4876)
    */
-  private async attached(pod: Pod, use: CsiUse, told: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
+  private async attached(pod: Pod, use: CsiUse, csiDriver: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
     const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName)).catch((error) => {
       // A node may only read its own attachments, so it is also refused one that doesn't exist yet.
       if (isApiError(error, "Forbidden")) return undefined;
       throw error;
     });
     // A driver that is detaching the volume would take it away from under the new pod. A new attachment follows afterwards.
-    if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid!, use.name).load())
+    if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load())
       throw new Error("volume attachment is being deleted");
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};
-    if (errorCode === Code.RESOURCE_EXHAUSTED && told?.spec?.nodeAllocatableUpdatePeriodSeconds) {
+    if (errorCode === Code.RESOURCE_EXHAUSTED && csiDriver?.spec?.nodeAllocatableUpdatePeriodSeconds) {
       await this.ports.updateLimit(use.driver, this.driver(use.driver));
       const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${use.name}]: ${why}`;
-      throw new PodRejection("VolumeAttachmentLimitExceeded", message);
+      throw new PodRejectionError("VolumeAttachmentLimitExceeded", message);
     }
     throw new Error(why ? `volume is not attached: ${why}` : `waiting for the volume ${use.name} to be attached to node ${this.nodeName}`);
   }
@@ -249,7 +250,7 @@ export class CsiVolumes {
   private async held(): Promise<{ uid: string; data: VolumeData }[]> {
     const held: { uid: string; data: VolumeData }[] = [];
     for (const uid of await namesIn(join(this.root, "pods"))) {
-      for (const name of await namesIn(join(this.root, "pods", uid, "volumes", FOLDER))) {
+      for (const name of await namesIn(join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR))) {
         const data = this.record(uid, name).load();
         if (data) held.push({ uid, data });
       }
@@ -258,59 +259,59 @@ export class CsiVolumes {
   }
 
   /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` repeats it. */
-  tellAgain(): Promise<void> {
+  resyncVolumesInUse(): Promise<void> {
     // A report that is on its way may still go to the old Node object, so it is forgotten only after its end.
     void this.statusUpdates.runExclusive(() => {
-      this.told = undefined;
+      this.reported = undefined;
     });
-    return this.tellInUse().catch(() => {});
+    return this.reportVolumesInUse().catch(() => {});
   }
 
   /** Reports take turns, because an older list that arrived last would stay in the node's status. */
-  private tellInUse(): Promise<void> {
+  private reportVolumesInUse(): Promise<void> {
     return this.statusUpdates.runExclusive(() =>
       this.report().catch((error) => {
-        this.told = undefined; // the request may have had its effect all the same
-        this.mustTell = true;
+        this.reported = undefined; // the request may have had its effect all the same
+        this.mustReport = true;
         throw error;
       }),
     );
   }
 
   private async report(): Promise<void> {
-    this.mustTell = false;
+    this.mustReport = false;
     const held = (await this.held()).flatMap(({ data }) => (data.inline ? [] : data));
     const all = [...held, ...(await this.leftStaged())];
     const names = [...new Set(all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)))].sort();
-    if (this.told === names.join("\n")) return;
+    if (this.reported === names.join("\n")) return;
     await this.ports.inUse(names);
-    this.told = names.join("\n");
+    this.reported = names.join("\n");
   }
 
-  private folder = (uid: string, name: string): string => join(this.root, "pods", uid, "volumes", FOLDER, name);
-  private record = (uid: string, name: string) => new Checkpoint<VolumeData>(join(this.folder(uid, name), DATA));
+  private dir = (uid: string, name: string): string => join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR, name);
+  private record = (uid: string, name: string) => new Checkpoint<VolumeData>(join(this.dir(uid, name), DATA));
   private unused = (data: VolumeData) => new Checkpoint<VolumeData>(join(dirname(this.staging(data)), DATA));
   private staging = ({ driverName, volumeHandle }: VolumeData): string =>
-    join(this.root, PLUGINS, driverName, stagingFolder(volumeHandle), "globalmount");
+    join(this.root, PLUGINS, driverName, stagingDirName(volumeHandle), "globalmount");
 
   private withVolumeLock<T>({ driver, handle }: { driver: string; handle: string }, work: () => Promise<T>): Promise<T> {
     return this.volumeLocks.runExclusive(`${driver}^${handle}`, work);
   }
 }
 
-function checkMode({ inline, driver }: CsiUse, told: CSIDriver | undefined): void {
-  const modes = told?.spec?.volumeLifecycleModes ?? ["Persistent"];
+function checkMode({ inline, driver }: CsiUse, csiDriver: CSIDriver | undefined): void {
+  const modes = csiDriver?.spec?.volumeLifecycleModes ?? ["Persistent"];
   const mode = inline ? "Ephemeral" : "Persistent";
   if (modes.includes(mode)) return;
   throw new Error(`volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`);
 }
 
-type Place = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
+type ExpandTarget = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
 
-const expanderOf = (driver: CsiDriver, place: Place, use: CsiUse, sources: CsiSources): Expander => ({
+const expanderOf = (driver: CsiDriver, target: ExpandTarget, use: CsiUse, sources: CsiSources): Expander => ({
   expands: () => driver.expands(),
   expand: async (requiredBytes) =>
-    driver.expand({ ...place, capacityRange: { requiredBytes, limitBytes: 0 }, secrets: await secretsOf(use.expandSecret, sources) }),
+    driver.expand({ ...target, capacityRange: { requiredBytes, limitBytes: 0 }, secrets: await secretsOf(use.expandSecret, sources) }),
   isFinal,
 });
 

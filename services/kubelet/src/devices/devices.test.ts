@@ -12,13 +12,13 @@ import { makePod, NODE, startHarness } from "../testing/harness.ts";
 const TOY = "example.com/toy";
 let h: Awaited<ReturnType<typeof startHarness>>;
 let plugin: Awaited<ReturnType<typeof startDevicePlugin>>;
-const folder = () => join(h.root, "kubelet/device-plugins");
+const dir = () => join(h.root, "kubelet/device-plugins");
 
 before(async () => {
   h = await startHarness();
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
-  plugin = await startDevicePlugin(folder(), TOY, { a: "Healthy", b: "Healthy", c: "Unhealthy" });
+  plugin = await startDevicePlugin(dir(), TOY, { a: "Healthy", b: "Healthy", c: "Unhealthy" });
   await plugin.register();
 });
 after(async () => {
@@ -82,7 +82,7 @@ test("a new kubelet knows the owners of all devices, and waits for the plug-in",
   const again = await startHarness({ runtime: h.runtime, api: h.api, root: h.root });
   h = again;
   await eventually("none for the time being", () => offered() === "0/0");
-  const back = await startDevicePlugin(folder(), TOY, { a: "Healthy", b: "Healthy", d: "Healthy" });
+  const back = await startDevicePlugin(dir(), TOY, { a: "Healthy", b: "Healthy", d: "Healthy" });
   await back.register();
   await eventually("the devices", () => offered() === "3/3");
   await h.api.create(Pods, wanting("third", "1"));

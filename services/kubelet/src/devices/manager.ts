@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Container, type ContainerStatus, type Pod, quantityValue, type ResourceList } from "@flotilla/api";
+import { type Container, type ContainerStatus, quantityValue, type ResourceList } from "@flotilla/api";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { bind, type RunningServer, startServer } from "@flotilla/rpc";
 import { type Device, type RegisterRequest, RegistrationService, type TopologyInfo } from "@flotilla/rpc/device-plugin";
 import type { ContainerDevices } from "@flotilla/rpc/pod-resources";
 import { Checkpoint } from "../checkpoint.ts";
-import { claimedResources, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import { claimedResources, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import { isExtendedResource } from "../pods/quantity.ts";
 import { type Allocation, Allocations } from "./allocations.ts";
 import { DevicePlugin } from "./plugin.ts";
@@ -15,7 +15,7 @@ const VERSION = "v1beta1";
 const HEALTHY = "Healthy";
 const CHECKPOINT = "kubelet_internal_checkpoint";
 /** How long the node still counts the devices of a plug-in that has ended. They are unhealthy during this time. */
-const ABSENCE_MS = 300_000;
+const ENDPOINT_STOP_GRACE_MS = 300_000;
 
 interface Resource {
   plugin?: DevicePlugin;
@@ -39,18 +39,19 @@ export type Devices = Pick<DeviceManager, keyof DeviceManager>;
  */
 export class DeviceManager {
   private readonly ports: { clock: Clock; log: Logger; changed(): void };
-  private readonly folder: string;
+  private readonly dir: string;
   private readonly resources = new Map<string, Resource>();
   private readonly allocations: Allocations;
   private server: Promise<RunningServer> | undefined;
   private readonly mutex = new Mutex();
 
-  constructor(ports: DeviceManager["ports"], folder: string) {
+  constructor(ports: DeviceManager["ports"], dir: string) {
     this.ports = ports;
-    this.folder = folder;
-    this.allocations = new Allocations(new Checkpoint(join(folder, CHECKPOINT)));
-    const gone_ms = ports.clock.monotonic();
-    for (const name of this.allocations.resources) this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), gone_ms });
+    this.dir = dir;
+    this.allocations = new Allocations(new Checkpoint(join(dir, CHECKPOINT)));
+    const stopped_ms = ports.clock.monotonic();
+    for (const name of this.allocations.resources)
+      this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), gone_ms: stopped_ms });
   }
 
   /**
@@ -58,16 +59,16 @@ export class DeviceManager {
    * register again if their socket disappears.
    */
   async start(): Promise<void> {
-    mkdirSync(this.folder, { recursive: true, mode: 0o750 });
+    mkdirSync(this.dir, { recursive: true, mode: 0o750 });
     // Everything else in there belongs to the plugins.
-    const sockets = readdirSync(this.folder, { withFileTypes: true }).filter((entry) => entry.isSocket());
-    for (const { name } of sockets) rmSync(join(this.folder, name), { force: true });
+    const sockets = readdirSync(this.dir, { withFileTypes: true }).filter((entry) => entry.isSocket());
+    for (const { name } of sockets) rmSync(join(this.dir, name), { force: true });
     const register = (request: RegisterRequest) => {
       this.register(request);
       return {};
     };
     const services = [bind(RegistrationService, { register })];
-    this.server = startServer({ address: `unix://${join(this.folder, "kubelet.sock")}`, services });
+    this.server = startServer({ address: `unix://${join(this.dir, "kubelet.sock")}`, services });
     await this.server;
   }
 
@@ -84,7 +85,7 @@ export class DeviceManager {
     if (!isExtendedResource(resourceName)) throw new Error(`the ResourceName ${JSON.stringify(resourceName)} is invalid`);
     const resource: Resource = this.resources.get(resourceName) ?? { healthy: new Set(), unhealthy: new Set() };
     resource.plugin?.close();
-    const plugin = new DevicePlugin(this.ports.clock, join(this.folder, endpoint), options);
+    const plugin = new DevicePlugin(this.ports.clock, join(this.dir, endpoint), options);
     Object.assign(resource, { plugin, gone_ms: undefined });
     this.resources.set(resourceName, resource);
     this.allocations.resources.add(resourceName);
@@ -111,8 +112,8 @@ export class DeviceManager {
   report(): { capacity: ResourceList; allocatable: ResourceList } {
     const capacity: ResourceList = {};
     const allocatable: ResourceList = {};
-    for (const [name, { healthy, unhealthy, gone_ms }] of this.resources) {
-      const absent = gone_ms !== undefined && this.ports.clock.monotonic() - gone_ms > ABSENCE_MS;
+    for (const [name, { healthy, unhealthy, gone_ms: stopped_ms }] of this.resources) {
+      const absent = stopped_ms !== undefined && this.ports.clock.monotonic() - stopped_ms > ENDPOINT_STOP_GRACE_MS;
       capacity[name] = absent ? "0" : String(healthy.size + unhealthy.size);
       allocatable[name] = String(healthy.size);
     }
@@ -125,7 +126,7 @@ export class DeviceManager {
   }
 
   assigned(pod: Pod, container: string): ContainerDevices[] {
-    return this.allocations.of(pod.metadata.uid!, container).flatMap(({ resource, ids }) => ids.map((id) => this.describe(resource, id)));
+    return this.allocations.of(pod.metadata.uid, container).flatMap(({ resource, ids }) => ids.map((id) => this.describe(resource, id)));
   }
 
   private describe(resourceName: string, id: string): ContainerDevices {
@@ -134,7 +135,7 @@ export class DeviceManager {
 
   /** Returns the health of a container's devices (KEP-4680). It is "Unknown" while their plug-in isn't connected. */
   health(pod: Pod, container: string): ContainerStatus["allocatedResourcesStatus"] {
-    return this.allocations.of(pod.metadata.uid!, container).map(({ resource, ids }) => {
+    return this.allocations.of(pod.metadata.uid, container).map(({ resource, ids }) => {
       const { plugin, healthy, unhealthy } = this.resources.get(resource) ?? {};
       const of = (id: string) => (!plugin ? "Unknown" : healthy?.has(id) ? HEALTHY : unhealthy?.has(id) ? "Unhealthy" : "Unknown");
       return { name: resource, resources: ids.map((resourceID) => ({ resourceID, health: of(resourceID) })) };
@@ -147,13 +148,13 @@ export class DeviceManager {
    */
   allocate(pod: Pod, active: ReadonlySet<string> | undefined): Promise<void> {
     const run = async () => {
-      if (active) this.allocations.retain(new Set([...active, pod.metadata.uid!]));
+      if (active) this.allocations.retain(new Set([...active, pod.metadata.uid]));
       const reusable = new Map<string, Set<string>>();
       for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
         const passedOn = initContainers(pod).includes(container) && !isSidecar(container);
         for (const [resource, count] of this.wanted(pod, container)) {
           const free = reusable.get(resource) ?? new Set();
-          const ids = await this.give(pod, container, resource, count, free);
+          const ids = await this.allocateDevices(pod, container, resource, count, free);
           for (const id of ids) passedOn ? free.add(id) : free.delete(id);
           reusable.set(resource, free);
         }
@@ -170,8 +171,8 @@ export class DeviceManager {
       .filter(([, count]) => count > 0);
   }
 
-  private async give(pod: Pod, container: Container, resource: string, count: number, reusable: Set<string>): Promise<string[]> {
-    const uid = pod.metadata.uid!;
+  private async allocateDevices(pod: Pod, container: Container, resource: string, count: number, reusable: Set<string>): Promise<string[]> {
+    const uid = pod.metadata.uid;
     const known = this.allocations.of(uid, container.name).find((a) => a.resource === resource);
     if (known) return known.ids;
     const { plugin, healthy = new Set<string>() } = this.resources.get(resource) ?? {};
@@ -196,9 +197,9 @@ export class DeviceManager {
    */
   async prepare(pod: Pod, container: Container): Promise<Allocation["response"][]> {
     const wanted = this.wanted(pod, container);
-    const missing = wanted.some(([name]) => !this.allocations.of(pod.metadata.uid!, container.name).some((a) => a.resource === name));
+    const missing = wanted.some(([name]) => !this.allocations.of(pod.metadata.uid, container.name).some((a) => a.resource === name));
     if (missing) await this.allocate(pod, undefined);
-    const own = this.allocations.of(pod.metadata.uid!, container.name);
+    const own = this.allocations.of(pod.metadata.uid, container.name);
     for (const { resource, ids } of own) await this.resources.get(resource)?.plugin?.preStart(ids);
     return own.map((a) => a.response);
   }

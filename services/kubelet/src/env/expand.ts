@@ -4,7 +4,7 @@
  */
 export function expand(text: string, values: Pick<ReadonlyMap<string, string>, "get">): string {
   return text.replace(/\$\$|\$\(([^)]*)\)/g, (match, name: string | undefined) => {
-    if (match === "$$") return "$";
-    return values.get(name!) ?? match;
+    if (name === undefined) return "$";
+    return values.get(name) ?? match;
   });
 }

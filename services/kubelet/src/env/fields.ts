@@ -1,4 +1,5 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { bytes, milliCpu, quantity } from "../pods/quantity.ts";
 
 /** The addresses that the node only knows after the pod's sandbox was created. */
@@ -10,7 +11,7 @@ export interface PodAddresses {
 /** Returns the value of a fieldRef, or undefined if the path isn't supported. */
 export function fieldValue(pod: Pod, path: string, addresses: PodAddresses): string | undefined {
   const subscript = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
-  if (subscript) return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]!] ?? "";
+  if (subscript?.[2]) return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]] ?? "";
   switch (path) {
     case "metadata.name":
       return pod.metadata.name;
@@ -64,9 +65,9 @@ export function resourceValue(
   allocatable: Record<string, string>,
 ): string | undefined {
   const match = /^(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.+)$/.exec(ref.resource);
-  if (!match) return undefined;
+  if (!match?.[2]) return undefined;
   const resources = container.resources ?? {};
-  const name = match[2]!;
+  const name = match[2];
   const own = resources.limits?.[name];
   // A limit of 0 is no limit. Huge pages are different, because a container gets none unless it asks for them.
   const limit = name.startsWith("hugepages-") || (own !== undefined && quantity(own) > 0) ? own : allocatable[name];

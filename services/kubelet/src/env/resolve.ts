@@ -1,5 +1,6 @@
-import type { ConfigMap, Container, Pod, Secret, Service } from "@flotilla/api";
+import type { ConfigMap, Container, Secret, Service } from "@flotilla/api";
 import { StartError } from "../errors.ts";
+import type { Pod } from "../pods/pod.ts";
 import { expand } from "./expand.ts";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "./fields.ts";
 import { serviceEnv, visibleServices } from "./services.ts";
@@ -26,7 +27,7 @@ export interface EnvInput {
  * @throws StartError (CreateContainerConfigError) if a reference that isn't optional leads to nothing
  */
 export async function resolveEnv(pod: Pod, container: Container, input: EnvInput): Promise<Map<string, string>> {
-  const services = serviceEnv(visibleServices(input.services, pod.metadata.namespace!, pod.spec?.enableServiceLinks !== false));
+  const services = serviceEnv(visibleServices(input.services, pod.metadata.namespace, pod.spec?.enableServiceLinks !== false));
   const result = new Map<string, string>();
   for (const source of container.envFrom ?? []) {
     for (const [key, value] of await envFrom(pod, source, input.objects)) result.set(key, value);
@@ -47,7 +48,7 @@ type EnvFrom = NonNullable<Container["envFrom"]>[number];
 
 async function envFrom(pod: Pod, source: EnvFrom, objects: ObjectSource): Promise<[string, string][]> {
   const prefix = source.prefix ?? "";
-  const namespace = pod.metadata.namespace!;
+  const namespace = pod.metadata.namespace;
   if (source.configMapRef) {
     const { name = "", optional } = source.configMapRef;
     const map = await objects.configMap(namespace, name);
@@ -65,7 +66,7 @@ async function envFrom(pod: Pod, source: EnvFrom, objects: ObjectSource): Promis
 
 async function valueFrom(pod: Pod, container: Container, variable: EnvVar, input: EnvInput): Promise<string | undefined> {
   const from = variable.valueFrom!;
-  const namespace = pod.metadata.namespace!;
+  const namespace = pod.metadata.namespace;
   if (from.fieldRef) {
     const value = fieldValue(pod, from.fieldRef.fieldPath, input.addresses);
     if (value === undefined) throw configError(`unsupported fieldPath: ${from.fieldRef.fieldPath}`);

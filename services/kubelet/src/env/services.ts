@@ -6,10 +6,10 @@ export function serviceEnv(services: readonly Service[]): Map<string, string> {
   for (const service of services) {
     const ip = service.spec?.clusterIP;
     const ports = service.spec?.ports ?? [];
-    if (!ip || ip === "None" || ports.length === 0) continue;
+    if (!ip || ip === "None" || !ports[0]) continue;
     const prefix = envName(service.metadata.name!);
     env.set(`${prefix}_SERVICE_HOST`, ip);
-    env.set(`${prefix}_SERVICE_PORT`, String(ports[0]!.port));
+    env.set(`${prefix}_SERVICE_PORT`, String(ports[0].port));
     for (const port of ports) if (port.name) env.set(`${prefix}_SERVICE_PORT_${envName(port.name)}`, String(port.port));
     ports.forEach((port, i) => {
       const protocol = (port.protocol ?? "TCP").toLowerCase();

@@ -1,6 +1,6 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
-import { fieldPathOf } from "../pods/pod.ts";
+import { fieldPathOf, type Pod } from "../pods/pod.ts";
 import type { EventSink } from "../worker/kit.ts";
 
 /** Creates events about this node's pods. An event about a container names it in fieldPath. */

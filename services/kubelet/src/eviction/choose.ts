@@ -1,5 +1,5 @@
-import { type Pod, podLimits, podRequests, quantityValue } from "@flotilla/api";
-import { gracePeriodOf, initContainers, isCritical, mainContainers } from "../pods/pod.ts";
+import { podLimits, podRequests, quantityValue } from "@flotilla/api";
+import { gracePeriodOf, initContainers, isCritical, mainContainers, type Pod } from "../pods/pod.ts";
 import type { Observation } from "./observe.ts";
 import { amountIn, SIGNALS, type Threshold } from "./thresholds.ts";
 import { type EvictionCandidate, sum } from "./usage.ts";
@@ -20,9 +20,9 @@ export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | u
       return `Usage of EmptyDir volume ${JSON.stringify(name)} exceeds the limit ${JSON.stringify(limit)}. `;
     }
   }
-  const whole = podLimits(pod.spec)["ephemeral-storage"];
-  if (whole !== undefined && sum(disk) + sum(volumes) > quantityValue(whole)) {
-    return `Pod ephemeral local storage usage exceeds the total limit of containers ${whole}. `;
+  const podLevel = podLimits(pod.spec)["ephemeral-storage"];
+  if (podLevel !== undefined && sum(disk) + sum(volumes) > quantityValue(podLevel)) {
+    return `Pod ephemeral local storage usage exceeds the total limit of containers ${podLevel}. `;
   }
   for (const { name, resources } of mainContainers(pod)) {
     const limit = resources?.limits?.["ephemeral-storage"];
@@ -63,9 +63,9 @@ export function shortageMessage(threshold: Threshold, observed: Observation, { p
   const text = resource === "memory" || resource === "ephemeral-storage" ? bytesText : String;
   const least = text(amountIn(threshold.least, observed.capacity));
   const parts = [`The node was low on resource: ${resource}. Threshold quantity: ${least}, available: ${text(observed.available)}. `];
-  const whole = resource === "memory" ? pod.spec?.resources?.requests?.[resource] : undefined;
-  if (whole !== undefined) {
-    parts.push(`Pod ${pod.metadata.name} was using ${bytesText(sum(memory))}, request is ${whole}, has larger consumption of memory. `);
+  const podLevel = resource === "memory" ? pod.spec?.resources?.requests?.[resource] : undefined;
+  if (podLevel !== undefined) {
+    parts.push(`Pod ${pod.metadata.name} was using ${bytesText(sum(memory))}, request is ${podLevel}, has larger consumption of memory. `);
   }
   for (const { name, resources } of [...mainContainers(pod), ...initContainers(pod)]) {
     const amount = (resource === "memory" ? memory : resource === "ephemeral-storage" ? disk : new Map<string, number>()).get(name) ?? 0;

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { Nodes, type Pod, Pods } from "@flotilla/api";
+import { Nodes, Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import { systemExec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { makePod, NODE, startHarness } from "../testing/harness.ts";
 import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import type { Observations } from "./observe.ts";
-import { look, NO_PRESSURE } from "./pressure.ts";
+import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
 import { evictionReserve, parseThresholds, type Threshold } from "./thresholds.ts";
 import { type EvictionCandidate, processUsage } from "./usage.ts";
 
@@ -47,7 +48,7 @@ test("a soft threshold has a grace period, pressure stays for a while, and evict
   ];
   let state = NO_PRESSURE;
   for (const [now_ms, available, pressures, due] of steps) {
-    const seen = look(state, thresholds, memory(available), now_ms, 60_000);
+    const seen = evaluateThresholds(state, thresholds, memory(available), now_ms, 60_000);
     state = seen.state;
     assert.deepEqual([seen.pressures.length, seen.due.length], [pressures, due], `at ${now_ms} ms`);
   }
@@ -149,11 +150,11 @@ const ended = (name: string) => eventually("Failed", () => (h.pod(name)?.status?
 
 test("a pod that writes more than the size limit of its emptyDir is evicted", async () => {
   await run("writer", { volumes: [{ name: "d", emptyDir: { sizeLimit: "1Mi" } }] }, { volumeMounts: [{ name: "d", mountPath: "/d" }] });
-  assert.deepEqual(await h.kubelet.kubelet.parts.eviction.round(memory(500)), []);
+  assert.deepEqual(await h.kubelet.kubelet.components.eviction.synchronize(memory(500)), []);
   const { hostPath } = h.runtime.byName("writer")!.config.mounts.find((m) => m.containerPath === "/d")!;
   mkdirSync(join(hostPath, "deep"));
   writeFileSync(join(hostPath, "deep/file"), Buffer.alloc(2 ** 21, 1));
-  await h.kubelet.kubelet.parts.eviction.round(memory(500));
+  await h.kubelet.kubelet.components.eviction.synchronize(memory(500));
   const { reason, message } = await ended("writer");
   assert.deepEqual([reason, message], ["Evicted", 'Usage of EmptyDir volume "d" exceeds the limit "1Mi". ']);
 });
@@ -161,7 +162,7 @@ test("a pod that writes more than the size limit of its emptyDir is evicted", as
 test("a node with too little memory reports this, evicts one pod and refuses pods without requests", async () => {
   for (const name of ["small", "large"]) await run(name);
   h.runtime.memory.set("small", 10).set("large", 20);
-  const evicted = await h.kubelet.kubelet.parts.eviction.round(memory(50));
+  const evicted = await h.kubelet.kubelet.components.eviction.synchronize(memory(50));
   assert.deepEqual(
     evicted.map((p) => p.metadata.name),
     ["large"],
@@ -172,7 +173,7 @@ test("a node with too little memory reports this, evicts one pod and refuses pod
   await eventually("the event", () => h.events("NodeHasInsufficientMemory")[0]);
   await h.api.create(Pods, makePod("late"));
   assert.equal((await ended("late")).message, "Pod was rejected: The node had condition: [MemoryPressure]. ");
-  await h.kubelet.kubelet.parts.eviction.round(memory(500));
+  await h.kubelet.kubelet.components.eviction.synchronize(memory(500));
   await eventually("relief", () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "False");
 });
 
@@ -182,7 +183,7 @@ test("if inodes are short, the pod with the most files is evicted, and not the o
     const { hostPath } = h.runtime.byName(name)!.config.mounts.find((m) => m.containerPath === "/d")!;
     for (let i = 0; i < files; i++) writeFileSync(join(hostPath, String(i)), Buffer.alloc(bytes, 1));
   }
-  const round = () => h.kubelet.kubelet.parts.eviction.round(new Map([["nodefs.inodesFree", { available: 5, capacity: 1000 }]]));
+  const round = () => h.kubelet.kubelet.components.eviction.synchronize(new Map([["nodefs.inodesFree", { available: 5, capacity: 1000 }]]));
   // Unused images are removed first.
   const evicted = await eventually("an eviction", async () => (await round())[0]);
   assert.equal(evicted.metadata.name, "scattered");

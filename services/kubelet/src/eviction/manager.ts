@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
-import { type CollectionSettings, ImageCollector } from "../images/collector.ts";
-import { describePod, isCritical } from "../pods/pod.ts";
-import type { Kit } from "../worker/kit.ts";
+import { ImageGCManager, type ImageGCPolicy } from "../images/collector.ts";
+import { describePod, isCritical, type Pod } from "../pods/pod.ts";
+import type { WorkerDeps } from "../worker/kit.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import type { HostStats } from "./host-stats.ts";
 import type { Observations } from "./observe.ts";
-import { look, NO_PRESSURE } from "./pressure.ts";
+import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
 import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processUsage } from "./usage.ts";
 
@@ -29,7 +28,7 @@ export interface EvictionSettings {
 }
 
 export interface EvictionPorts {
-  kit: Pick<Kit, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
+  kit: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
   stats: HostStats;
   workers: PodWorkers;
   /** Called when a pressure condition begins or ends, so that the node's status is updated. */
@@ -46,12 +45,12 @@ export class EvictionManager {
   pressures: readonly Pressure[] = [];
   private readonly ports: EvictionPorts;
   private readonly settings: EvictionSettings;
-  private readonly images: ImageCollector;
+  private readonly images: ImageGCManager;
   private state = NO_PRESSURE;
 
-  constructor(ports: EvictionPorts, settings: EvictionSettings, images: CollectionSettings) {
+  constructor(ports: EvictionPorts, settings: EvictionSettings, images: ImageGCPolicy) {
     const { clock, log, runtime } = ports.kit;
-    this.images = new ImageCollector({ clock, log, runtime, event: ports.event }, images);
+    this.images = new ImageGCManager({ clock, log, runtime, event: ports.event }, images);
     this.ports = ports;
     this.settings = settings;
   }
@@ -64,9 +63,9 @@ export class EvictionManager {
     while (!signal.aborted) {
       try {
         // The other signals must be watched even while the runtime is down. The next round asks again.
-        images ??= await runtime.imageFolder().catch(() => undefined);
-        const evicted = await this.round(await stats.observe({ node: rootDirectory, images }));
-        if (evicted.length > 0) await this.cleanedUp(evicted, signal);
+        images ??= await runtime.imageDirectory().catch(() => undefined);
+        const evicted = await this.synchronize(await stats.observe({ node: rootDirectory, images }));
+        if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);
       } catch (error) {
         log.warn("could not look for pods to evict", { error: messageOf(error) });
       }
@@ -75,22 +74,22 @@ export class EvictionManager {
   }
 
   /** Checks everything once. Returns the pods that are being evicted. */
-  async round(observations: Observations): Promise<Pod[]> {
+  async synchronize(observations: Observations): Promise<Pod[]> {
     const { thresholds, pressureTransition_ms } = this.settings;
-    const seen = look(this.state, thresholds, observations, this.ports.kit.clock.monotonic(), pressureTransition_ms);
-    this.state = seen.state;
-    if (!isDeepStrictEqual(this.pressures, seen.pressures)) {
-      this.pressures = seen.pressures;
+    const evaluation = evaluateThresholds(this.state, thresholds, observations, this.ports.kit.clock.monotonic(), pressureTransition_ms);
+    this.state = evaluation.state;
+    if (!isDeepStrictEqual(this.pressures, evaluation.pressures)) {
+      this.pressures = evaluation.pressures;
       this.ports.changed();
     }
-    const pods = this.ports.workers.running().map((w) => w.given);
-    const greedy = await this.endGreedy(pods);
-    if (greedy.length > 0 || seen.due.length === 0) return greedy;
-    return this.relieve(seen.due[0]!, observations, pods);
+    const pods = this.ports.workers.running().map((w) => w.allocated);
+    const overLimits = await this.localStorageEviction(pods);
+    if (overLimits.length > 0 || !evaluation.due[0]) return overLimits;
+    return this.reclaim(evaluation.due[0], observations, pods);
   }
 
   /** Evicts pods that have written more than their own limits allow. */
-  private async endGreedy(pods: readonly Pod[]): Promise<Pod[]> {
+  private async localStorageEviction(pods: readonly Pod[]): Promise<Pod[]> {
     const evicted: Pod[] = [];
     for (const pod of pods.filter((p) => hasDiskLimits(p) && !isCritical(p))) {
       const why = overLimit(await diskUsage(this.ports.kit, this.ports.stats, pod));
@@ -100,7 +99,7 @@ export class EvictionManager {
   }
 
   /** Evicts a single pod. The next check shows whether this was enough. */
-  private async relieve(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
+  private async reclaim(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
     const { event } = this.ports;
     const { condition, resource } = SIGNALS[threshold.signal];
     event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
@@ -121,18 +120,18 @@ export class EvictionManager {
     return Promise.all(pods.map((pod) => diskUsage(kit, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
   }
 
-  private evict(pod: Pod, message: string, grace_s: number, forTheNode: boolean): Pod {
+  private evict(pod: Pod, message: string, grace_s: number, isDisruption: boolean): Pod {
     const { kit, workers } = this.ports;
     kit.log.warn("evicting pod", { pod: describePod(pod), why: message });
     kit.events.emit(pod, "Warning", "Evicted", message);
-    workers.get(pod.metadata.uid!)?.end(grace_s, { reason: "Evicted", message, disruption: forTheNode ? message : undefined });
+    workers.get(pod.metadata.uid)?.terminate(grace_s, { reason: "Evicted", message, disruption: isDisruption ? message : undefined });
     return pod;
   }
 
-  private async cleanedUp(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
+  private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
     const { kit, workers } = this.ports;
     const end_ms = kit.clock.monotonic() + CLEAN_UP_MS;
-    const left = () => pods.some((p) => workers.get(p.metadata.uid!)?.phase.kind === "ending");
+    const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "ending");
     while (!signal.aborted && left() && kit.clock.monotonic() < end_ms) await sleep(kit.clock, CLEAN_UP_POLL_MS, signal);
   }
 }

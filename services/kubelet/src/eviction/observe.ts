@@ -10,14 +10,14 @@ export interface Observation {
 export type Observations = ReadonlyMap<Signal, Observation>;
 
 /** Returns the machine's free resources. Those that can't be read are left out, so no pod is evicted because of them. */
-export async function observe(folders: { node: string; images?: string }): Promise<Observations> {
+export async function observe(dirs: { node: string; images?: string }): Promise<Observations> {
   const found: [Signal, Observation | undefined][] = [
     ["memory.available", memory()],
     ["pid.available", processes()],
   ];
-  for (const [name, folder] of [["nodefs", folders.node] as const, ["imagefs", folders.images] as const]) {
+  for (const [name, dir] of [["nodefs", dirs.node] as const, ["imagefs", dirs.images] as const]) {
     // A file system that can't be measured, such as that of a remote Docker daemon, gives no signal and so evicts nothing.
-    const fs = folder ? await statfs(folder).catch(() => undefined) : undefined;
+    const fs = dir ? await statfs(dir).catch(() => undefined) : undefined;
     if (!fs) continue;
     found.push([`${name}.available`, { available: fs.bavail * fs.bsize, capacity: fs.blocks * fs.bsize }]);
     if (fs.files > 0) found.push([`${name}.inodesFree`, { available: fs.ffree, capacity: fs.files }]);

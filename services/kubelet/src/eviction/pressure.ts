@@ -13,7 +13,7 @@ export interface PressureState {
 
 export const NO_PRESSURE: PressureState = { crossed: new Map(), acted: new Set(), seen: new Map() };
 
-export interface Look {
+export interface ThresholdEvaluation {
   state: PressureState;
   /**
    * The node's current conditions. Each one stays for a while after its cause has gone, so that it doesn't change all the time.
@@ -27,13 +27,13 @@ export interface Look {
  * Returns the new state after another check of the machine.
  * @param transition_ms how long a condition stays after its cause has gone
  */
-export function look(
+export function evaluateThresholds(
   before: PressureState,
   thresholds: readonly Threshold[],
   observations: Observations,
   now_ms: number,
   transition_ms: number,
-): Look {
+): ThresholdEvaluation {
   const isCrossed = (t: Threshold): boolean => {
     const seen = observations.get(t.signal);
     if (!seen) return false;

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { type Pod, podLimits } from "@flotilla/api";
+import { podLimits } from "@flotilla/api";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import { latest } from "../cri/observed.ts";
-import { allContainers } from "../pods/pod.ts";
+import { allContainers, type Pod } from "../pods/pod.ts";
 import { planVolume } from "../volumes/plan.ts";
-import type { Kit } from "../worker/kit.ts";
+import type { WorkerDeps } from "../worker/kit.ts";
 import type { DiskUnit, HostStats } from "./host-stats.ts";
 
 /** The resources that a pod uses on its node, in bytes. If inodes are short, `disk` and `volumes` are numbers of inodes. */
@@ -28,24 +28,24 @@ export function hasDiskLimits(pod: Pod): boolean {
   return limited || podLimits(pod.spec)["ephemeral-storage"] !== undefined;
 }
 
-export async function memoryUsage(kit: Pick<Kit, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
+export async function memoryUsage(kit: Pick<WorkerDeps, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
   const stats = await kit.runtime.listContainerStats();
   const working = new Map(stats.map((s) => [s.attributes?.id ?? "", Number(s.memory?.workingSetBytes?.value ?? 0)]));
   return pods.map((pod) => {
-    const running = (kit.podCache.peek(pod.metadata.uid!)?.containers ?? []).filter((c) => working.has(c.id));
+    const running = (kit.podCache.peek(pod.metadata.uid)?.containers ?? []).filter((c) => working.has(c.id));
     return { pod, memory: new Map(running.map((c) => [c.name, working.get(c.id)!])), disk: new Map(), volumes: new Map() };
   });
 }
 
 /** Counts the process ids that pods use. A container whose cgroup can't be read counts as having none. */
 export async function processUsage(
-  kit: Pick<Kit, "podCache" | "runtime">,
+  kit: Pick<WorkerDeps, "podCache" | "runtime">,
   pods: readonly Pod[],
   cgroupOf: HostStats["cgroup"],
 ): Promise<EvictionCandidate[]> {
   const usages = await memoryUsage(kit, pods);
   for (const usage of usages) {
-    for (const { id, state } of kit.podCache.peek(usage.pod.metadata.uid!)?.containers ?? []) {
+    for (const { id, state } of kit.podCache.peek(usage.pod.metadata.uid)?.containers ?? []) {
       // A container that can't be measured counts as empty, so that an eviction never waits for it.
       const pid = state === "running" ? await kit.runtime.mainProcess(id).catch(() => undefined) : undefined;
       if (pid !== undefined) usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
@@ -56,12 +56,12 @@ export async function processUsage(
 
 /** Measures all files of the pod. This is slow, so it is only done for pods with limits, or if disk space is short. */
 export async function diskUsage(
-  kit: Pick<Kit, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
+  kit: Pick<WorkerDeps, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
   { directorySizes }: HostStats,
   pod: Pod,
   unit: DiskUnit = "bytes",
 ): Promise<EvictionCandidate> {
-  const observed = kit.podCache.peek(pod.metadata.uid!);
+  const observed = kit.podCache.peek(pod.metadata.uid);
   const disk = new Map<string, number>();
   const logs = podLogDirectory(kit.logDirectory, pod);
   const containers = allContainers(pod).map((c) => c.name);

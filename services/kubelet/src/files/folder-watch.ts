@@ -1,7 +1,7 @@
 import { type FSWatcher, watch } from "node:fs";
 
 /** Reports changes in a folder or of a file, as long as it exists. The caller also has to look by itself from time to time. */
-export class FolderWatch {
+export class DirectoryWatcher {
   private readonly path: string;
   private watcher: FSWatcher | undefined;
   private waiting = new AbortController();

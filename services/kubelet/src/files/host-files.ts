@@ -1,7 +1,8 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import type { UserNamespace } from "@flotilla/rpc/cri";
 import type { Checkpoint } from "../checkpoint.ts";
 import type { streamLog } from "../containers/log-file.ts";
+import type { Pod } from "../pods/pod.ts";
 
 export type VolumeMount = NonNullable<Container["volumeMounts"]>[number];
 

@@ -1,4 +1,3 @@
-import type { Pod } from "@flotilla/api";
 import type { RestartFaults } from "../actions/restart-delays.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Devices } from "../devices/manager.ts";
@@ -7,7 +6,8 @@ import type { HostFiles } from "../files/host-files.ts";
 import type { NodeNetwork } from "../node/network.ts";
 import type { NodeHardware } from "../node/own-node.ts";
 import type { NodePluginPorts, NodePlugins } from "../plugins/node-plugins.ts";
-import type { Reach } from "../probes/handler.ts";
+import type { Pod } from "../pods/pod.ts";
+import type { ProbeClient } from "../probes/handler.ts";
 import type { ManifestPorts } from "../sources/manifests.ts";
 import type { Slots } from "../starts/slots.ts";
 import type { VolumeMounter } from "../volumes/manager.ts";
@@ -24,7 +24,7 @@ export interface Host extends NodeHardware {
   readonly stats: HostStats;
   readonly network: NodeNetwork;
   /** How probes and lifecycle hooks connect to containers. */
-  readonly reach: Reach;
+  readonly reach: ProbeClient;
   readonly restartFaults: RestartFaults;
   /** Limits how many containers start at the same time. */
   readonly startSlots: Slots;

@@ -41,7 +41,7 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     if (!bindMount) return { path, mustCheck: true };
     // The bind mount is in the pod's directory, so it is unmounted with the pod's volumes.
     const index = container.volumeMounts!.indexOf(mount);
-    const to = join(podDirectory(root, pod.metadata.uid!), "volume-subpaths", mount.name, container.name, String(index));
+    const to = join(podDirectory(root, pod.metadata.uid), "volume-subpaths", mount.name, container.name, String(index));
     const target = await openSubPath(container, mount, volume, path);
     try {
       await mountSubPath(bindMount, target, to);

@@ -13,7 +13,7 @@ import type { Exec } from "../exec.ts";
 import { readMachine, readResources } from "../node/machine.ts";
 import { PodNetwork } from "../node/network.ts";
 import { createNodePlugins } from "../plugins/node-plugins.ts";
-import { reachBy } from "../probes/reach.ts";
+import { createProbeClient } from "../probes/reach.ts";
 import { isStarved } from "../probes/starved.ts";
 import { runStaticPods } from "../sources/static-pods.ts";
 import { sharedSlots } from "../starts/slots.ts";
@@ -41,10 +41,10 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }
     files: linuxFiles(rootDirectory, bindMount),
     stats: linuxStats(exec),
     network: new PodNetwork({ log, exec }, { nodeName, cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") }),
-    reach: reachBy(runtime),
+    reach: createProbeClient(runtime),
     isStarved,
     restartFaults: restartFaultsIn(rootDirectory),
-    startSlots: sharedSlots(log, config.starts.folder, config.starts.count),
+    startSlots: sharedSlots(log, config.starts.dir, config.starts.count),
     createDevices: (changed) => new DeviceManager({ clock, log, changed }, join(rootDirectory, "device-plugins")),
     createPlugins: (deps) => createNodePlugins(deps, config),
     createMounter: (plugins) =>

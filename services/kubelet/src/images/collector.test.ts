@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Logger } from "@flotilla/base";
 import { Container, Image } from "@flotilla/rpc/cri";
 import { FakeClock } from "@flotilla/testing";
-import { ImageCollector } from "./collector.ts";
+import { ImageGCManager } from "./collector.ts";
 
 const log = { info() {}, warn() {} } as unknown as Logger; // the collector uses no other methods
 const disk = (available_bytes: number) => ({ capacity_bytes: 1000, available_bytes });
@@ -21,7 +21,7 @@ function collector(settings: { maxAge_ms?: number } = {}) {
   };
   const event = (reason: string, message: string) => void events.push(`${reason}: ${message}`);
   const limits = { high_percent: 85, low_percent: 80, minAge_ms: 120_000, maxAge_ms: 0, ...settings };
-  return { clock, images, used, events, collector: new ImageCollector({ clock, log, runtime, event }, limits) };
+  return { clock, images, used, events, collector: new ImageGCManager({ clock, log, runtime, event }, limits) };
 }
 
 test("images are removed from 85 % down to 80 %, the longest unused first, and never those of a container", async () => {

@@ -6,7 +6,7 @@ import { messageOf } from "../errors.ts";
 /** How often the disk is checked, as in upstream. */
 const PERIOD_MS = 300_000;
 
-export interface CollectionSettings {
+export interface ImageGCPolicy {
   /** The disk usage in percent above which unused images are removed. 100 turns the collection off. */
   high_percent: number;
   /** The disk usage in percent down to which images are removed. */
@@ -17,7 +17,7 @@ export interface CollectionSettings {
   maxAge_ms: number;
 }
 
-interface Seen {
+interface ImageRecord {
   first_ms: number;
   used_ms: number;
 }
@@ -36,12 +36,12 @@ interface Ports {
 }
 
 /** Removes unused images when the disk is nearly full, the longest unused first (upstream's image garbage collection). */
-export class ImageCollector {
+export class ImageGCManager {
   private readonly ports: Ports;
-  private readonly settings: CollectionSettings;
-  private readonly seen = new Map<string, Seen>();
+  private readonly settings: ImageGCPolicy;
+  private readonly seen = new Map<string, ImageRecord>();
 
-  constructor(ports: Ports, settings: CollectionSettings) {
+  constructor(ports: Ports, settings: ImageGCPolicy) {
     this.ports = ports;
     this.settings = settings;
   }
@@ -54,8 +54,8 @@ export class ImageCollector {
   async run(measure: (path: string) => Promise<Disk>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted && (this.enabled || this.settings.maxAge_ms > 0)) {
       try {
-        const folder = await this.ports.runtime.imageFolder();
-        await this.collect(await measure(folder ?? "/"));
+        const dir = await this.ports.runtime.imageDirectory();
+        await this.collect(await measure(dir ?? "/"));
       } catch (error) {
         this.ports.log.warn("image garbage collection failed", { error: messageOf(error) });
       }
@@ -72,8 +72,8 @@ export class ImageCollector {
     const used_percent = 100 - Math.floor((available_bytes * 100) / capacity_bytes);
     if (!this.enabled || used_percent < high_percent) return;
     const wanted_bytes = (capacity_bytes * (100 - low_percent)) / 100 - available_bytes;
-    const ripe = unused.filter((image) => !old.includes(image) && now_ms - image.seen.first_ms >= minAge_ms);
-    const freed_bytes = await this.remove(ripe, wanted_bytes);
+    const eligible = unused.filter((image) => !old.includes(image) && now_ms - image.seen.first_ms >= minAge_ms);
+    const freed_bytes = await this.remove(eligible, wanted_bytes);
     if (freed_bytes >= wanted_bytes) return;
     const why = `Attempted to free ${Math.ceil(wanted_bytes)} bytes, but only found ${freed_bytes} bytes eligible to free.`;
     this.ports.event("FreeDiskSpaceFailed", `Failed to garbage collect required amount of images. ${why}`);
@@ -84,7 +84,7 @@ export class ImageCollector {
     return this.enabled ? this.remove(await this.unused(), Number.POSITIVE_INFINITY) : 0;
   }
 
-  private async unused(): Promise<{ image: Image; seen: Seen }[]> {
+  private async unused(): Promise<{ image: Image; seen: ImageRecord }[]> {
     const { runtime, clock } = this.ports;
     const images = await runtime.listImages();
     const needed = new Set((await runtime.listContainers()).flatMap(({ image, imageRef }) => [image?.image ?? "", imageRef]));
@@ -103,7 +103,7 @@ export class ImageCollector {
   }
 
   /** Removes images until `wanted_bytes` are free. Returns the size of the removed images. */
-  private async remove(images: readonly { image: Image; seen: Seen }[], wanted_bytes: number): Promise<number> {
+  private async remove(images: readonly { image: Image; seen: ImageRecord }[], wanted_bytes: number): Promise<number> {
     let freed_bytes = 0;
     for (const { image } of images.toSorted((a, b) => a.seen.used_ms - b.seen.used_ms || a.seen.first_ms - b.seen.first_ms)) {
       if (freed_bytes >= wanted_bytes) break;

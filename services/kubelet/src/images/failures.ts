@@ -10,11 +10,12 @@ const NAMED = [
 ] as const;
 
 /** Returns the reason and message of a container whose image could not be pulled. */
-export function pullFailure(image: string, told: string): { reason: PullReason; message: string } {
+export function pullFailure(image: string, runtimeMessage: string): { reason: PullReason; message: string } {
   for (const [reason, why] of NAMED) {
-    if (told.startsWith(reason)) return { reason, message: `image pull failed for ${image} because ${why}${told.slice(reason.length)}` };
+    if (runtimeMessage.startsWith(reason))
+      return { reason, message: `image pull failed for ${image} because ${why}${runtimeMessage.slice(reason.length)}` };
   }
-  return { reason: "ErrImagePull", message: told };
+  return { reason: "ErrImagePull", message: runtimeMessage };
 }
 
 /** Returns why this is no name of an image. */

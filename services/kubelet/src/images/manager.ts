@@ -1,10 +1,11 @@
-import type { Pod, Secret } from "@flotilla/api";
+import type { Secret } from "@flotilla/api";
 import { type Clock, formatDuration, type Logger } from "@flotilla/base";
 import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
 import * as cri from "@flotilla/rpc/cri";
 import { KeyedBackoff } from "../actions/backoff.ts";
 import type { Runtime } from "../cri/runtime.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
+import type { Pod } from "../pods/pod.ts";
 import { pullCredentials } from "./credentials.ts";
 import { pullFailure, whyInvalid } from "./failures.ts";
 import type { PullRecords } from "./pull-records.ts";
@@ -101,10 +102,10 @@ export class ImageManager {
       if (request.signal.aborted) throw error;
       this.backoff.next(key, clock.now());
       this.failed.set(key, clock.now());
-      const told = runtimeMessageOf(error);
-      const { reason, message } = pullFailure(image, told);
+      const runtimeMessage = runtimeMessageOf(error);
+      const { reason, message } = pullFailure(image, runtimeMessage);
       this.failures.set(key, `${reason}: ${message}`);
-      request.emit("Warning", "Failed", `Failed to pull image "${name}": ${told}`);
+      request.emit("Warning", "Failed", `Failed to pull image "${name}": ${runtimeMessage}`);
       throw new StartError(reason, message, { cause: error });
     }
     this.backoff.forget(key);

@@ -4,7 +4,7 @@ import { type Node, Nodes } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { NodeAgent } from "./agent.ts";
+import { NodeStatusUpdater } from "./agent.ts";
 import type { NodeReport } from "./status.ts";
 
 const readiness = (node: Node) => node.status?.conditions?.find(({ type }) => type === "Ready")?.status;
@@ -28,7 +28,7 @@ test("a node that was declared dead reports at its next update that it is alive"
     now_ms: clock.now(),
   });
   const ports = { clock, log: silentLogger, client, report, event: () => {}, seen: () => {} };
-  const agent = new NodeAgent(ports, { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] }, true);
+  const agent = new NodeStatusUpdater(ports, { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] }, true);
   const stop = new AbortController();
   const running = agent.run(10_000, stop.signal);
   await clock.advance(1_000);

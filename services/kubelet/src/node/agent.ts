@@ -17,7 +17,7 @@ const REPORT_PERIOD_MS = 300_000;
  */
 const STARTING_MS = 10_000;
 
-export interface NodeAgentPorts {
+export interface NodeStatusUpdaterDeps {
   clock: Clock;
   log: Logger;
   client: ApiClient;
@@ -28,8 +28,8 @@ export interface NodeAgentPorts {
 }
 
 /** Registers this machine as a Node object and keeps its status up to date. */
-export class NodeAgent {
-  private readonly ports: NodeAgentPorts;
+export class NodeStatusUpdater {
+  private readonly ports: NodeStatusUpdaterDeps;
   private readonly identity: NodeIdentity;
   private readonly register: boolean;
   private wakeUp = new AbortController();
@@ -39,7 +39,7 @@ export class NodeAgent {
   private cordoned = false;
   private readonly started_ms: number;
 
-  constructor(ports: NodeAgentPorts, identity: NodeIdentity, register: boolean) {
+  constructor(ports: NodeStatusUpdaterDeps, identity: NodeIdentity, register: boolean) {
     this.started_ms = ports.clock.monotonic();
     this.ports = ports;
     this.identity = identity;
@@ -57,12 +57,12 @@ export class NodeAgent {
    */
   observed(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;
-    if (cordoned !== this.cordoned) this.tellStatus(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
+    if (cordoned !== this.cordoned) this.recordStatusEvent(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
     this.cordoned = cordoned;
     if (!this.node) return;
-    const told = jsonEqual(this.node.status?.capacity, node.status?.capacity);
+    const sameCapacity = jsonEqual(this.node.status?.capacity, node.status?.capacity);
     this.node = node;
-    if (!told) this.changed(); // a client has added or removed a resource, so the allocatable ones have to follow
+    if (!sameCapacity) this.changed(); // a client has added or removed a resource, so the allocatable ones have to follow
   }
 
   async run(period_ms: number, signal: AbortSignal): Promise<void> {
@@ -86,8 +86,8 @@ export class NodeAgent {
     const status = nodeStatus(undefined, await this.ports.report());
     if (this.register) {
       try {
-        this.see(await client.create(Nodes, newNode(this.identity, status)));
-        this.tellPressures(undefined, status);
+        this.setNode(await client.create(Nodes, newNode(this.identity, status)));
+        this.recordPressureEvents(undefined, status);
         this.ports.log.info("node registered", { node: this.identity.name });
         return;
       } catch (error) {
@@ -97,8 +97,8 @@ export class NodeAgent {
     const existing = await client.get(Nodes, this.identity.name);
     const labels = labelChanges(existing, this.identity);
     if (this.register && Object.keys(labels).length > 0) {
-      this.see(await client.patch(Nodes, this.identity.name, { type: "merge", body: { metadata: { labels } } }));
-    } else this.see(existing);
+      this.setNode(await client.patch(Nodes, this.identity.name, { type: "merge", body: { metadata: { labels } } }));
+    } else this.setNode(existing);
   }
 
   private async update(): Promise<void> {
@@ -111,32 +111,32 @@ export class NodeAgent {
     if (due || statusChanged(this.node!.status, status)) {
       const before = this.node!.status;
       const body = { status: statusPatch(before, status) };
-      this.see(await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" }));
-      this.tellPressures(before, status);
+      this.setNode(await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" }));
+      this.recordPressureEvents(before, status);
       this.written_ms = clock.monotonic();
     }
-    this.tell(report.problems.length === 0);
+    this.recordReadiness(report.problems.length === 0);
   }
 
-  private tell(ready: boolean): void {
+  private recordReadiness(ready: boolean): void {
     if (ready === this.ready) return;
-    if (ready) this.tellStatus("NodeReady");
-    else if (this.ready === true) this.tellStatus("NodeNotReady");
+    if (ready) this.recordStatusEvent("NodeReady");
+    else if (this.ready === true) this.recordStatusEvent("NodeNotReady");
     this.ready = ready;
   }
 
-  private tellStatus(reason: string): void {
+  private recordStatusEvent(reason: string): void {
     this.ports.event(reason, `Node ${this.identity.name} status is now: ${reason}`);
   }
 
-  private tellPressures(before: Node["status"], now: NonNullable<Node["status"]>): void {
+  private recordPressureEvents(before: Node["status"], now: NonNullable<Node["status"]>): void {
     for (const { type, status, reason = "" } of now.conditions ?? []) {
       if (!PRESSURES[type] || findCondition(before?.conditions, type)?.status === status) continue;
-      this.tellStatus(reason.replace("Kubelet", "Node"));
+      this.recordStatusEvent(reason.replace("Kubelet", "Node"));
     }
   }
 
-  private see(node: Node): void {
+  private setNode(node: Node): void {
     this.node = node;
     this.ports.seen(node);
   }

@@ -1,19 +1,19 @@
 import type { KubeletConfig } from "../config.ts";
 import { parseResolvConf, podDns } from "../containers/dns.ts";
 import type { HostFiles } from "../files/host-files.ts";
-import type { NodeFacts } from "../worker/kit.ts";
+import type { NodeInfo } from "../worker/kit.ts";
 import type { NodeNetwork } from "./network.ts";
-import type { OwnNode } from "./own-node.ts";
+import type { LocalNode } from "./own-node.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
 
-interface FactsHost {
+interface NodeInfoHost {
   readonly oomScoreAdjMin: number;
   readonly network: NodeNetwork;
   readonly files: Pick<HostFiles, "read">;
 }
 
 /** Collects the facts about the node that the pod workers need. */
-export function createNodeFacts(config: KubeletConfig, from: { own: OwnNode; host: FactsHost; runtimeWatch: RuntimeWatch }): NodeFacts {
+export function createNodeInfo(config: KubeletConfig, from: { own: LocalNode; host: NodeInfoHost; runtimeWatch: RuntimeWatch }): NodeInfo {
   const cluster = { dns: config.clusterDNS, domain: config.clusterDomain };
   return {
     name: config.nodeName,

@@ -1,25 +1,25 @@
 import type { Node } from "@flotilla/api";
-import type { Notices } from "../notices.ts";
+import type { Emitters } from "../notices.ts";
 import type { NodePlugins } from "../plugins/node-plugins.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 import type { NodeNetwork } from "./network.ts";
-import type { OwnNode } from "./own-node.ts";
+import type { LocalNode } from "./own-node.ts";
 import type { RuntimeWatch } from "./runtime-watch.ts";
 
-export interface FollowPorts {
-  own: OwnNode;
+export interface NodeUpdateDeps {
+  own: LocalNode;
   network: NodeNetwork;
   runtimeWatch: RuntimeWatch;
   workers: PodWorkers;
-  notices: Notices;
+  notices: Emitters;
   plugins: NodePlugins | undefined;
 }
 
 /** Takes over a new version of this node's object. If it has another pod CIDR, the pod network is changed. */
-export function followNode({ own, network, runtimeWatch, workers, notices, plugins }: FollowPorts, node: Node): void {
+export function onNodeUpdate({ own, network, runtimeWatch, workers, notices, plugins }: NodeUpdateDeps, node: Node): void {
   const first = own.object === undefined;
   // A node that was deleted and registered again lists no volumes in use, so they could be detached while they are mounted.
-  if (own.object && own.object.metadata.uid !== node.metadata.uid) void plugins?.volumes.tellAgain();
+  if (own.object && own.object.metadata.uid !== node.metadata.uid) void plugins?.volumes.resyncVolumesInUse();
   own.object = node;
   // Mirror pods need the node as their owner, so they can only be created now.
   if (first) workers.wakeAll();

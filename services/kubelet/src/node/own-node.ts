@@ -28,7 +28,7 @@ export interface NodeHardware {
 }
 
 /** The node on which this kubelet runs: its machine, its resources, and its object in the API. */
-export class OwnNode {
+export class LocalNode {
   readonly machine;
   readonly memory_bytes: number;
   readonly identity: NodeIdentity;

@@ -52,6 +52,6 @@ export function labelChanges(node: Node, identity: NodeIdentity): Record<string,
 /** Parses a taint of --register-with-taints: key=value:Effect. @throws Error if it is malformed */
 export function parseTaint(text: string): Taint {
   const match = /^([^=:]+)(?:=([^:]*))?:(NoSchedule|PreferNoSchedule|NoExecute)$/.exec(text);
-  if (!match) throw new Error(`invalid taint "${text}": want key=value:Effect`);
-  return { key: match[1]!, ...(match[2] ? { value: match[2] } : {}), effect: match[3]! };
+  if (!match?.[1] || !match[3]) throw new Error(`invalid taint "${text}": want key=value:Effect`);
+  return { key: match[1], ...(match[2] ? { value: match[2] } : {}), effect: match[3] };
 }

@@ -29,7 +29,7 @@ export const ROUTE_PROTOCOL = "213";
 export function parseRoutes(output: string): PodRoute[] {
   return output.split("\n").flatMap((line) => {
     const match = /^(\S+) via (\S+)/.exec(line.trim());
-    return match ? [{ cidr: match[1]!, via: match[2]! }] : [];
+    return match?.[1] && match[2] ? [{ cidr: match[1], via: match[2] }] : [];
   });
 }
 

@@ -5,7 +5,7 @@ import type { Runtime } from "../cri/runtime.ts";
 const READY_PERIOD_MS = 5_000;
 const WAITING_PERIOD_MS = 200;
 /** After this time without an answer the runtime counts as down, as in upstream. */
-const SILENCE_MS = 30_000;
+const RUNTIME_DOWN_TIMEOUT_MS = 30_000;
 
 export interface RuntimeState {
   /** Why the runtime or its network isn't ready. Empty if both are. */
@@ -28,7 +28,7 @@ export class RuntimeWatch {
     handlers: [],
   };
   private readonly ports: { clock: Clock; log: Logger; runtime: Runtime };
-  private answered_ms = Number.NEGATIVE_INFINITY;
+  private responded_ms = Number.NEGATIVE_INFINITY;
   private wakeUp = new AbortController();
 
   constructor(ports: RuntimeWatch["ports"]) {
@@ -44,7 +44,7 @@ export class RuntimeWatch {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       const before = JSON.stringify(this.state);
-      this.state = await this.look();
+      this.state = await this.poll();
       if (JSON.stringify(this.state) !== before) {
         this.ports.log.info("runtime state changed", { ...this.state });
         changed();
@@ -54,13 +54,13 @@ export class RuntimeWatch {
     }
   }
 
-  private async look(): Promise<RuntimeState> {
+  private async poll(): Promise<RuntimeState> {
     const { runtime } = this.ports;
     try {
       const known = this.state.version !== "0" && this.state.problems.length === 0;
       const version = known ? undefined : await runtime.version();
       const { status, features, runtimeHandlers } = await runtime.status();
-      this.answered_ms = this.ports.clock.monotonic();
+      this.responded_ms = this.ports.clock.monotonic();
       const problems = (status?.conditions ?? [])
         .filter((c) => !c.status && (c.type === "RuntimeReady" || c.type === "NetworkReady"))
         .map((c) =>
@@ -77,7 +77,7 @@ export class RuntimeWatch {
       };
     } catch {
       // A runtime that restarts answers again after a moment, so the node doesn't become NotReady at once.
-      if (this.ports.clock.monotonic() - this.answered_ms < SILENCE_MS) return this.state;
+      if (this.ports.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }

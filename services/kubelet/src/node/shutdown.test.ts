@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { shutdownSteps, stepOf } from "./shutdown.ts";
 
 const ofPriority = (priority: number) => ({ spec: { priority } }) as Pod;

@@ -1,7 +1,6 @@
-import type { Pod } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ShutdownStep } from "../config.ts";
-import { describePod, gracePeriodOf, isStaticPod } from "../pods/pod.ts";
+import { describePod, gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 
 /** The lowest priority of critical pods, as in upstream. */
@@ -40,13 +39,13 @@ export function stepOf(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep {
  * Ends the pods of a machine that is being switched off, so that they have time to save their data (upstream's graceful node
  * shutdown). Pods with a low priority end first. Static pods aren't ended here, because they run again after the next start.
  */
-export class NodeShutdown {
+export class NodeShutdownManager {
   /** Set as soon as the machine is being switched off. No new pods are accepted then, and the node isn't Ready. */
   active = false;
   private readonly ports: { clock: Clock; log: Logger; workers: PodWorkers; event(reason: string, message: string): void; changed(): void };
   readonly steps: readonly ShutdownStep[];
 
-  constructor(ports: NodeShutdown["ports"], steps: readonly ShutdownStep[]) {
+  constructor(ports: NodeShutdownManager["ports"], steps: readonly ShutdownStep[]) {
     this.ports = ports;
     this.steps = steps;
   }
@@ -59,13 +58,17 @@ export class NodeShutdown {
     const { clock, log, workers } = this.ports;
     const all = workers.running().filter(({ pod }) => !isStaticPod(pod));
     for (const step of this.steps) {
-      const mine = all.filter(({ pod }) => stepOf(pod, this.steps) === step);
-      for (const worker of mine) {
+      const inStep = all.filter(({ pod }) => stepOf(pod, this.steps) === step);
+      for (const worker of inStep) {
         log.info("ending pod before the machine stops", { pod: describePod(worker.pod), limit_s: step.period_s });
-        worker.end(Math.min(gracePeriodOf(worker.pod), step.period_s), { reason: "Terminated", message: MESSAGE, disruption: MESSAGE });
+        worker.terminate(Math.min(gracePeriodOf(worker.pod), step.period_s), {
+          reason: "Terminated",
+          message: MESSAGE,
+          disruption: MESSAGE,
+        });
       }
       const end_ms = clock.monotonic() + step.period_s * 1000;
-      while (mine.some(({ phase }) => phase.kind === "ending") && clock.monotonic() < end_ms) await sleep(clock, POLL_MS);
+      while (inStep.some(({ phase }) => phase.kind === "ending") && clock.monotonic() < end_ms) await sleep(clock, POLL_MS);
     }
   }
 }

@@ -127,12 +127,12 @@ function condition(before: Node["status"], type: string, status: string, reason:
  * allocatable resources.
  */
 export function statusPatch(before: Node["status"], status: NonNullable<Node["status"]>): object {
-  const gone = Object.keys(before?.allocatable ?? {}).filter((name) => status.allocatable?.[name] === undefined);
+  const removed = Object.keys(before?.allocatable ?? {}).filter((name) => status.allocatable?.[name] === undefined);
   return {
     ...status,
     // The merge key of addresses is their type, so without this directive two internal addresses would become one.
     addresses: [{ $patch: "replace" }, ...(status.addresses ?? [])],
-    allocatable: { ...status.allocatable, ...Object.fromEntries(gone.map((name) => [name, null])) },
+    allocatable: { ...status.allocatable, ...Object.fromEntries(removed.map((name) => [name, null])) },
   };
 }
 

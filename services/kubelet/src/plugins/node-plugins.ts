@@ -8,11 +8,11 @@ import { CsiNodeWriter } from "../csi/csi-node.ts";
 import type { CsiDriver } from "../csi/driver.ts";
 import { CsiDrivers } from "../csi/drivers.ts";
 import { VolumeExpansion } from "../csi/expansion.ts";
-import { keepVolumeLimits } from "../csi/volume-limits.ts";
+import { syncVolumeLimits } from "../csi/volume-limits.ts";
 import { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
-import { ClaimManager } from "../resource-claims/manager.ts";
-import { PluginRegistry } from "./registry.ts";
+import { DraManager } from "../resource-claims/manager.ts";
+import { PluginManager } from "./registry.ts";
 
 const RETRY_MS = 2_000;
 /** How often volumes are unstaged again whose driver has failed to do so. */
@@ -22,7 +22,7 @@ export interface NodePlugins {
   volumes: CsiVolumes;
   /** Expands the volumes of the type `local`, which have no driver. */
   localExpansion: VolumeExpansion;
-  claims: ClaimManager;
+  claims: DraManager;
   /** Finds drivers and keeps CSINode up to date until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -45,9 +45,9 @@ export function createNodePlugins(
   const writer = new CsiNodeWriter(client, nodeName);
   const joined = (name: string, driver: CsiDriver) => writer.joined(name, driver);
   const drivers = new CsiDrivers({ clock, joined, left: writer.left });
-  const claims = new ClaimManager({ client, clock, log, changed: ports.podChanged }, root, nodeName);
+  const claims = new DraManager({ client, clock, log, changed: ports.podChanged }, root, nodeName);
   const types = { CSIPlugin: drivers, DRAPlugin: claims };
-  const registry = new PluginRegistry({ clock, log }, join(root, "plugins_registry"), types, hostPathMounts);
+  const registry = new PluginManager({ clock, log }, join(root, "plugins_registry"), types, hostPathMounts);
   const csiDriver = (name: string) => client.get(CSIDrivers, name);
   const inUse = async (volumesInUse: readonly string[]) => {
     await client.patch(Nodes, nodeName, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
@@ -82,7 +82,7 @@ export function createNodePlugins(
         log.debug("CSINode not written", { why });
         await sleep(clock, RETRY_MS, signal);
       }
-      void keepVolumeLimits({ clock, log, drivers: () => drivers.registered, csiDriver, tell: joined }, signal);
+      void syncVolumeLimits({ clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: joined }, signal);
       await registry.run(signal);
       drivers.close();
       claims.close();

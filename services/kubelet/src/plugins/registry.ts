@@ -4,18 +4,18 @@ import { type Clock, hasErrorCode, type Logger, sleep } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
 import { type PluginInfo, RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { messageOf } from "../errors.ts";
-import { FolderWatch } from "../files/folder-watch.ts";
+import { DirectoryWatcher } from "../files/folder-watch.ts";
 import { onHost, onMachine } from "../volumes/host-path.ts";
 
 /** How often to look while a driver can't be registered, or may create its socket in a subfolder. */
-const LOOK_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** How often to look otherwise. The kernel reports new sockets at once. */
-const REST_MS = 60_000;
+const RESYNC_INTERVAL_MS = 60_000;
 const CALL_LIMIT_MS = 10_000;
 const RETRY_MAX_MS = 60_000;
 
 /** What the kubelet does with plug-ins of one type. */
-export interface PluginType {
+export interface PluginHandler {
   /**
    * Begins to use a plug-in that has registered. Rejects with the reason if it can't be used.
    * @param nameFor returns the name that the plug-in has for a path of the kubelet
@@ -28,11 +28,11 @@ export interface PluginType {
  * Finds plug-ins, such as drivers for storage and for devices. They register by creating a socket in the folder plugins_registry.
  * Invariant: `joined` and `left` are called in turns for each plug-in, except that a new instance may join before the old one has left.
  */
-export class PluginRegistry {
+export class PluginManager {
   private readonly ports: { clock: Clock; log: Logger };
-  private readonly folder: string;
+  private readonly dir: string;
   /** By the name that plug-ins give as their type. */
-  private readonly types: Readonly<Record<string, PluginType>>;
+  private readonly types: Readonly<Record<string, PluginHandler>>;
   private readonly mounts: Readonly<Record<string, string>>;
   /** The plug-ins by their sockets. Of several instances of a plug-in, the one that has joined last is used. */
   private readonly sockets = new Map<string, { type: string; name: string }>();
@@ -40,41 +40,41 @@ export class PluginRegistry {
   private readonly failed = new Map<string, { tries: number; again_ms: number }>();
 
   /** @param mounts paths of this machine that lie elsewhere on its host, as for `onHost` */
-  constructor(ports: PluginRegistry["ports"], folder: string, types: PluginRegistry["types"], mounts: PluginRegistry["mounts"] = {}) {
+  constructor(ports: PluginManager["ports"], dir: string, types: PluginManager["types"], mounts: PluginManager["mounts"] = {}) {
     this.ports = ports;
-    this.folder = folder;
+    this.dir = dir;
     this.types = types;
     this.mounts = mounts;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    mkdirSync(this.folder, { recursive: true }); // as upstream, which drivers rely on
-    const changes = new FolderWatch(this.folder);
+    mkdirSync(this.dir, { recursive: true }); // as upstream, which drivers rely on
+    const changes = new DirectoryWatcher(this.dir);
     while (!signal.aborted) {
       const changed = changes.next();
-      await this.look();
+      await this.reconcile();
       const isQuiet = this.failed.size === 0 && !this.hasFolders;
-      await sleep(this.ports.clock, isQuiet ? REST_MS : LOOK_MS, changed, signal);
+      await sleep(this.ports.clock, isQuiet ? RESYNC_INTERVAL_MS : POLL_INTERVAL_MS, changed, signal);
     }
     changes.close();
   }
 
-  async look(): Promise<void> {
-    let found: ReturnType<typeof look>;
+  async reconcile(): Promise<void> {
+    let found: ReturnType<typeof listSockets>;
     try {
-      found = look(this.folder);
+      found = listSockets(this.dir);
     } catch (error) {
       // The plugins stay registered, since this says nothing about them.
       return this.ports.log.warn("could not list plugin sockets", { error: messageOf(error) });
     }
     const { sockets: present, hasFolders } = found;
     this.hasFolders = hasFolders;
-    for (const socket of present) if (!this.sockets.has(socket)) await this.meet(socket);
-    for (const socket of this.sockets.keys()) if (!present.has(socket)) await this.part(socket);
+    for (const socket of present) if (!this.sockets.has(socket)) await this.registerPlugin(socket);
+    for (const socket of this.sockets.keys()) if (!present.has(socket)) await this.deregisterPlugin(socket);
     for (const socket of this.failed.keys()) if (!present.has(socket)) this.failed.delete(socket);
   }
 
-  private async meet(socket: string): Promise<void> {
+  private async registerPlugin(socket: string): Promise<void> {
     const { clock, log } = this.ports;
     const before = this.failed.get(socket);
     if (before && clock.monotonic() < before.again_ms) return;
@@ -91,7 +91,7 @@ export class PluginRegistry {
       // A driver that has crashed may leave its socket behind. The wait gets longer each time, so that it isn't called every
       // second for ever.
       const tries = (before?.tries ?? 0) + 1;
-      this.failed.set(socket, { tries, again_ms: clock.monotonic() + Math.min(LOOK_MS * 2 ** tries, RETRY_MAX_MS) });
+      this.failed.set(socket, { tries, again_ms: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, RETRY_MAX_MS) });
       log.warn("plug-in not registered", { socket, why: messageOf(error) });
     } finally {
       channel.close();
@@ -108,7 +108,7 @@ export class PluginRegistry {
     this.sockets.set(socket, { type, name });
   }
 
-  private async part(socket: string): Promise<void> {
+  private async deregisterPlugin(socket: string): Promise<void> {
     const { type, name } = this.sockets.get(socket)!;
     const instances = [...this.sockets].flatMap(([path, other]) => (other.type === type && other.name === name ? path : []));
     this.sockets.delete(socket);
@@ -117,7 +117,7 @@ export class PluginRegistry {
       // A new instance has failed, and the one before it still runs. So that one is used again.
       const previous = instances.at(-2)!;
       this.sockets.delete(previous);
-      return this.meet(previous);
+      return this.registerPlugin(previous);
     }
     await this.types[type]!.left(name).catch((error) =>
       this.ports.log.warn("could not withdraw a plug-in", { type, name, why: messageOf(error) }),
@@ -126,13 +126,13 @@ export class PluginRegistry {
 }
 
 /** Lists all sockets in a folder and its subfolders. */
-function look(folder: string): { sockets: Set<string>; hasFolders: boolean } {
+function listSockets(dir: string): { sockets: Set<string>; hasFolders: boolean } {
   try {
-    const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
+    const entries = readdirSync(dir, { recursive: true, withFileTypes: true });
     const sockets = entries.filter((entry) => entry.isSocket()).map((entry) => join(entry.parentPath, entry.name));
     return { sockets: new Set(sockets), hasFolders: entries.some((entry) => entry.isDirectory()) };
   } catch (error) {
-    if (!hasErrorCode(error, "ENOENT") || existsSync(folder)) throw error; // a subdirectory may vanish during the listing
+    if (!hasErrorCode(error, "ENOENT") || existsSync(dir)) throw error; // a subdirectory may vanish during the listing
     return { sockets: new Set(), hasFolders: false }; // somebody has removed the folder
   }
 }

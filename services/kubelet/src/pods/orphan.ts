@@ -1,6 +1,6 @@
-import type { Pod } from "@flotilla/api";
 import { ANNOTATION } from "../cri/labels.ts";
 import type { ObservedPod } from "../cri/observed.ts";
+import type { Pod } from "./pod.ts";
 
 /** Rebuilds a pod from the annotations of its containers, so that it can be stopped although its object is gone. */
 export function orphan(observed: ObservedPod): Pod {

@@ -1,4 +1,7 @@
-import type { Container, ContainerStatus, EphemeralContainer, Pod, PodStatus } from "@flotilla/api";
+import type { Pod as ApiPod, Container, ContainerStatus, EphemeralContainer, Identified, PodStatus } from "@flotilla/api";
+
+/** A pod as the kubelet sees it. Whether it comes from the API server or a manifest, it has a name, namespace and UID. */
+export type Pod = Identified<ApiPod>;
 
 export const SOURCE_ANNOTATION = "kubernetes.io/config.source";
 export const HASH_ANNOTATION = "kubernetes.io/config.hash";

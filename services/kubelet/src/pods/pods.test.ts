@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
-import { admit, type Host } from "../admission/admission.ts";
+import { type AdmissionContext, admit } from "../admission/admission.ts";
+import type { Pod } from "./pod.ts";
 import { bytes, milliCpu, quantity } from "./quantity.ts";
 
 test("quantities are parsed", () => {
@@ -13,7 +13,7 @@ test("quantities are parsed", () => {
 const pod = (name: string, resources: object, extra: object = {}): Pod =>
   ({ metadata: { name, uid: name }, spec: { containers: [{ name: "c", resources }], ...extra } }) as never;
 
-const host = (part: Partial<Host> = {}): Host => ({
+const host = (part: Partial<AdmissionContext> = {}): AdmissionContext => ({
   node: { metadata: { name: "n1", labels: { disk: "ssd" } } } as never,
   allocatable: { cpu: "2", memory: "1Gi", pods: "3", "example.com/gpu": "1" },
   pressures: [],
@@ -56,7 +56,7 @@ test("a pod is refused if its host port is in use", () => {
 });
 
 test("a pod on the wrong node is refused", () => {
-  const reason = (extra: object, part: Partial<Host> = {}) => admit(pod("p", {}, extra), [], host(part))?.reason;
+  const reason = (extra: object, part: Partial<AdmissionContext> = {}) => admit(pod("p", {}, extra), [], host(part))?.reason;
   assert.equal(reason({ nodeSelector: { disk: "hdd" } }), "NodeAffinity");
   const terms = [{ matchExpressions: [{ key: "disk", operator: "NotIn", values: ["ssd"] }] }];
   assert.equal(

@@ -20,9 +20,9 @@ const SUFFIX: Record<string, number> = {
 /** Converts a resource.Quantity to a number. Returns NaN if it is malformed. */
 export function quantity(text: string | number | undefined): number {
   if (text === undefined) return 0;
-  const match = /^([+-]?\d*\.?\d+(?:[eE][+-]?\d+)?)([a-zA-Z]{0,2})$/.exec(String(text));
-  const factor = match ? SUFFIX[match[2]!] : undefined;
-  return factor === undefined ? Number.NaN : Number(match![1]) * factor;
+  const [, digits, suffix] = /^([+-]?\d*\.?\d+(?:[eE][+-]?\d+)?)([a-zA-Z]{0,2})$/.exec(String(text)) ?? [];
+  const factor = suffix === undefined ? undefined : SUFFIX[suffix];
+  return factor === undefined ? Number.NaN : Number(digits) * factor;
 }
 
 /** Converts an amount of CPU to thousandths of a core, rounded up as by Quantity.MilliValue. */

@@ -1,6 +1,6 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
-import { ephemeralContainers, initContainers, mainContainers } from "./pod.ts";
+import { ephemeralContainers, initContainers, mainContainers, type Pod } from "./pod.ts";
 
 export type RestartPolicy = "Always" | "OnFailure" | "Never";
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "./pod.ts";
 import { userNamespaceOf } from "./user-ids.ts";
 
 test("each pod with its own users gets other ones, keeps them, and frees them with its folder", () => {

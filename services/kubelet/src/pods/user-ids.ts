@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Pod } from "@flotilla/api";
 import { hasErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 import * as cri from "@flotilla/rpc/cri";
+import type { Pod } from "./pod.ts";
 
 /** How many users each pod gets (upstream's userNamespaces.idsPerPod). The machine keeps the first ones for itself. */
 const LENGTH = 65_536;
@@ -21,7 +21,7 @@ interface Mappings {
  */
 export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
   if (spec?.hostUsers !== false) return undefined;
-  const own = join(root, metadata.uid!);
+  const own = join(root, metadata.uid);
   const known = read(own);
   if (known !== undefined) return mapped(known);
   const taken = new Set(readdirSync(root).map((uid) => read(join(root, uid))));
@@ -36,9 +36,9 @@ export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.User
   throw new Error("all user ids of this machine belong to other pods");
 }
 
-function read(folder: string): number | undefined {
+function read(dir: string): number | undefined {
   try {
-    return (JSON.parse(readFileSync(join(folder, FILE), "utf8")) as Mappings).uidMappings[0]?.hostId;
+    return (JSON.parse(readFileSync(join(dir, FILE), "utf8")) as Mappings).uidMappings[0]?.hostId;
   } catch (error) {
     // After any other error, two pods could get the same ids.
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;

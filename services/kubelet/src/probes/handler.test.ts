@@ -7,7 +7,7 @@ import type { Container } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import type { Runtime } from "../cri/runtime.ts";
 import { runProbe } from "./handler.ts";
-import { reachBy } from "./reach.ts";
+import { createProbeClient } from "./reach.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
 async function portOf(t: TestContext, server: Server): Promise<number> {
@@ -20,7 +20,7 @@ async function portOf(t: TestContext, server: Server): Promise<number> {
 async function probe(spec: ProbeSpec, container: Partial<Container> = {}): Promise<string> {
   const target = { container: { name: "c", ...container } as Container, containerId: "", podIP: "127.0.0.1" };
   // Only exec probes need the runtime.
-  const { success, output } = (await runProbe(reachBy({} as Runtime), spec, target, 60_000))!;
+  const { success, output } = (await runProbe(createProbeClient({} as Runtime), spec, target, 60_000))!;
   return success ? "ok" : output;
 }
 
@@ -47,7 +47,7 @@ test("an HTTP probe that is led to another host succeeds with a warning", async 
   const server = createHttpServer((_, response) => response.writeHead(302, { location: "http://elsewhere.example/" }).end("moved"));
   const spec = { httpGet: { port: await portOf(t, server) } };
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
-  const result = await runProbe(reachBy({} as Runtime), spec, target, 60_000);
+  const result = await runProbe(createProbeClient({} as Runtime), spec, target, 60_000);
   assert.deepEqual(result, { success: true, output: "moved", warning: "Probe terminated redirects, Response body: moved" });
 });
 
@@ -62,7 +62,7 @@ test("a TCP probe only needs a connection, and finds a port by its name", async 
 
 test("a probe without a handler says nothing about the container", async () => {
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
-  assert.deepEqual(await runProbe(reachBy({} as Runtime), {}, target, 60_000), {
+  assert.deepEqual(await runProbe(createProbeClient({} as Runtime), {}, target, 60_000), {
     success: false,
     output: "missing probe handler",
     unknown: true,
@@ -77,7 +77,7 @@ test("the command of a probe can use the container's variables", async () => {
   };
   const container = { name: "c", env: [{ name: "PORT", value: "80" }] } as Container;
   await runProbe(
-    reachBy({ execSync }),
+    createProbeClient({ execSync }),
     { exec: { command: ["check", "$(PORT)", "$(OTHER)"] } },
     { container, containerId: "", podIP: "" },
     1_000,
@@ -95,7 +95,7 @@ test("a command that can't be run is tried three times, and one that fails or ta
       return { exitCode, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
     };
     const target = { container: { name: "c" } as Container, containerId: "", podIP: "" };
-    const result = await runProbe(reachBy({ execSync }), { exec: { command: ["check"] } }, target, 1_000);
+    const result = await runProbe(createProbeClient({ execSync }), { exec: { command: ["check"] } }, target, 1_000);
     return [result?.unknown ? "unknown" : result?.success, attempts];
   };
   const broken = new RpcError(Code.UNKNOWN, "can't fork");

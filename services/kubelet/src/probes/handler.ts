@@ -10,7 +10,7 @@ const [CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE] = [1, 4, 14];
 
 export const NOT_HTTPS = "http: server gave HTTP response to HTTPS client";
 
-export interface HttpAnswer {
+export interface HttpResult {
   status: number;
   /** The beginning of the body. */
   body: string;
@@ -18,10 +18,10 @@ export interface HttpAnswer {
 }
 
 /** How probes reach containers. Each call rejects with upstream's message if the container doesn't answer in time. */
-export interface Reach {
+export interface ProbeClient {
   execSync: Runtime["execSync"];
   /** Sends a GET request, and follows redirects to the same host. @param limit a timeout in milliseconds, or a signal that aborts it */
-  httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpAnswer>;
+  httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult>;
   tcpConnect(host: string, port: number, timeout_ms: number): Promise<void>;
   /** Returns the status of a gRPC service, such as "SERVING". */
   checkHealth(address: string, service: string, timeout_ms: number): Promise<string>;
@@ -45,7 +45,7 @@ export interface ProbeResult {
 /** One type of probe. `settings` is the field of the probe that has the same name as the type. */
 type Handler<Type extends keyof ProbeSpec> = (
   settings: NonNullable<ProbeSpec[Type]>,
-  reach: Reach,
+  probeClient: ProbeClient,
   target: ProbeTarget,
   timeout_ms: number,
 ) => Promise<ProbeResult>;
@@ -56,19 +56,19 @@ const unknownPort = (name: unknown): ProbeResult => ({ ...failure(unknownPortMes
 
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {
-  async exec({ command = [] }, reach, { container, containerId }, timeout_ms) {
+  async exec({ command = [] }, probeClient, { container, containerId }, timeout_ms) {
     // As in upstream, only the values that stand in the pod's spec are filled in.
     const values = new Map(container.env?.map(({ name, value = "" }) => [name, value]));
     const words = command.map((word) => expand(word, values));
-    const result = await reach.execSync(containerId, words, Math.ceil(timeout_ms / 1000));
+    const result = await probeClient.execSync(containerId, words, Math.ceil(timeout_ms / 1000));
     const output = Buffer.concat([result.stdout, result.stderr]).toString("utf8");
     return { success: result.exitCode === 0, output };
   },
 
-  async httpGet(settings, reach, { container, podIP }, timeout_ms) {
+  async httpGet(settings, probeClient, { container, podIP }, timeout_ms) {
     const to = httpTarget(settings, container, podIP);
     if (!to) return unknownPort(settings.port);
-    const { status, body } = await reach.httpGet(to, timeout_ms);
+    const { status, body } = await probeClient.httpGet(to, timeout_ms);
     // Redirects to the same host were followed, so this one leads to another host.
     if (status >= 300 && status < 400)
       return { success: true, output: body, warning: `Probe terminated redirects, Response body: ${body}` };
@@ -76,16 +76,16 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     return failure(`HTTP probe failed with statuscode: ${status}`);
   },
 
-  async tcpSocket(settings, reach, { container, podIP }, timeout_ms) {
+  async tcpSocket(settings, probeClient, { container, podIP }, timeout_ms) {
     const port = resolvePort(settings.port, container);
     if (port === undefined) return unknownPort(settings.port);
-    await reach.tcpConnect(settings.host || podIP, port, timeout_ms);
+    await probeClient.tcpConnect(settings.host || podIP, port, timeout_ms);
     return { success: true, output: "" };
   },
 
-  async grpc({ port, service = "" }, reach, { podIP }, timeout_ms) {
+  async grpc({ port, service = "" }, probeClient, { podIP }, timeout_ms) {
     const address = joinHostPort(podIP, port);
-    const status = await reach.checkHealth(address, service, timeout_ms).catch((error) => {
+    const status = await probeClient.checkHealth(address, service, timeout_ms).catch((error) => {
       if ((error as { code?: unknown }).code !== UNAVAILABLE) throw error;
       throw new Error(`timeout: failed to connect service "${address}" within ${timeout_ms / 1000}s: context deadline exceeded`, {
         cause: error,
@@ -99,9 +99,14 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
 const ATTEMPTS = 3;
 
 /** Runs a probe, and repeats it at once if it couldn't be run. A probe that has failed or whose time has run out isn't repeated. */
-export async function runProbe(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeout_ms: number): Promise<ProbeResult | undefined> {
+export async function runProbe(
+  probeClient: ProbeClient,
+  spec: ProbeSpec,
+  target: ProbeTarget,
+  timeout_ms: number,
+): Promise<ProbeResult | undefined> {
   for (let attempt = 1; ; attempt++) {
-    const result = await runOnce(reach, spec, target, timeout_ms);
+    const result = await runOnce(probeClient, spec, target, timeout_ms);
     if ((result && !result.unknown) || attempt === ATTEMPTS) return result;
   }
 }
@@ -110,12 +115,17 @@ export async function runProbe(reach: Reach, spec: ProbeSpec, target: ProbeTarge
  * Runs a probe once. It never rejects, since every error is a failure of the probe. The only exception is a runtime that doesn't answer.
  * This says nothing about the container, so the result is undefined.
  */
-async function runOnce(reach: Reach, spec: ProbeSpec, target: ProbeTarget, timeout_ms: number): Promise<ProbeResult | undefined> {
+async function runOnce(
+  probeClient: ProbeClient,
+  spec: ProbeSpec,
+  target: ProbeTarget,
+  timeout_ms: number,
+): Promise<ProbeResult | undefined> {
   const type = (Object.keys(HANDLERS) as (keyof typeof HANDLERS)[]).find((each) => spec[each]);
   if (!type) return { ...failure("missing probe handler"), unknown: true };
   try {
     // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
-    return await (HANDLERS[type] as Handler<any>)(spec[type], reach, target, timeout_ms);
+    return await (HANDLERS[type] as Handler<any>)(spec[type], probeClient, target, timeout_ms);
   } catch (error) {
     const code = (error as { code?: unknown }).code;
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { type Clock, seededRandom } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import { eventually, FakeClock, freePort } from "@flotilla/testing";
+import type { Pod } from "../pods/pod.ts";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { ProbeManager } from "./manager.ts";
-import { reachBy } from "./reach.ts";
+import { createProbeClient } from "./reach.ts";
 
 const starved = async () => false;
 
@@ -18,7 +19,7 @@ test("a container that has failed its liveness probe isn't probed any more while
   runtime.execCode = () => 1;
   const failures: string[] = [];
   const event = (_pod: Pod, _container: Container, _reason: string, message: string) => failures.push(message.split(" ")[0]!);
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(runtime), starved, changed() {}, event });
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event });
   const probe = { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 };
   const container = { name: "c", livenessProbe: probe, readinessProbe: probe } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
@@ -39,7 +40,7 @@ test("a command that can't be run is reported, but says nothing about the contai
   };
   const messages = new Set<string>();
   const event = (_pod: Pod, _container: Container, _reason: string, message: string) => messages.add(message);
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(runtime), starved, changed() {}, event });
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event });
   const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (let second = 0; second < 5; second++) {
@@ -60,7 +61,7 @@ test("a container is ready as soon as it listens, and only the regular probes be
   const probes = new ProbeManager({
     clock,
     random: seededRandom(1),
-    reach: reachBy(new FakeRuntime()),
+    reach: createProbeClient(new FakeRuntime()),
     starved,
     changed() {},
     event,
@@ -91,7 +92,14 @@ test("a container is ready as soon as it listens, and only the regular probes be
 
 test("a container that has passed its startup probe still counts as started while its pod is being stopped", () => {
   const clock = new FakeClock();
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(new FakeRuntime()), starved, changed() {}, event() {} });
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    reach: createProbeClient(new FakeRuntime()),
+    starved,
+    changed() {},
+    event() {},
+  });
   const probe = { exec: { command: ["check"] } };
   const container = { name: "c", startupProbe: probe, livenessProbe: probe } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now(), { started: true });
@@ -102,8 +110,8 @@ test("a container that has passed its startup probe still counts as started whil
 
 test("a readiness probe waits for its initial delay, even if the startup probe succeeds earlier", async () => {
   const clock = new FakeClock();
-  const reach = reachBy(new FakeRuntime());
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach, starved, changed() {}, event() {} });
+  const probeClient = createProbeClient(new FakeRuntime());
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: probeClient, starved, changed() {}, event() {} });
   const exec = { command: ["check"] };
   const container = { name: "c", startupProbe: { exec }, readinessProbe: { exec, initialDelaySeconds: 30 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
@@ -129,7 +137,7 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
   const runtime = new FakeRuntime();
   const exitCodes = [0, 1];
   runtime.execCode = () => exitCodes.shift() ?? 0;
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: reachBy(runtime), starved, changed() {}, event() {} });
+  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event() {} });
   const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (const ms of [0, 999]) {

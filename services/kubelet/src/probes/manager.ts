@@ -1,8 +1,9 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import type { Random, Timer } from "@flotilla/base";
-import type { ProbeVerdicts } from "../actions/compute.ts";
-import { type Reach, runProbe } from "./handler.ts";
-import { type PatiencePorts, runPatiently } from "./patience.ts";
+import type { ProbeResults } from "../actions/compute.ts";
+import type { Pod } from "../pods/pod.ts";
+import { type ProbeClient, runProbe } from "./handler.ts";
+import { runWithStarvationRetry, type StarvationRetryDeps } from "./patience.ts";
 import { initialState, type ProbeKind, type ProbeSpec, type ProbeState, probeOf, schedule, step } from "./thresholds.ts";
 
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
@@ -23,16 +24,16 @@ export interface Probed {
   success: boolean;
 }
 
-export interface ProbePorts extends PatiencePorts {
+export interface ProbePorts extends StarvationRetryDeps {
   random: Random;
-  reach: Reach;
+  reach: ProbeClient;
   /** Called when a verdict has changed, so that the pod has to be checked again. */
   changed(uid: string): void;
   event(pod: Pod, container: Container, reason: "Unhealthy" | "ProbeWarning", message: string): void;
   probed?(result: Probed): void;
 }
 
-interface Watch {
+interface ProbeWorker {
   kind: ProbeKind;
   spec: ProbeSpec;
   state: ProbeState;
@@ -49,11 +50,11 @@ interface ProbedContainer {
   containerId: string;
   podIP: string;
   startedAt_ms: number;
-  watches: Watch[];
+  watches: ProbeWorker[];
   stopped: boolean;
 }
 
-export interface ToldBefore {
+export interface PreviousStatus {
   started?: boolean;
   ready?: boolean;
 }
@@ -63,7 +64,7 @@ export interface ToldBefore {
  * 1. Each container id has at most one set of probes. A restarted container has a new id, so its probes start from the beginning.
  * 2. Liveness and readiness probes wait until the startup probe has succeeded.
  */
-export class ProbeManager implements ProbeVerdicts {
+export class ProbeManager implements ProbeResults {
   private readonly ports: ProbePorts;
   private readonly probed = new Map<string, ProbedContainer>();
   private closed = false;
@@ -76,14 +77,14 @@ export class ProbeManager implements ProbeVerdicts {
    * Starts the probes of a container.
    * @param before what the container's status says, if the kubelet was restarted
    */
-  add(pod: Pod, container: Container, containerId: string, podIP: string, startedAt_ms: number, before: ToldBefore = {}): void {
+  add(pod: Pod, container: Container, containerId: string, podIP: string, startedAt_ms: number, before: PreviousStatus = {}): void {
     if (this.closed || this.probed.has(containerId)) return;
     const watches = KINDS.flatMap((kind) => {
       const spec = probeOf(container, kind);
       if (!spec) return [];
       const state = initialState(kind);
       if (before.ready || (before.started && kind === "startup")) state.verdict = true;
-      return [{ kind, spec, state, due_ms: 0, extra_ms: FIRST_EXTRA_MS } as Watch];
+      return [{ kind, spec, state, due_ms: 0, extra_ms: FIRST_EXTRA_MS } as ProbeWorker];
     });
     if (watches.length === 0) return;
     const probed: ProbedContainer = { pod, container, containerId, podIP, startedAt_ms, watches, stopped: false };
@@ -130,27 +131,27 @@ export class ProbeManager implements ProbeVerdicts {
     return this.probed.get(id)?.watches.find((w) => w.kind === kind)?.state.verdict;
   }
 
-  private firstDelay_ms(probed: ProbedContainer, watch: Watch, adopted: boolean): number {
+  private firstDelay_ms(probed: ProbedContainer, watch: ProbeWorker, adopted: boolean): number {
     const { initial_ms, period_ms } = schedule(watch.spec);
     const since_ms = this.ports.clock.now() - probed.startedAt_ms;
     // After a restart of the kubelet all probes would run at the same time, so they are spread over their period.
     return Math.max(0, initial_ms - since_ms) + (adopted ? this.ports.random.next() * period_ms : 0);
   }
 
-  private arm(probed: ProbedContainer, watch: Watch, delay_ms: number, isExtra = false): void {
+  private arm(probed: ProbedContainer, watch: ProbeWorker, delay_ms: number, isExtra = false): void {
     if (probed.stopped) return;
     watch.timer?.cancel();
     watch.timer = this.ports.clock.setTimeout(() => void this.probe(probed, watch, isExtra), delay_ms);
   }
 
   /** @param isExtra the clock can't tell this, because the timer of a regular probe may fire a moment before it is due */
-  private async probe(probed: ProbedContainer, watch: Watch, isExtra: boolean): Promise<void> {
+  private async probe(probed: ProbedContainer, watch: ProbeWorker, isExtra: boolean): Promise<void> {
     const { period_ms, timeout_ms } = schedule(watch.spec);
     const startup = this.verdict(probed.containerId, "startup");
     const hasStartup = probed.watches.some((w) => w.kind === "startup");
     if (watch.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, watch, Math.min(period_ms, 1000));
     if (watch.kind === "startup" && startup === true) return;
-    const result = await runPatiently(this.ports, timeout_ms, (ms) => runProbe(this.ports.reach, watch.spec, probed, ms));
+    const result = await runWithStarvationRetry(this.ports, timeout_ms, (ms) => runProbe(this.ports.reach, watch.spec, probed, ms));
     if (probed.stopped || !probed.watches.includes(watch)) return;
     if (!result) return this.arm(probed, watch, period_ms);
     const { pod, container } = probed;
@@ -167,7 +168,7 @@ export class ProbeManager implements ProbeVerdicts {
     watch.state = step(watch.state, result.success, watch.spec);
     if (!result.success) this.ports.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
     else if (result.warning) this.ports.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
-    if (watch.state.verdict !== before) this.ports.changed(probed.pod.metadata.uid!);
+    if (watch.state.verdict !== before) this.ports.changed(probed.pod.metadata.uid);
     // The container is being ended. It may take a while, in which further failures would only be noise.
     if (watch.kind !== "readiness" && watch.state.verdict === false) return;
     if (watch.kind === "startup" && watch.state.verdict) {
@@ -178,7 +179,7 @@ export class ProbeManager implements ProbeVerdicts {
     this.arm(probed, watch, period_ms);
   }
 
-  private armExtra(probed: ProbedContainer, watch: Watch, now_ms: number): void {
+  private armExtra(probed: ProbedContainer, watch: ProbeWorker, now_ms: number): void {
     const untilDue_ms = watch.due_ms - now_ms;
     this.arm(probed, watch, Math.min(watch.extra_ms, untilDue_ms), watch.extra_ms < untilDue_ms);
     watch.extra_ms *= 2;

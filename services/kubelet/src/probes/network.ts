@@ -3,7 +3,7 @@ import https from "node:https";
 import { connect } from "node:net";
 import { createSecureContext } from "node:tls";
 import { joinHostPort } from "@flotilla/base";
-import { type HttpAnswer, NOT_HTTPS } from "./handler.ts";
+import { type HttpResult, NOT_HTTPS } from "./handler.ts";
 import type { HttpTarget } from "./targets.ts";
 
 const BODY_BYTES_MAX = 10 * 1024;
@@ -22,19 +22,19 @@ const REDIRECTS_MAX = 10;
  * Sends a GET request, and follows redirects to the same host, as upstream. @throws Error with upstream's message
  * @param limit a time in milliseconds, or a signal that ends the request
  */
-export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpAnswer> {
+export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult> {
   const signal = typeof limit === "number" ? AbortSignal.timeout(limit) : limit;
   let to = target;
   for (let hops = 0; hops < REDIRECTS_MAX; hops++) {
-    const answer = await getOnce(to, signal);
-    const next = redirected(to, answer);
-    if (!next) return answer;
+    const result = await getOnce(to, signal);
+    const next = redirected(to, result);
+    if (!next) return result;
     to = next;
   }
   throw new Error(`Get "${target.path}": stopped after ${REDIRECTS_MAX} redirects`);
 }
 
-function redirected(from: HttpTarget, { status, location }: HttpAnswer): HttpTarget | undefined {
+function redirected(from: HttpTarget, { status, location }: HttpResult): HttpTarget | undefined {
   const base = `${from.scheme}://${joinHostPort(from.host, from.port)}${from.path}`;
   if (![301, 302, 303, 307, 308].includes(status) || !location || !URL.canParse(location, base)) return undefined;
   const url = new URL(location, base);
@@ -43,16 +43,16 @@ function redirected(from: HttpTarget, { status, location }: HttpAnswer): HttpTar
   return { ...from, scheme, port: Number(url.port) || (scheme === "https" ? 443 : 80), path: `${url.pathname}${url.search}` };
 }
 
-function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpAnswer> {
+function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
   const url = `${target.scheme}://${joinHostPort(target.host, target.port)}${target.path}`;
   return new Promise((resolve, reject) => {
     const agent = target.scheme === "https" ? secure : (false as const);
     const options = { headers: allHeaders(target), agent, rejectUnauthorized: false, signal };
-    const fail = (error: Error) => reject(new Error(`Get "${url}": ${whyNoAnswer(target, error)}`));
+    const fail = (error: Error) => reject(new Error(`Get "${url}": ${describeRequestError(target, error)}`));
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
-      const answer = () =>
+      const result = () =>
         resolve({
           status: response.statusCode ?? 0,
           body: Buffer.concat(chunks).toString("utf8").slice(0, BODY_BYTES_MAX),
@@ -63,10 +63,10 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpAnswer> {
         size += chunk.length;
         if (size < BODY_BYTES_MAX) return;
         // The rest isn't needed, and a stream would never end.
-        answer();
+        result();
         response.destroy();
       });
-      response.on("end", answer);
+      response.on("end", result);
       response.on("error", fail);
     });
     request.on("error", fail);
@@ -81,7 +81,7 @@ function allHeaders({ headers, repeated = [] }: HttpTarget): Record<string, stri
   return Object.fromEntries(entries);
 }
 
-function whyNoAnswer({ host, port }: HttpTarget, error: Error): string {
+function describeRequestError({ host, port }: HttpTarget, error: Error): string {
   if (error.name === "AbortError" || error.name === "TimeoutError") {
     return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
   }

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import { runPatiently } from "./patience.ts";
+import { runWithStarvationRetry } from "./patience.ts";
 
 /** Probes a container that answers after `answer_ms`, and returns the result with the time-outs that were used. */
 async function probe(answer_ms: number, { starved = false, noticed_ms = 0 } = {}) {
   const clock = new FakeClock();
   const limits: number[] = [];
-  const result = await runPatiently({ clock, starved: async () => starved }, 1_000, async (timeout_ms) => {
+  const result = await runWithStarvationRetry({ clock, starved: async () => starved }, 1_000, async (timeout_ms) => {
     limits.push(timeout_ms);
     clock.advance(Math.min(answer_ms, timeout_ms) + noticed_ms);
     return { success: answer_ms < timeout_ms, output: "" };
@@ -27,6 +27,6 @@ test("a container that hangs fails on a starved machine, too", async () => {
 
 test("a failure before the time-out counts at once", async () => {
   const refused = async () => ({ success: false, output: "connection refused" });
-  const result = await runPatiently({ clock: new FakeClock(), starved: () => assert.fail("not asked") }, 1_000, refused);
+  const result = await runWithStarvationRetry({ clock: new FakeClock(), starved: () => assert.fail("not asked") }, 1_000, refused);
   assert.equal(result!.success, false);
 });

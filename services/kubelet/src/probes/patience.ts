@@ -2,13 +2,13 @@ import type { Clock } from "@flotilla/base";
 import type { ProbeResult } from "./handler.ts";
 
 /** How much more time a probe gets on a starved machine. */
-const LONGER = 10;
+const TIMEOUT_MULTIPLIER = 10;
 /** If this process itself notices so much too late that the time is over, the machine is starved. */
 const LATE = 1.5;
 /** Timers may fire a moment too early. */
 const EARLY = 0.95;
 
-export interface PatiencePorts {
+export interface StarvationRetryDeps {
   clock: Clock;
   /** Whether processes of this machine wait for processor time most of the time. */
   starved(): Promise<boolean>;
@@ -19,8 +19,8 @@ export interface PatiencePorts {
  * time. Restarting it would only add to the load. So the probe is repeated with ten times its time-out, and only that result counts: a
  * container that answers late stays, and one that hangs is still found.
  */
-export async function runPatiently(
-  ports: PatiencePorts,
+export async function runWithStarvationRetry(
+  ports: StarvationRetryDeps,
   timeout_ms: number,
   run: (timeout_ms: number) => Promise<ProbeResult | undefined>,
 ): Promise<ProbeResult | undefined> {
@@ -28,5 +28,5 @@ export async function runPatiently(
   const result = await run(timeout_ms);
   const took_ms = ports.clock.monotonic() - began_ms;
   if (!result || result.success || took_ms < timeout_ms * EARLY) return result;
-  return took_ms > timeout_ms * LATE || (await ports.starved()) ? run(timeout_ms * LONGER) : result;
+  return took_ms > timeout_ms * LATE || (await ports.starved()) ? run(timeout_ms * TIMEOUT_MULTIPLIER) : result;
 }

@@ -17,7 +17,7 @@ export class ClaimDriver {
   private readonly channel: Channel;
   private readonly version: (typeof VERSIONS)[number];
   private readonly clock: Clock;
-  private readonly tellsHealth: boolean;
+  private readonly reportsHealth: boolean;
   private readonly closed = new AbortController();
 
   /** @throws Error if the driver has no version that this kubelet knows */
@@ -26,7 +26,7 @@ export class ClaimDriver {
     if (!version) throw new Error(`none of the driver's versions is supported: ${name} has ${versions.join(", ") || "none"}`);
     this.version = version;
     this.clock = clock;
-    this.tellsHealth = versions.includes(HEALTH);
+    this.reportsHealth = versions.includes(HEALTH);
     this.channel = new Channel(`unix://${socket}`, { clock });
   }
 
@@ -39,15 +39,15 @@ export class ClaimDriver {
   }
 
   /** Calls `told` with each list of the driver's devices, and with undefined when the driver can't be asked any more. */
-  async watchHealth(told: (devices: readonly DeviceHealth[] | undefined) => void): Promise<void> {
-    while (this.tellsHealth && !this.closed.signal.aborted) {
+  async watchHealth(onUpdate: (devices: readonly DeviceHealth[] | undefined) => void): Promise<void> {
+    while (this.reportsHealth && !this.closed.signal.aborted) {
       try {
-        for await (const { devices } of this.channel.replies(DRAResourceHealthService.nodeWatchResources, {})) told(devices);
+        for await (const { devices } of this.channel.replies(DRAResourceHealthService.nodeWatchResources, {})) onUpdate(devices);
       } catch {
         // The driver has ended, or the kubelet has closed the connection.
       }
       if (this.closed.signal.aborted) return;
-      told(undefined);
+      onUpdate(undefined);
       await sleep(this.clock, HEALTH_RETRY_MS, this.closed.signal);
     }
   }

@@ -6,7 +6,7 @@ type ResourceHealth = NonNullable<NonNullable<ContainerStatus["allocatedResource
 type Health = Pick<ResourceHealth, "health" | "message">;
 
 /** How long a report holds if the driver doesn't say it. */
-const HOLDS_MS = 30_000;
+const DEFAULT_HEALTH_TIMEOUT_MS = 30_000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const NAMES: Record<HealthStatus, string> = {
   [HealthStatus.UNKNOWN]: "Unknown",
@@ -29,12 +29,12 @@ export class DeviceHealth {
     const before = this.reports.get(driver);
     const now = new Map<string, Health & { until_ms: number }>();
     for (const { device, health, message, healthCheckTimeoutSeconds } of devices) {
-      const holds_ms = healthCheckTimeoutSeconds > 0 ? healthCheckTimeoutSeconds * 1000 : HOLDS_MS;
+      const timeout_ms = healthCheckTimeoutSeconds > 0 ? healthCheckTimeoutSeconds * 1000 : DEFAULT_HEALTH_TIMEOUT_MS;
       const text = message.length > MESSAGE_CHARACTERS_MAX ? `${message.slice(0, MESSAGE_CHARACTERS_MAX - 3)}...` : message;
       now.set(keyOf(device?.poolName ?? "", device?.deviceName ?? ""), {
         health: NAMES[health] ?? "Unknown",
         ...(text ? { message: text } : {}),
-        until_ms: this.clock.monotonic() + holds_ms,
+        until_ms: this.clock.monotonic() + timeout_ms,
       });
     }
     this.reports.set(driver, now);

@@ -1,22 +1,22 @@
 import { join } from "node:path";
-import { type Container, type ContainerStatus, type Pod, type ResourceClaim, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import { type Container, type ContainerStatus, type ResourceClaim, ResourceClaims, ResourceSlices, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Claim, Device } from "@flotilla/rpc/dra";
 import { Checkpoint } from "../checkpoint.ts";
 import { messageOf } from "../errors.ts";
-import { describePod } from "../pods/pod.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
 import { ClaimDriver } from "./driver.ts";
 import { DeviceHealth } from "./health.ts";
 
 const CHECKPOINT = "dra_manager_state";
 /** After this time without its driver, a node offers none of the driver's devices any more, as in upstream. */
-const ABSENCE_MS = 30_000;
+const WIPING_DELAY_MS = 30_000;
 /** Stands for the claim that the scheduler has created for the pod's extended resources. Other claims can't have this name. */
 const EXTENDED = "";
 
 /** A claim whose devices were prepared on this machine, or are being prepared. */
-interface Prepared extends Claim {
+interface ClaimInfo extends Claim {
   /** The devices by the name of their driver. Undefined until the driver has prepared them. */
   devices: Record<string, Device[] | undefined>;
   /** The uids of the pods that use the claim. */
@@ -28,20 +28,20 @@ interface Prepared extends Claim {
  * 1. A claim is saved before its drivers are called, so that a kubelet that crashes can still take the devices back.
  * 2. The drivers take devices back only after the last pod that uses the claim has stopped.
  */
-export class ClaimManager {
+export class DraManager {
   /** `changed` is called with a pod's uid when the health of its devices has changed. */
   private readonly ports: { client: ApiClient; clock: Clock; log: Logger; changed(pod: string): void };
   private readonly nodeName: string;
   /** By the name of each driver that is gone: what removes its devices after some time. */
-  private readonly absences = new Map<string, Timer>();
+  private readonly pendingWipes = new Map<string, Timer>();
   private readonly deviceHealth: DeviceHealth;
-  private readonly file: Checkpoint<Prepared[]>;
-  private readonly claims: Map<string, Prepared>;
+  private readonly file: Checkpoint<ClaimInfo[]>;
+  private readonly claims: Map<string, ClaimInfo>;
   private readonly drivers = new Map<string, ClaimDriver>();
   /** Calls run one after another, since several pods may share a claim. */
   private readonly mutex = new Mutex();
 
-  constructor(ports: ClaimManager["ports"], root: string, nodeName: string) {
+  constructor(ports: DraManager["ports"], root: string, nodeName: string) {
     this.ports = ports;
     this.nodeName = nodeName;
     this.deviceHealth = new DeviceHealth(ports.clock);
@@ -51,8 +51,8 @@ export class ClaimManager {
 
   async joined(name: string, socket: string, versions: readonly string[]): Promise<void> {
     const driver = new ClaimDriver(this.ports.clock, name, socket, versions);
-    this.absences.get(name)?.cancel();
-    this.absences.delete(name);
+    this.pendingWipes.get(name)?.cancel();
+    this.pendingWipes.delete(name);
     this.drivers.get(name)?.close();
     this.drivers.set(name, driver);
     void driver.watchHealth((devices) => {
@@ -67,31 +67,31 @@ export class ClaimManager {
     this.drivers.get(name)?.close();
     this.drivers.delete(name);
     this.deviceHealth.forget(name);
-    this.withdrawLater(name);
+    this.scheduleWipe(name);
   }
 
-  private withdrawLater(driver: string): void {
-    this.absences.get(driver)?.cancel();
-    this.absences.set(
+  private scheduleWipe(driver: string): void {
+    this.pendingWipes.get(driver)?.cancel();
+    this.pendingWipes.set(
       driver,
-      this.ports.clock.setTimeout(() => void this.withdraw(driver), ABSENCE_MS),
+      this.ports.clock.setTimeout(() => void this.wipeResourceSlices(driver), WIPING_DELAY_MS),
     );
   }
 
   /** Removes the devices of a driver that has not come back, so that no pod waits for them here. */
-  private async withdraw(driver: string): Promise<void> {
-    this.absences.delete(driver);
+  private async wipeResourceSlices(driver: string): Promise<void> {
+    this.pendingWipes.delete(driver);
     const fieldSelector = `spec.nodeName=${this.nodeName},spec.driver=${driver}`;
     try {
       await this.ports.client.deleteCollection(ResourceSlices, { fieldSelector });
     } catch (error) {
       this.ports.log.warn("could not remove the devices of a driver that is gone", { driver, why: messageOf(error) });
-      if (!this.drivers.has(driver)) this.withdrawLater(driver);
+      if (!this.drivers.has(driver)) this.scheduleWipe(driver);
     }
   }
 
   close(): void {
-    for (const timer of this.absences.values()) timer.cancel();
+    for (const timer of this.pendingWipes.values()) timer.cancel();
     for (const driver of this.drivers.values()) driver.close();
   }
 
@@ -154,8 +154,8 @@ export class ClaimManager {
   }
 
   /** Resolves to the pod's claims by the names that its containers use. */
-  private async prepareAll(pod: Pod): Promise<Map<string, Prepared>> {
-    const found = new Map<string, Prepared>();
+  private async prepareAll(pod: Pod): Promise<Map<string, ClaimInfo>> {
+    const found = new Map<string, ClaimInfo>();
     for (const [name, claim] of claimNames(pod)) found.set(name, await this.find(pod, claim));
     const missing = [...found.values()].filter(({ devices }) => Object.values(devices).includes(undefined));
     if (missing.length === 0) return found;
@@ -167,9 +167,9 @@ export class ClaimManager {
     return found;
   }
 
-  private async find(pod: Pod, name: string): Promise<Prepared> {
-    const namespace = pod.metadata.namespace!;
-    const uid = pod.metadata.uid!;
+  private async find(pod: Pod, name: string): Promise<ClaimInfo> {
+    const namespace = pod.metadata.namespace;
+    const uid = pod.metadata.uid;
     const known = this.known(pod, name);
     if (known) return known;
     const claim = await this.ports.client.get(ResourceClaims, name, { namespace });
@@ -189,9 +189,9 @@ export class ClaimManager {
   }
 
   /** Returns a claim that the pod already uses here. */
-  private known(pod: Pod, name: string | undefined): Prepared | undefined {
+  private known(pod: Pod, name: string | undefined): ClaimInfo | undefined {
     const { namespace, uid } = pod.metadata;
-    return [...this.claims.values()].find((claim) => claim.name === name && claim.namespace === namespace && claim.pods.includes(uid!));
+    return [...this.claims.values()].find((claim) => claim.name === name && claim.namespace === namespace && claim.pods.includes(uid));
   }
 
   private driver(name: string): ClaimDriver {
@@ -227,13 +227,13 @@ function usesOf(pod: Pod, container: Container): { name: string; gets(device: De
 
 const idOf = ({ namespace, uid, name }: Claim): Claim => ({ namespace, uid, name });
 
-function newClaim({ metadata, status }: ResourceClaim): Prepared {
+function newClaim({ metadata, status }: Stored<ResourceClaim>): ClaimInfo {
   const drivers = new Set((status?.allocation?.devices?.results ?? []).map(({ driver }) => driver));
   const devices = Object.fromEntries([...drivers].map((driver) => [driver, undefined]));
-  return { namespace: metadata.namespace!, name: metadata.name!, uid: metadata.uid!, devices, pods: [] };
+  return { namespace: metadata.namespace, name: metadata.name, uid: metadata.uid, devices, pods: [] };
 }
 
-function byDriver(claims: readonly Prepared[]): Map<string, Prepared[]> {
+function byDriver(claims: readonly ClaimInfo[]): Map<string, ClaimInfo[]> {
   const names = new Set(claims.flatMap(({ devices }) => Object.keys(devices)));
   return new Map([...names].map((name) => [name, claims.filter(({ devices }) => name in devices)]));
 }

@@ -14,7 +14,7 @@ import { eventually, FakeClock } from "@flotilla/testing";
 import { Checkpoint } from "../checkpoint.ts";
 import { startClaimDriver } from "../testing/claim-driver.ts";
 import { makePod, startHarness } from "../testing/harness.ts";
-import { ClaimManager } from "./manager.ts";
+import { DraManager } from "./manager.ts";
 
 const DRIVER = "toy.example.com";
 
@@ -149,8 +149,8 @@ describe("claims of devices", { concurrency: true }, () => {
     const clock = new FakeClock();
     const deleted: unknown[] = [];
     const client = { deleteCollection: async (...call: unknown[]) => void deleted.push(call) } as unknown as ApiClient;
-    const folder = mkdtempSync(join(tmpdir(), "claims-"));
-    const manager = new ClaimManager({ client, clock, log: silentLogger, changed() {} }, folder, "n1");
+    const dir = mkdtempSync(join(tmpdir(), "claims-"));
+    const manager = new DraManager({ client, clock, log: silentLogger, changed() {} }, dir, "n1");
     const versions = ["v1.DRAPlugin"];
     for (const back of [true, false]) {
       await manager.joined(DRIVER, "/none", versions);
@@ -161,6 +161,6 @@ describe("claims of devices", { concurrency: true }, () => {
     }
     assert.deepEqual(deleted, [[ResourceSlices, { fieldSelector: `spec.nodeName=n1,spec.driver=${DRIVER}` }]]);
     manager.close();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 });

@@ -1,22 +1,22 @@
-import { apiError, type ContainerStatus, type Pod } from "@flotilla/api";
+import { apiError, type ContainerStatus } from "@flotilla/api";
 import type { ObservedContainer, ObservedSandbox } from "../cri/observed.ts";
-import type { KubeletParts } from "../parts.ts";
-import { allContainers } from "../pods/pod.ts";
+import type { KubeletComponents } from "../parts.ts";
+import { allContainers, type Pod } from "../pods/pod.ts";
 import { HttpError } from "./http.ts";
 
 /** What pages need to find pods and containers, and to use them. */
-export interface Served {
-  readonly sources: Pick<KubeletParts["sources"], "byName">;
-  readonly kit: Pick<KubeletParts["kit"], "clock"> & {
-    readonly podCache: Pick<KubeletParts["kit"]["podCache"], "get" | "look">;
+export interface HandlerDeps {
+  readonly sources: Pick<KubeletComponents["sources"], "byName">;
+  readonly kit: Pick<KubeletComponents["kit"], "clock"> & {
+    readonly podCache: Pick<KubeletComponents["kit"]["podCache"], "get" | "look">;
   };
 }
 
 /** What pages need to run something in a container. */
-export type ServedWithRuntime = Served & { readonly kit: Pick<KubeletParts["kit"], "runtime"> };
+export type RuntimeHandlerDeps = HandlerDeps & { readonly kit: Pick<KubeletComponents["kit"], "runtime"> };
 
 /** The parts of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only older forms contain the uid. */
-export interface Named {
+export interface PathParams {
   namespace?: string;
   pod?: string;
   uid?: string;
@@ -24,25 +24,25 @@ export interface Named {
 }
 
 /** Returns the pod that a path names. @throws HttpError if it doesn't exist */
-export function findPod(parts: Served, { namespace = "", pod: name = "", uid }: Named): Pod {
+export function findPod(parts: HandlerDeps, { namespace = "", pod: name = "", uid }: PathParams): Pod {
   const pod = parts.sources.byName(namespace, name);
   if (!pod || (uid && pod.metadata.uid !== uid)) throw new HttpError(404, "pod does not exist");
   return pod;
 }
 
 /** Returns the running container that a path names. @throws HttpError if there is none */
-export async function findRunning(parts: Served, named: Named): Promise<ObservedContainer> {
+export async function findRunning(parts: HandlerDeps, named: PathParams): Promise<ObservedContainer> {
   const pod = findPod(parts, named);
-  const observed = await parts.kit.podCache.look(pod.metadata.uid!);
+  const observed = await parts.kit.podCache.fetch(pod.metadata.uid);
   const found = observed.containers.find((c) => c.name === named.container && c.state === "running");
   if (!found) throw new HttpError(500, `container not found (${JSON.stringify(named.container)})`);
   return found;
 }
 
 /** Returns the current sandbox of the pod that a path names. @throws HttpError if there is none */
-export async function findSandbox(parts: Served, named: Named): Promise<ObservedSandbox> {
+export async function findSandbox(parts: HandlerDeps, named: PathParams): Promise<ObservedSandbox> {
   const pod = findPod(parts, named);
-  const observed = await parts.kit.podCache.look(pod.metadata.uid!);
+  const observed = await parts.kit.podCache.fetch(pod.metadata.uid);
   const found = observed.sandboxes.find((s) => s.ready);
   if (!found) throw new HttpError(500, `pod not found ("${named.pod}_${named.namespace}")`);
   return found;

@@ -7,12 +7,12 @@ import { attributesOf, type NodeAttributes } from "./attributes.ts";
 import { HttpError } from "./http.ts";
 
 /** Lets a request in if its user is known and has the permission. @throws HttpError if not */
-export type Gatekeeper = (request: IncomingMessage, path: string) => Promise<void>;
+export type AuthFilter = (request: IncomingMessage, path: string) => Promise<void>;
 
-export function createGatekeeper(
+export function createAuthFilter(
   { clock, log, client }: BasePorts & { client: ApiClient | undefined },
   { nodeName, server }: Pick<KubeletConfig, "nodeName" | "server">,
-): Gatekeeper {
+): AuthFilter {
   const authenticate = createAuthenticator(clock, client, server.authentication);
   const review = createAuthorizer(clock, client, server.authorization);
   const authorize = async (user: User, { verb, subresources }: NodeAttributes): Promise<boolean> => {

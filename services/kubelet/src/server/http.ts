@@ -4,7 +4,7 @@ import { ApiError } from "@flotilla/api";
 import { messageOf } from "../errors.ts";
 
 /** A request to the kubelet that was authorized. */
-export interface PageRequest {
+export interface HandlerRequest {
   request: IncomingMessage;
   /** The values of the route's variable parts. */
   params: Record<string, string>;
@@ -14,9 +14,9 @@ export interface PageRequest {
   signal: AbortSignal;
 }
 
-export type Page = (request: PageRequest, response: ServerResponse) => Promise<void>;
+export type Handler = (request: HandlerRequest, response: ServerResponse) => Promise<void>;
 /** A page that switches its connection to another protocol. */
-export type UpgradePage = (request: PageRequest, socket: Duplex, head: Buffer) => Promise<void>;
+export type UpgradeHandler = (request: HandlerRequest, socket: Duplex, head: Buffer) => Promise<void>;
 
 /** An error that is sent as plain text, as upstream's kubelet does it. */
 export class HttpError extends Error {
@@ -30,7 +30,7 @@ export class HttpError extends Error {
 }
 
 /** Returns the status and text with which an error is answered. */
-export function refusalOf(error: unknown): { code: number; text: string } {
+export function errorResponse(error: unknown): { code: number; text: string } {
   if (error instanceof HttpError) return { code: error.code, text: error.message };
   if (error instanceof ApiError) return { code: error.status.code ?? 500, text: error.message };
   return { code: 500, text: messageOf(error) };
@@ -38,9 +38,9 @@ export function refusalOf(error: unknown): { code: number; text: string } {
 
 export const TEXT = "text/plain; charset=utf-8";
 
-export function answer(response: ServerResponse, contentType: string, body: string): void {
+export function respond(response: ServerResponse, contentType: string, body: string): void {
   response.writeHead(200, { "Content-Type": contentType, "Content-Length": Buffer.byteLength(body) });
   response.end(body);
 }
 
-export const answerJson = (response: ServerResponse, body: unknown): void => answer(response, "application/json", JSON.stringify(body));
+export const respondJson = (response: ServerResponse, body: unknown): void => respond(response, "application/json", JSON.stringify(body));

@@ -7,8 +7,8 @@ import { ConnectionLimiter } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { BasePorts } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
-import { createGatekeeper } from "./gatekeeper.ts";
-import { HttpError, type PageRequest, refusalOf, TEXT } from "./http.ts";
+import { createAuthFilter } from "./gatekeeper.ts";
+import { errorResponse, type HandlerRequest, HttpError, TEXT } from "./http.ts";
 import { findRoute, type Route } from "./routes.ts";
 import type { KubeletMetrics } from "./stats/kubelet-metrics.ts";
 
@@ -21,7 +21,7 @@ export interface NodeServer {
 const HEAD_MS_MAX = 60_000;
 
 type Ports = BasePorts & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
-type Arrive = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ page: PageRequest; route: Route }>;
+type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ page: HandlerRequest; route: Route }>;
 
 /**
  * Serves the kubelet's HTTPS port. Each request goes through the same steps:
@@ -47,13 +47,13 @@ export async function startNodeServer(
     // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
     maxHeaderSize: 1024 * 1024,
   });
-  const arrive = createArrival(ports, config, routes, new ConnectionLimiter(server, ports.clock));
-  server.on("request", (request: IncomingMessage, response: ServerResponse) => void servePage(arrive, request, response));
+  const dispatch = createDispatcher(ports, config, routes, new ConnectionLimiter(server, ports.clock));
+  server.on("request", (request: IncomingMessage, response: ServerResponse) => void serveRequest(dispatch, request, response));
   const upgraded = new Set<Duplex>();
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     upgraded.add(socket);
     socket.on("close", () => upgraded.delete(socket));
-    void serveUpgrade(arrive, request, socket, head);
+    void serveUpgrade(dispatch, request, socket, head);
   });
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen(Math.max(0, port), address, resolve));
   return {
@@ -67,50 +67,50 @@ export async function startNodeServer(
 }
 
 /** Returns the function that takes every request through the steps above, and counts it when its connection has ended. */
-function createArrival(
+function createDispatcher(
   ports: Ports,
   config: Pick<KubeletConfig, "nodeName" | "server">,
   routes: readonly Route[],
   connections: ConnectionLimiter,
-): Arrive {
+): Dispatch {
   const { clock, metrics } = ports;
-  const admit = createGatekeeper(ports, config);
+  const admit = createAuthFilter(ports, config);
   return async (request, connection) => {
-    const gone = new AbortController();
+    const closed = new AbortController();
     const started_ms = clock.monotonic();
     const { pathname: path, searchParams: query } = urlOf(request);
-    connection.on("close", () => gone.abort());
+    connection.on("close", () => closed.abort());
     await admit(request, path);
     connections.markAuthenticated(request.socket);
     const { route, params } = findRoute(routes, request.method ?? "GET", path);
     const name = route.path.split("/:")[0]!.replace(/^\/|\/\*$/g, "");
     const isLong = route.upgrade !== undefined || query.has("follow");
     connection.on("close", () => metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - started_ms));
-    return { page: { request, params, path, query, signal: gone.signal }, route };
+    return { page: { request, params, path, query, signal: closed.signal }, route };
   };
 }
 
-async function servePage(arrive: Arrive, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function serveRequest(dispatch: Dispatch, request: IncomingMessage, response: ServerResponse): Promise<void> {
   response.on("error", () => {});
   try {
-    const { page, route } = await arrive(request, response);
+    const { page, route } = await dispatch(request, response);
     if (!route.page) throw new HttpError(400, "Upgrade request required");
     await route.page(page, response);
   } catch (error) {
     if (response.headersSent) return void response.destroy();
-    const { code, text } = refusalOf(error);
+    const { code, text } = errorResponse(error);
     response.writeHead(code, { "Content-Type": TEXT, "Content-Length": Buffer.byteLength(text) }).end(text);
   }
 }
 
-async function serveUpgrade(arrive: Arrive, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+async function serveUpgrade(dispatch: Dispatch, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
   socket.on("error", () => {});
   try {
-    const { page, route } = await arrive(request, socket);
+    const { page, route } = await dispatch(request, socket);
     if (!route.upgrade) throw new HttpError(400, "this path does not take an upgrade");
     await route.upgrade(page, socket, head);
   } catch (error) {
-    const { code, text } = refusalOf(error);
+    const { code, text } = errorResponse(error);
     const fields = ["Connection: close", `Content-Type: ${TEXT}`, `Content-Length: ${Buffer.byteLength(text)}`];
     socket.end([`HTTP/1.1 ${code} ${STATUS_CODES[code]}`, ...fields, "", text].join("\r\n"));
   }

@@ -1,16 +1,19 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { bind, type RunningServer, startServer } from "@flotilla/rpc";
 import { type ContainerResources, type PodResources, PodResourcesListerService } from "@flotilla/rpc/pod-resources";
-import type { KubeletParts } from "../parts.ts";
-import { initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import type { KubeletComponents } from "../parts.ts";
+import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 
 /**
  * Tells monitoring tools on this machine which pods have which devices (KEP-606, KEP-3695). They connect to
  * `<root>/pod-resources/kubelet.sock`.
  */
-export async function startPodResources({ kit, workers }: Pick<KubeletParts, "kit" | "workers">, root: string): Promise<RunningServer> {
+export async function startPodResources(
+  { kit, workers }: Pick<KubeletComponents, "kit" | "workers">,
+  root: string,
+): Promise<RunningServer> {
   const containerOf = (pod: Pod, container: Container): ContainerResources => ({
     name: container.name,
     devices: kit.devices.assigned(pod, container.name),
@@ -26,8 +29,8 @@ export async function startPodResources({ kit, workers }: Pick<KubeletParts, "ki
     })),
   });
   const resourcesOf = (pod: Pod): PodResources => ({
-    name: pod.metadata.name!,
-    namespace: pod.metadata.namespace!,
+    name: pod.metadata.name,
+    namespace: pod.metadata.namespace,
     containers: [...initContainers(pod).filter(isSidecar), ...mainContainers(pod)].map((container) => containerOf(pod, container)),
   });
   const active = () => workers.active().map(({ pod }) => pod);
@@ -40,9 +43,9 @@ export async function startPodResources({ kit, workers }: Pick<KubeletParts, "ki
       return { podResources: resourcesOf(pod) };
     },
   });
-  const folder = join(root, "pod-resources");
-  const socket = join(folder, "kubelet.sock");
-  mkdirSync(folder, { recursive: true, mode: 0o750 });
+  const dir = join(root, "pod-resources");
+  const socket = join(dir, "kubelet.sock");
+  mkdirSync(dir, { recursive: true, mode: 0o750 });
   rmSync(socket, { force: true });
   return startServer({ address: `unix://${socket}`, services: [service] });
 }

@@ -1,11 +1,11 @@
-import { HttpError, type Page, type UpgradePage } from "./http.ts";
+import { type Handler, HttpError, type UpgradeHandler } from "./http.ts";
 
 export interface Route {
   methods: readonly string[];
   /** A path such as "/exec/:namespace/:pod/:container". If it ends with "*", it also matches everything below it. */
   path: string;
-  page?: Page;
-  upgrade?: UpgradePage;
+  page?: Handler;
+  upgrade?: UpgradeHandler;
 }
 
 /**

@@ -37,7 +37,7 @@ before(async () => {
   const authorization = { mode: "Webhook" as const, authorizedTTL_ms: 60_000, unauthorizedTTL_ms: 0 };
   const tls = { ...serving, clientCA: authority.cert };
   const server = { address: "127.0.0.1", port: 0, healthzAddress: "127.0.0.1", healthzPort: 0, authentication, authorization, tls };
-  h = await startHarness({ config: { server, answersLogQueries: true } });
+  h = await startHarness({ config: { server, enableSystemLogQuery: true } });
   h.api.react("create", "tokenreviews", ({ body }: { body?: TokenReview }) => {
     const known = body!.spec.token === "prometheus";
     return { ...body, status: known ? { authenticated: true, user: { username: "prometheus", groups: ["may read metrics"] } } : {} };
@@ -99,9 +99,9 @@ test("a role can allow each page separately, and nodes/proxy also opens pages th
 
 test("an answer of the API server is used for a while", async () => {
   await get("/metrics", bearer("prometheus"));
-  const asked = reviews.length;
+  const requested = reviews.length;
   assert.equal((await get("/metrics/probes", bearer("prometheus")))[0], 200);
-  assert.equal(reviews.length, asked);
+  assert.equal(reviews.length, requested);
 });
 
 test("logs can be read with all options, and errors have upstream's messages", async () => {
@@ -209,8 +209,8 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, ["v4.channel.k8s.io"], { ca: authority.cert, ...ADMIN });
     await once(socket, "open");
     socket.send("hello");
-    const [answer] = await once(socket, "message");
-    assert.equal(String(answer), "hello!");
+    const [respond] = await once(socket, "message");
+    assert.equal(String(respond), "hello!");
     await once(socket, "close");
   }
   const refused = async (path: string): Promise<string> => {

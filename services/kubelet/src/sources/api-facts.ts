@@ -1,17 +1,17 @@
-import { type Pod, RuntimeClasses, type Secret, type Service, Services } from "@flotilla/api";
+import { RuntimeClasses, type Secret, type Service, Services } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, Informer, InformerFactory } from "@flotilla/client";
-import { isStaticPod } from "../pods/pod.ts";
-import type { ApiFacts } from "../worker/kit.ts";
+import { isStaticPod, type Pod } from "../pods/pod.ts";
+import type { ApiReader } from "../worker/kit.ts";
 import { ObjectCache } from "./object-cache.ts";
-import { PodTokens } from "./tokens.ts";
+import { TokenManager } from "./tokens.ts";
 
 /** Reads the API objects that pods need. Informers are used for objects that many pods need, and single calls for the others. */
-export function createApiFacts(ports: { client: ApiClient; clock: Clock; informers: InformerFactory }): ApiFacts {
+export function createApiReader(ports: { client: ApiClient; clock: Clock; informers: InformerFactory }): ApiReader {
   const services: Informer<Service> = ports.informers.informer(Services);
   const classes = ports.informers.informer(RuntimeClasses);
   const objects = new ObjectCache(ports.client, ports.clock);
-  const tokens = new PodTokens(ports.client, ports.clock);
+  const tokens = new TokenManager(ports.client, ports.clock);
   return {
     configMap: objects.configMap,
     secret: objects.secret,
@@ -32,14 +32,14 @@ export function createApiFacts(ports: { client: ApiClient; clock: Clock; informe
     },
     async pullSecrets(pod) {
       const names = (pod.spec?.imagePullSecrets ?? []).map((s) => s.name).filter((n) => n !== undefined);
-      const found = await Promise.all(names.map((name) => objects.secret(pod.metadata.namespace!, name)));
+      const found = await Promise.all(names.map((name) => objects.secret(pod.metadata.namespace, name)));
       return found.filter((s): s is Secret => s !== undefined);
     },
   };
 }
 
 /** Replaces the API if there is no API server. Only static pods run then, which don't need API objects. */
-export const noApiFacts: ApiFacts = {
+export const standaloneApiReader: ApiReader = {
   configMap: async () => undefined,
   secret: async () => undefined,
   claim: async () => undefined,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 
 /**
  * Whether an update of a pod contains a change for its worker. Most updates are caused by the kubelet's own changes of the

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Node, Pod } from "@flotilla/api";
+import type { Node } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
-import { type GatePorts, PodGate } from "./gate.ts";
+import type { Pod } from "../pods/pod.ts";
+import { PodAdmitter, type PodAdmitterDeps } from "./gate.ts";
 
 /** Lets a pod enter that wants a label which the kubelet hasn't seen on its node. Returns what happens to the pod. */
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
@@ -18,9 +19,9 @@ async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
     newest: () => pod,
     readNode,
   };
-  const gate = new PodGate(ports as unknown as GatePorts);
-  gate.enter(pod);
-  gate.enter(pod);
+  const gate = new PodAdmitter(ports as unknown as PodAdmitterDeps);
+  gate.admit(pod);
+  gate.admit(pod);
   await new Promise(setImmediate);
   return happened;
 }

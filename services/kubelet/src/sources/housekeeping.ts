@@ -1,16 +1,16 @@
 import { sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
-import type { Kit } from "../worker/kit.ts";
+import type { WorkerDeps } from "../worker/kit.ts";
 import type { PodWorkers } from "../worker/workers.ts";
-import type { KnownPods } from "./known-pods.ts";
-import type { PodSources } from "./pod-sources.ts";
+import type { PodManager } from "./known-pods.ts";
+import type { PodConfig } from "./pod-sources.ts";
 
 const PERIOD_MS = 2_000;
 
 export interface HousekeepingPorts {
-  kit: Pick<Kit, "clock" | "log" | "podCache" | "volumes">;
-  known: KnownPods;
-  sources: PodSources;
+  kit: Pick<WorkerDeps, "clock" | "log" | "podCache" | "volumes">;
+  known: PodManager;
+  sources: PodConfig;
   workers: PodWorkers;
 }
 
@@ -21,8 +21,8 @@ export async function runHousekeeping({ kit, known, sources, workers }: Housekee
     if (signal.aborted || !known.complete()) continue;
     try {
       stopOrphans(kit, workers);
-      await removeStrayFolders(kit, workers);
-      await sources.removeStrayMirrors();
+      await cleanupOrphanedPodDirs(kit, workers);
+      await sources.deleteOrphanedMirrorPods();
     } catch (error) {
       kit.log.warn("housekeeping failed", { error: messageOf(error) });
     }
@@ -34,11 +34,11 @@ function stopOrphans(kit: HousekeepingPorts["kit"], workers: PodWorkers): void {
   for (const observed of kit.podCache.known()) {
     if (workers.knows(observed.uid)) continue;
     kit.log.info("stopping pod that is not desired any more", { pod: `${observed.namespace}/${observed.name}`, uid: observed.uid });
-    workers.endOrphan(observed);
+    workers.terminateOrphan(observed);
   }
 }
 
-async function removeStrayFolders(kit: HousekeepingPorts["kit"], workers: PodWorkers): Promise<void> {
+async function cleanupOrphanedPodDirs(kit: HousekeepingPorts["kit"], workers: PodWorkers): Promise<void> {
   for (const uid of kit.volumes.known()) {
     if (workers.get(uid) || kit.podCache.peek(uid)) continue;
     // A volume that is still mounted must not keep the directories of other pods from being removed.

@@ -1,16 +1,15 @@
-import type { Pod } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
-import { HASH_ANNOTATION, isMirrorPod, isStaticPod } from "../pods/pod.ts";
+import { HASH_ANNOTATION, isMirrorPod, isStaticPod, type Pod } from "../pods/pod.ts";
 
 /** Returns the selector for an informer with the pods of this node. */
 export const podsOf = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${nodeName}` });
 
 /** Knows which pods should run on this node: those of its manifests, and those that the API has bound to it. */
-export class KnownPods {
+export class PodManager {
   /** The pods that the API has bound to this node. Undefined if there is no API server. */
   readonly api: Informer<Pod> | undefined;
   /** The pods of the manifests, by uid. Undefined until the manifests have been read. */
-  statics: ReadonlyMap<string, Pod> | undefined;
+  staticPods: ReadonlyMap<string, Pod> | undefined;
 
   constructor(api: Informer<Pod> | undefined) {
     this.api = api;
@@ -18,7 +17,7 @@ export class KnownPods {
 
   /** Whether both sources were read once. Before that, no pod may be stopped as unknown. */
   complete(): boolean {
-    return this.statics !== undefined && (this.api?.hasSynced() ?? true);
+    return this.staticPods !== undefined && (this.api?.hasSynced() ?? true);
   }
 
   /** Returns the API's object for a pod of this node. For a static pod this is its mirror pod. */
@@ -36,6 +35,6 @@ export class KnownPods {
   }
 
   private named({ metadata }: Pod): Pod | undefined {
-    return this.api?.lister.get(metadata.name!, metadata.namespace);
+    return this.api?.lister.get(metadata.name, metadata.namespace);
   }
 }

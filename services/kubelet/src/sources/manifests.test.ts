@@ -10,7 +10,7 @@ import { systemClock } from "@flotilla/process";
 import { ContainerState } from "@flotilla/rpc/cri";
 import { eventually } from "@flotilla/testing";
 import { startHarness } from "../testing/harness.ts";
-import { ManifestFolder } from "./manifests.ts";
+import { ManifestDirectory } from "./manifests.ts";
 
 /** Starts a kubelet with static pods. Each pod can be recognized by the argument that it runs with. */
 async function staticMachine() {
@@ -92,7 +92,7 @@ test("static pods stay if their directory or manifest can't be examined, and sto
   const file = join(directory, "web.yaml");
   mkdirSync(directory);
   writeFileSync(file, JSON.stringify({ kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "c", image: "app" }] } }));
-  const manifests = new ManifestFolder({ clock: systemClock, log: silentLogger, refused() {} }, directory, "m1");
+  const manifests = new ManifestDirectory({ clock: systemClock, log: silentLogger, refused() {} }, directory, "m1");
   const names = async () => (await manifests.read())?.map((pod) => pod.metadata.name);
   // A symlink to itself makes stat fail with ELOOP, even for root.
   const breakPath = (path: string) => {

@@ -1,13 +1,12 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { Pod } from "@flotilla/api";
 import { type Clock, hasErrorCode, ignoreErrorCodes, type Logger, sleep } from "@flotilla/base";
-import { FolderWatch } from "../files/folder-watch.ts";
-import { podKey } from "../pods/pod.ts";
+import { DirectoryWatcher } from "../files/folder-watch.ts";
+import { type Pod, podKey } from "../pods/pod.ts";
 import { parseManifest } from "./static-pod.ts";
 
 /** How long to wait after a change. Editors write, rename and touch files in several steps. */
-const SETTLE_MS = 50;
+const DEBOUNCE_MS = 50;
 
 export interface ManifestPorts {
   clock: Clock;
@@ -28,14 +27,14 @@ export async function watchManifests(
   deliver: (pods: Pod[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const changes = new FolderWatch(path);
-  const folder = new ManifestFolder(ports, path, nodeName);
+  const changes = new DirectoryWatcher(path);
+  const dir = new ManifestDirectory(ports, path, nodeName);
   while (!signal.aborted) {
     const changed = changes.next();
-    const pods = await folder.read();
+    const pods = await dir.read();
     if (pods) deliver(pods);
     await sleep(ports.clock, period_ms, changed, signal);
-    if (changed.aborted) await sleep(ports.clock, SETTLE_MS, signal);
+    if (changed.aborted) await sleep(ports.clock, DEBOUNCE_MS, signal);
   }
   changes.close();
 }
@@ -53,12 +52,12 @@ interface Manifest {
  * 2. Each pod comes from one file. If several files contain the same pod, the one with the shortest name is used, since backups
  *    have longer names.
  */
-export class ManifestFolder {
+export class ManifestDirectory {
   private readonly ports: ManifestPorts;
   private readonly path: string;
   private readonly nodeName: string;
   private usable = new Map<string, Manifest>();
-  private told = new Set<string>();
+  private reported = new Set<string>();
 
   constructor(ports: ManifestPorts, path: string, nodeName: string) {
     this.ports = ports;
@@ -74,8 +73,8 @@ export class ManifestFolder {
       const problems: string[] = [];
       for (const file of files) usable.set(file, await this.parse(file, problems));
       this.usable = usable;
-      const pods = this.withoutDoubles(problems);
-      this.tell(problems);
+      const pods = this.withoutDuplicates(problems);
+      this.reportProblems(problems);
       return pods;
     } catch (error) {
       this.ports.log.warn("manifests cannot be read", { path: this.path, error: (error as Error).message });
@@ -108,7 +107,7 @@ export class ManifestFolder {
     }
   }
 
-  private withoutDoubles(problems: string[]): Pod[] {
+  private withoutDuplicates(problems: string[]): Pod[] {
     const owners = new Map<string, string>();
     const pods: Pod[] = [];
     for (const [file, { pods: found }] of this.usable) {
@@ -124,9 +123,9 @@ export class ManifestFolder {
     return pods;
   }
 
-  private tell(problems: readonly string[]): void {
-    for (const problem of problems) if (!this.told.has(problem)) this.ports.refused(problem);
-    this.told = new Set(problems);
+  private reportProblems(problems: readonly string[]): void {
+    for (const problem of problems) if (!this.reported.has(problem)) this.ports.refused(problem);
+    this.reported = new Set(problems);
   }
 }
 

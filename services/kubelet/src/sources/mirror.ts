@@ -1,16 +1,16 @@
-import { isAlreadyExists, isNotFound, type Node, type Pod, Pods } from "@flotilla/api";
+import { type Pod as ApiPod, isAlreadyExists, isNotFound, type Node, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { HASH_ANNOTATION, MIRROR_ANNOTATION } from "../pods/pod.ts";
+import { HASH_ANNOTATION, MIRROR_ANNOTATION, type Pod } from "../pods/pod.ts";
 
 /** Returns the copy of a static pod for the API, which makes it visible in the cluster. */
-export function mirrorOf(pod: Pod, node: Node): Pod {
+export function mirrorOf(pod: Pod, node: Node): ApiPod {
   const { uid, ...metadata } = pod.metadata;
   return {
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
       ...metadata,
-      annotations: { ...metadata.annotations, [MIRROR_ANNOTATION]: metadata.annotations?.[HASH_ANNOTATION] ?? uid! },
+      annotations: { ...metadata.annotations, [MIRROR_ANNOTATION]: metadata.annotations?.[HASH_ANNOTATION] ?? uid },
       ownerReferences: [{ apiVersion: "v1", kind: "Node", name: node.metadata.name!, uid: node.metadata.uid!, controller: true }],
     },
     spec: pod.spec,
@@ -24,7 +24,7 @@ export interface MirrorPorts {
 }
 
 /** Creates the mirror pod, or replaces one that belongs to an older manifest. @throws ApiError if this has to be tried again */
-export async function keepMirror(ports: MirrorPorts, pod: Pod): Promise<void> {
+export async function reconcileMirror(ports: MirrorPorts, pod: Pod): Promise<void> {
   const node = ports.node();
   if (!node) return;
   const existing = ports.mirror(pod);
@@ -43,7 +43,7 @@ export async function keepMirror(ports: MirrorPorts, pod: Pod): Promise<void> {
 export async function removeMirror(client: ApiClient, mirror: Pod): Promise<void> {
   try {
     const { namespace, uid } = mirror.metadata;
-    await client.delete(Pods, mirror.metadata.name!, { namespace, gracePeriodSeconds: 0, preconditions: { uid } });
+    await client.delete(Pods, mirror.metadata.name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } });
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

@@ -18,17 +18,17 @@ import { type Clock, raceTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 /** How long an answer is shared. It is short, because a pod that starts after a change has to see it. */
-const FRESH_MS = 500;
+const TTL_MS = 500;
 /**
  * How long to wait for the API server if there is an older answer. It is short, because containers have to restart without the
  * API server.
  */
-const PATIENCE_MS = 1_000;
+const STALE_FALLBACK_TIMEOUT_MS = 1_000;
 const ENTRIES_MAX = 2_000;
 
 interface Entry {
   at_ms: number;
-  answer: Promise<unknown>;
+  result: Promise<unknown>;
   /** The last version of the object. Undefined if it has never been found. */
   last?: { object: unknown };
 }
@@ -59,20 +59,20 @@ export class ObjectCache {
     const key = `${type.resource}/${namespace}/${name}`;
     const at_ms = this.clock.monotonic();
     const known = this.entries.get(key);
-    if (known && at_ms - known.at_ms < FRESH_MS) return known.answer as Promise<T | undefined>;
-    const entry: Entry = { at_ms, last: known?.last, answer: Promise.resolve() };
-    const answer = this.ask(entry, type, namespace, name);
-    entry.answer = answer;
+    if (known && at_ms - known.at_ms < TTL_MS) return known.result as Promise<T | undefined>;
+    const entry: Entry = { at_ms, last: known?.last, result: Promise.resolve() };
+    const result = this.fetch(entry, type, namespace, name);
+    entry.result = result;
     this.entries.delete(key); // the map is sorted by age, so the entry moves to its end
     this.entries.set(key, entry);
     for (const oldest of this.entries.keys()) {
       if (this.entries.size <= ENTRIES_MAX) break;
       this.entries.delete(oldest);
     }
-    return answer;
+    return result;
   }
 
-  private async ask<T>(entry: Entry, type: ResourceType<T>, namespace: string | undefined, name: string): Promise<T | undefined> {
+  private async fetch<T>(entry: Entry, type: ResourceType<T>, namespace: string | undefined, name: string): Promise<T | undefined> {
     const last = entry.last as { object: T } | undefined;
     const fetched = this.client.get(type, name, { namespace }).then(
       (object) => {
@@ -90,6 +90,6 @@ export class ObjectCache {
       },
     );
     if (!last) return fetched;
-    return raceTimeout(this.clock, PATIENCE_MS, fetched, () => last.object);
+    return raceTimeout(this.clock, STALE_FALLBACK_TIMEOUT_MS, fetched, () => last.object);
   }
 }

@@ -1,4 +1,3 @@
-import type { Pod } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { wantsHostPorts } from "../admission/host-ports.ts";
@@ -6,49 +5,49 @@ import type { PodCache } from "../cri/pod-cache.ts";
 import type { Devices } from "../devices/manager.ts";
 import { messageOf } from "../errors.ts";
 import type { NodeNetwork } from "../node/network.ts";
-import { describePod } from "../pods/pod.ts";
-import type { StatusWriter } from "../status/writer.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
+import type { StatusManager } from "../status/writer.ts";
 import type { EventSink } from "../worker/kit.ts";
 import type { PodCallbacks, PodWorkers } from "../worker/workers.ts";
-import type { KnownPods } from "./known-pods.ts";
+import type { PodManager } from "./known-pods.ts";
 import { removeMirror } from "./mirror.ts";
-import type { MirrorPods } from "./mirror-pods.ts";
-import { refuse } from "./refuse.ts";
+import type { MirrorClient } from "./mirror-pods.ts";
+import { rejectPod } from "./refuse.ts";
 
-export interface PodLifePorts {
+export interface PodCallbacksDeps {
   log: Logger;
   /** Both are undefined if there is no API server. */
   client: ApiClient | undefined;
-  mirrors: MirrorPods | undefined;
-  known: KnownPods;
+  mirrors: MirrorClient | undefined;
+  known: PodManager;
   podCache: PodCache;
   devices: Devices;
   events: EventSink;
   network: NodeNetwork;
-  status: StatusWriter;
+  status: StatusManager;
   /** Called when the pod with this uid has been removed. */
   forget(uid: string): void;
 }
 
 /** Does what a pod needs outside of its worker, from its devices at the beginning to the end of its object in the API. */
-export function createPodLife(ports: PodLifePorts): PodCallbacks {
+export function createPodCallbacks(ports: PodCallbacksDeps): PodCallbacks {
   const { log, client, mirrors, network, status } = ports;
   return {
     async beforeSync(pod, workers) {
-      await giveDevices(ports, pod, workers);
-      mirrors?.keep(pod);
+      await allocateDevices(ports, pod, workers);
+      mirrors?.reconcile(pod);
     },
     async confirmDeletion(pod) {
       if (!client) return;
-      await status.flush(pod.metadata.uid!);
+      await status.flush(pod.metadata.uid);
       await removeMirror(client, pod); // this call also fits here, since it deletes only the pod with this uid, and at once
       log.info("pod is gone", { pod: describePod(pod) });
     },
-    left(pod, workers) {
-      status.forget(pod.metadata.uid!);
-      ports.forget(pod.metadata.uid!);
+    removed(pod, workers) {
+      status.forget(pod.metadata.uid);
+      ports.forget(pod.metadata.uid);
       if (wantsHostPorts([pod])) void network.update({ hostPorts: wantsHostPorts(workers.all().map((w) => w.pod)) });
-      mirrors?.drop(pod);
+      mirrors?.delete(pod);
     },
   };
 }
@@ -57,11 +56,11 @@ export function createPodLife(ports: PodLifePorts): PodCallbacks {
  * Gives a new pod its devices. A pod that has run before keeps its devices, and its containers ask for missing ones when they
  * are created.
  */
-async function giveDevices({ podCache, devices, known, events }: PodLifePorts, pod: Pod, workers: PodWorkers): Promise<void> {
-  if (podCache.peek(pod.metadata.uid!)) return;
-  const active = known.complete() ? new Set(workers.active().map((w) => w.pod.metadata.uid!)) : undefined;
+async function allocateDevices({ podCache, devices, known, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
+  if (podCache.peek(pod.metadata.uid)) return;
+  const active = known.complete() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
   await devices.allocate(pod, active).catch((error) => {
     const message = `Allocate failed due to ${messageOf(error)}, which is unexpected`;
-    refuse({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });
+    rejectPod({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });
   });
 }

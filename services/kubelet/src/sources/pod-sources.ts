@@ -1,17 +1,17 @@
-import type { Int64, Pod } from "@flotilla/api";
+import type { Int64 } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { messageOf } from "../errors.ts";
-import { HASH_ANNOTATION, isMirrorPod, podKey } from "../pods/pod.ts";
+import { HASH_ANNOTATION, isMirrorPod, type Pod, podKey } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 import { podChanged } from "./changes.ts";
-import type { KnownPods } from "./known-pods.ts";
+import type { PodManager } from "./known-pods.ts";
 import { removeMirror } from "./mirror.ts";
 
-export interface PodSourcePorts {
+export interface PodConfigDeps {
   log: Logger;
   client: ApiClient | undefined;
-  known: KnownPods;
+  known: PodManager;
   workers: PodWorkers;
   /** Starts a pod of the API, or refuses it. */
   admit(pod: Pod): void;
@@ -28,10 +28,10 @@ export interface PodSourcePorts {
  * 1. No pod is stopped as unknown before both sources were read once.
  * 2. A mirror pod never runs. It only shows the static pod with the same name.
  */
-export class PodSources {
-  private readonly ports: PodSourcePorts;
+export class PodConfig {
+  private readonly ports: PodConfigDeps;
 
-  constructor(ports: PodSourcePorts) {
+  constructor(ports: PodConfigDeps) {
     this.ports = ports;
   }
 
@@ -44,11 +44,11 @@ export class PodSources {
 
   deliverManifests(pods: Pod[]): void {
     const { known, workers } = this.ports;
-    const before = known.statics ?? new Map<string, Pod>();
-    const next = new Map(pods.map((pod) => [pod.metadata.uid!, before.get(pod.metadata.uid!) ?? pod]));
+    const before = known.staticPods ?? new Map<string, Pod>();
+    const next = new Map(pods.map((pod) => [pod.metadata.uid, before.get(pod.metadata.uid) ?? pod]));
     for (const uid of before.keys()) if (!next.has(uid)) workers.remove(uid);
     for (const [uid, pod] of next) if (!before.has(uid)) this.ports.admitStatic(pod);
-    known.statics = next;
+    known.staticPods = next;
   }
 
   subscribe(): void {
@@ -73,24 +73,24 @@ export class PodSources {
       this.ports.mirrorChanged();
       return;
     }
-    const uid = pod.metadata.uid!;
+    const uid = pod.metadata.uid;
     if (this.ports.workers.get(uid)) this.ports.workers.update(pod);
     else this.ports.admit(pod);
   }
 
   private removed(pod: Pod): void {
-    const worker = this.ports.workers.get(pod.metadata.uid!);
+    const worker = this.ports.workers.get(pod.metadata.uid);
     // A forced deletion shortens the rest of the grace period.
     if (worker) worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...gracePart(pod) } };
-    this.ports.workers.remove(pod.metadata.uid!);
+    this.ports.workers.remove(pod.metadata.uid);
   }
 
   /** Deletes mirror pods whose manifest doesn't exist any more. */
-  async removeStrayMirrors(): Promise<void> {
+  async deleteOrphanedMirrorPods(): Promise<void> {
     const { known, client, log } = this.ports;
-    if (!known.complete() || !client) return;
-    const wanted = new Set([...known.statics!.values()].map(podKey));
-    for (const pod of known.api!.lister.list()) {
+    if (!known.complete() || !client || !known.staticPods || !known.api) return;
+    const wanted = new Set([...known.staticPods.values()].map(podKey));
+    for (const pod of known.api.lister.list()) {
       if (!isMirrorPod(pod) || wanted.has(podKey(pod))) continue;
       await removeMirror(client, pod).catch((error) =>
         log.warn("could not delete mirror pod", { pod: podKey(pod), error: messageOf(error) }),

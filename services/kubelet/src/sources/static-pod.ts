@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { type Container, type Pod, referencesOfStaticPod } from "@flotilla/api";
+import { type Container, referencesOfStaticPod } from "@flotilla/api";
 import { applyAppArmorAnnotations } from "@flotilla/api/kinds/core/pod-spec/app-armor.ts";
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { rfc3339 } from "@flotilla/base";
 import { defaultPullPolicy } from "@flotilla/oci/reference.ts";
 import { parseAllDocuments } from "yaml";
-import { HASH_ANNOTATION, SEEN_ANNOTATION, SOURCE_ANNOTATION } from "../pods/pod.ts";
+import { HASH_ANNOTATION, type Pod, SEEN_ANNOTATION, SOURCE_ANNOTATION } from "../pods/pod.ts";
 
 /**
  * Parses the pods of a manifest. It adds the defaults that the API server would set, and a uid that is a hash of the content.
@@ -14,7 +14,7 @@ import { HASH_ANNOTATION, SEEN_ANNOTATION, SOURCE_ANNOTATION } from "../pods/pod
 export function parseManifest(text: string, file: string, nodeName: string, now_ms: number): Pod[] {
   const pods = parseAllDocuments(text, KUBERNETES_YAML)
     .map((document) => {
-      if (document.errors.length > 0) throw new Error(document.errors[0]!.message);
+      if (document.errors[0]) throw new Error(document.errors[0].message);
       return document.toJS() as Pod | null;
     })
     .filter((pod) => pod !== null);

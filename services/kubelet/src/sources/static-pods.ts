@@ -1,7 +1,7 @@
-import type { Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import type { KubeletConfig } from "../config.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
+import type { Pod } from "../pods/pod.ts";
 import { type ManifestPorts, watchManifests } from "./manifests.ts";
 
 /**

@@ -1,9 +1,10 @@
-import { type Pod, ServiceAccounts } from "@flotilla/api";
+import { ServiceAccounts } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { type ApiClient, type IssuedToken, RenewedToken } from "@flotilla/client";
+import type { Pod } from "../pods/pod.ts";
 
 /** Requests service account tokens that are bound to a pod, and keeps them until they have to be renewed. */
-export class PodTokens {
+export class TokenManager {
   private readonly client: ApiClient;
   private readonly clock: Clock;
   private readonly issued = new Map<string, RenewedToken>();

@@ -9,30 +9,30 @@ import { sharedSlots } from "./slots.ts";
 test("all kubelets with the same folder share its places, and without a usable folder each has its own", (t) => {
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
-  const places = (folder: string) => sharedSlots(silentLogger, folder, 2);
-  const [one, other] = [places(join(root, "starts")), places(join(root, "starts"))];
-  const giveBack = one.tryTake()!;
+  const slotCount = (dir: string) => sharedSlots(silentLogger, dir, 2);
+  const [one, other] = [slotCount(join(root, "starts")), slotCount(join(root, "starts"))];
+  const release = one.tryTake()!;
   assert.ok(other.tryTake());
   assert.equal(other.tryTake(), undefined);
-  giveBack();
+  release();
   assert.ok(other.tryTake());
   assert.equal(one.tryTake(), undefined);
 
   writeFileSync(join(root, "file"), "");
-  const alone = places(join(root, "file"));
-  assert.ok(alone.tryTake() && alone.tryTake());
-  assert.equal(alone.tryTake(), undefined);
+  const local = slotCount(join(root, "file"));
+  assert.ok(local.tryTake() && local.tryTake());
+  assert.equal(local.tryTake(), undefined);
 });
 
 test("who spares a place leaves the last one to others, unless there is only one", (t) => {
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
-  for (const folder of ["", root]) {
-    const two = sharedSlots(silentLogger, folder, 2);
-    const giveBack = two.tryTake(true)!;
+  for (const dir of ["", root]) {
+    const two = sharedSlots(silentLogger, dir, 2);
+    const release = two.tryTake(true)!;
     assert.equal(two.tryTake(true), undefined);
     assert.ok(two.tryTake());
-    giveBack();
+    release();
   }
   const single = sharedSlots(silentLogger, "", 1);
   assert.ok(single.tryTake(true));

@@ -16,10 +16,10 @@ export interface Slots {
  * Returns how many containers a machine can start at the same time. Starting one keeps a processor busy. With twice as many, a herd isn't
  * ready sooner, but everything else has to wait longer. One alone would leave a processor idle while it waits for the disk.
  */
-export const startsFor = (processors: number): number => Math.max(2, processors);
+export const startsFor = (cpus: number): number => Math.max(2, cpus);
 
 /** Places that only this process uses. */
-export function ownSlots(count: number): Slots {
+export function localSlots(count: number): Slots {
   let free = count;
   return {
     tryTake(spareOne) {
@@ -34,16 +34,16 @@ export function ownSlots(count: number): Slots {
  * Places that all kubelets of a machine share, whatever cluster they belong to. Each place is a locked file. Without such a folder, or if
  * its files can't be locked, this kubelet has places of its own.
  */
-export function sharedSlots(log: Logger, folder: string, count: number): Slots {
-  if (folder === "") return ownSlots(count);
+export function sharedSlots(log: Logger, dir: string, count: number): Slots {
+  if (dir === "") return localSlots(count);
   try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
     // Another user who owns the folder could keep all places for ever.
-    if (lstatSync(folder).uid !== process.getuid?.()) throw new Error("it belongs to another user");
-    return lockedSlots(Array.from({ length: count }, (_, at) => new FileLock(join(folder, String(at)))));
+    if (lstatSync(dir).uid !== process.getuid?.()) throw new Error("it belongs to another user");
+    return lockedSlots(Array.from({ length: count }, (_, at) => new FileLock(join(dir, String(at)))));
   } catch (error) {
-    log.warn("this kubelet doesn't know how many containers others start on this machine", { folder, error });
-    return ownSlots(count);
+    log.warn("this kubelet doesn't know how many containers others start on this machine", { folder: dir, error });
+    return localSlots(count);
   }
 }
 

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { ownSlots } from "./slots.ts";
+import type { Pod } from "../pods/pod.ts";
+import { localSlots } from "./slots.ts";
 import { StartQueue, type Urgency } from "./start-queue.ts";
 
 const turn = () => new Promise(setImmediate);
 
-function setUp(places: number) {
+function setUp(slotCount: number) {
   const clock = new FakeClock();
-  const slots = ownSlots(places);
+  const slots = localSlots(slotCount);
   const started: string[] = [];
   const ends = new Map<string, () => void>();
   const pass = async (ms: number) => {

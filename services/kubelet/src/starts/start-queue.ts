@@ -1,6 +1,5 @@
-import type { Pod } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
-import { isCritical } from "../pods/pod.ts";
+import { isCritical, type Pod } from "../pods/pod.ts";
 import type { Slots } from "./slots.ts";
 
 /**
@@ -23,10 +22,10 @@ const STARVED_MS = 30_000;
  * A kubelet on which more pods than this wait for their start leaves one of the machine's places free. These pods need minutes anyway,
  * and users who run kubectl meanwhile get their answers in about two thirds of the time.
  */
-const HERD = 10;
+const BACKLOG_THRESHOLD = 10;
 /** The time between two looks for a free place. It is random, so that all kubelets have the same chance. */
-const LOOK_MS_MIN = 5;
-const LOOK_MS_MAX = 25;
+const POLL_INTERVAL_MS_MIN = 5;
+const POLL_INTERVAL_MS_MAX = 25;
 
 /** Removals aren't given up, since the pod's remains have to go in any case. */
 const NEVER = new AbortController().signal;
@@ -34,7 +33,7 @@ const NEVER = new AbortController().signal;
 /** How containers are started: only some at the same time on this machine. */
 export interface StartSettings {
   /** The folder with the places that all kubelets of the machine share. "" means that this kubelet has its own. */
-  folder: string;
+  dir: string;
   count: number;
   /** How long the kubelet waits until one has started (upstream's --runtime-request-timeout). */
   limit_ms: number;
@@ -42,7 +41,7 @@ export interface StartSettings {
 
 interface Waiting {
   urgency: Urgency;
-  begin(giveBack: () => void): void;
+  begin(release: () => void): void;
 }
 
 /**
@@ -52,7 +51,7 @@ interface Waiting {
 export class StartQueue {
   private readonly ports: { clock: Clock; random: Random; slots: Slots };
   private readonly waiting = new Set<Waiting>();
-  private looking = false;
+  private polling = false;
   private served_ms = 0;
   /** How long the kubelet waits until a container has started. A sandbox may take twice as long. */
   readonly limit_ms: number;
@@ -70,17 +69,17 @@ export class StartQueue {
   /** Waits for a place, and then starts something. Rejects with the signal's reason if the signal aborts before. */
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
-    const giveBack = await this.place(urgency, signal);
-    const limit = this.ports.clock.setTimeout(giveBack, HOLD_MS_MAX[urgency]);
+    const release = await this.acquire(urgency, signal);
+    const limit = this.ports.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
     try {
       return await start();
     } finally {
       limit.cancel();
-      giveBack();
+      release();
     }
   }
 
-  private place(urgency: Urgency, signal: AbortSignal): Promise<() => void> {
+  private acquire(urgency: Urgency, signal: AbortSignal): Promise<() => void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason);
       const leave = () => {
@@ -89,28 +88,28 @@ export class StartQueue {
       };
       const each: Waiting = {
         urgency,
-        begin(giveBack) {
+        begin(release) {
           signal.removeEventListener("abort", leave);
-          resolve(giveBack);
+          resolve(release);
         },
       };
       signal.addEventListener("abort", leave, { once: true });
       if (this.waiting.size === 0) this.served_ms = this.ports.clock.monotonic();
       this.waiting.add(each);
-      if (!this.looking) this.look();
+      if (!this.polling) this.dispatch();
     });
   }
 
   /** Gives free places to those who wait. If there are too few, it looks again a moment later. */
-  private look(): void {
+  private dispatch(): void {
     const { clock, random, slots } = this.ports;
-    this.looking = false;
+    this.polling = false;
     for (let next = this.next(); next; next = this.next()) {
       const starved = clock.monotonic() - this.served_ms >= STARVED_MS;
-      const slot = slots.tryTake(next.urgency !== "remove" && this.waiting.size > HERD) ?? (starved ? () => {} : undefined);
+      const slot = slots.tryTake(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ?? (starved ? () => {} : undefined);
       if (!slot) {
-        this.looking = true;
-        clock.setTimeout(() => this.look(), LOOK_MS_MIN + random.next() * (LOOK_MS_MAX - LOOK_MS_MIN));
+        this.polling = true;
+        clock.setTimeout(() => this.dispatch(), POLL_INTERVAL_MS_MIN + random.next() * (POLL_INTERVAL_MS_MAX - POLL_INTERVAL_MS_MIN));
         return;
       }
       this.served_ms = clock.monotonic();

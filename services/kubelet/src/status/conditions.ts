@@ -1,5 +1,5 @@
-import { type ContainerStatus, type Int64, isConditionTrue, type Pod, type PodStatus, transitionTime } from "@flotilla/api";
-import { initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import { type ContainerStatus, type Int64, isConditionTrue, type PodStatus, transitionTime } from "@flotilla/api";
+import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import type { PodPhase } from "./phase.ts";
 
 export type PodCondition = NonNullable<PodStatus["conditions"]>[number];
@@ -22,7 +22,7 @@ export const DISRUPTION_TARGET = "DisruptionTarget";
 /** The API shows conditions without a time of their last probe like this, although their type doesn't say so. */
 const NEVER = null as unknown as string;
 
-export interface Verdict {
+export interface ConditionResult {
   type: string;
   status: boolean;
   reason?: string;
@@ -43,10 +43,10 @@ export function podConditions(
   sandboxReady: boolean,
   previous: readonly PodCondition[],
   now_ms: number,
-  extra: readonly Verdict[] = [],
+  extra: readonly ConditionResult[] = [],
 ): PodCondition[] {
   const containersReady = containersReadyVerdict(pod, phase, init, main);
-  const verdicts: Verdict[] = [
+  const verdicts: ConditionResult[] = [
     { type: "PodReadyToStartContainers", status: sandboxReady },
     initializedVerdict(pod, phase, init, main, previous),
     readyVerdict(pod, containersReady, previous),
@@ -58,7 +58,7 @@ export function podConditions(
   return [...own, ...previous.filter((c) => !OWN_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type))];
 }
 
-function condition(v: Verdict, previous: readonly PodCondition[], now_ms: number): PodCondition {
+function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms: number): PodCondition {
   const before = previous.find((c) => c.type === v.type);
   const status = v.status ? "True" : "False";
   return {
@@ -78,7 +78,7 @@ function initializedVerdict(
   init: readonly ContainerStatus[],
   main: readonly ContainerStatus[],
   previous: readonly PodCondition[],
-): Verdict {
+): ConditionResult {
   const type = "Initialized";
   if (phase === "Succeeded") return { type, status: true, reason: "PodCompleted" };
   // A pod stays initialized, even if a sidecar ends before the main containers could start.
@@ -99,7 +99,12 @@ function initializedVerdict(
   };
 }
 
-function containersReadyVerdict(pod: Pod, phase: PodPhase, init: readonly ContainerStatus[], main: readonly ContainerStatus[]): Verdict {
+function containersReadyVerdict(
+  pod: Pod,
+  phase: PodPhase,
+  init: readonly ContainerStatus[],
+  main: readonly ContainerStatus[],
+): ConditionResult {
   const type = "ContainersReady";
   if (phase === "Succeeded") return { type, status: false, reason: "PodCompleted" };
   if (phase === "Failed") return { type, status: false, reason: "PodFailed" };
@@ -115,7 +120,7 @@ function containersReadyVerdict(pod: Pod, phase: PodPhase, init: readonly Contai
   return { type, status: false, reason: "ContainersNotReady", message: messages.join(", ") };
 }
 
-function readyVerdict(pod: Pod, containersReady: Verdict, previous: readonly PodCondition[]): Verdict {
+function readyVerdict(pod: Pod, containersReady: ConditionResult, previous: readonly PodCondition[]): ConditionResult {
   if (!containersReady.status) return { ...containersReady, type: "Ready" };
   const messages = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const gate = previous.find(({ type }) => type === conditionType);

@@ -1,16 +1,16 @@
-import type { Container, ContainerStatus, Pod } from "@flotilla/api";
+import type { Container, ContainerStatus } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
-import { absoluteMountPath, ephemeralContainers, initContainers, isSidecar, mainContainers } from "../pods/pod.ts";
+import { absoluteMountPath, ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
-import { UNKNOWN_END } from "./ended.ts";
+import { UNKNOWN_TERMINATION } from "./ended.ts";
 
 export interface StartFailure {
   reason: string;
   message: string;
 }
 
-export interface ContainerFacts {
+export interface ContainerStatusInput {
   /** The runtime's name, such as "docker" or "process". Container ids begin with it. */
   runtimeName: string;
   /** Returns why the last attempt to start a container has failed, or undefined if it hasn't. */
@@ -48,7 +48,7 @@ const LISTS: Record<ContainerList, (pod: Pod) => Container[]> = {
 export function containerStatuses(
   pod: Pod,
   observed: ObservedPod,
-  facts: ContainerFacts,
+  facts: ContainerStatusInput,
   previous: readonly ContainerStatus[],
   list: ContainerList,
 ): ContainerStatus[] {
@@ -56,10 +56,10 @@ export function containerStatuses(
   // No container of a deleted pod is started any more, so it doesn't matter why one couldn't be.
   const shown = pod.metadata.deletionTimestamp ? { ...facts, startFailure: () => undefined } : facts;
   return LISTS[list](pod).map((container) => {
-    const mine = observed.containers.filter((c) => c.name === container.name);
+    const instances = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
     const waiting: State = { waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" } };
-    const status = statusOf(pod, container, mine, shown, before, waiting, list);
+    const status = statusOf(pod, container, instances, shown, before, waiting, list);
     // The field "started" reports the startup probe, which ephemeral containers can't have.
     if (list === "ephemeral") delete status.started;
     return status;
@@ -69,13 +69,13 @@ export function containerStatuses(
 function statusOf(
   pod: Pod,
   container: Container,
-  mine: ObservedContainer[],
-  facts: ContainerFacts,
+  instances: ObservedContainer[],
+  facts: ContainerStatusInput,
   before: ContainerStatus | undefined,
   waiting: State,
   list: ContainerList,
 ): ContainerStatus {
-  const [current, older] = mine;
+  const [current, older] = instances;
   const status: ContainerStatus = {
     name: container.name,
     state: waiting,
@@ -88,7 +88,7 @@ function statusOf(
     ...mountsOf(container, current),
   };
   if (!current) {
-    if (facts.startsOver && list !== "ephemeral") return removedToStartOver(status, before);
+    if (facts.startsOver && list !== "ephemeral") return removedForRestart(status, before);
     // The runtime has no record of the container any more, so its status is based on the last one.
     if (before?.state?.terminated || before?.state?.running) return withoutRecord(pod, container, before, facts);
     if (before?.lastState?.terminated) status.lastState = before.lastState;
@@ -123,19 +123,23 @@ function statusOf(
 function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer | undefined): Partial<ContainerStatus> {
   if (volumeMounts.length === 0) return {};
   const modeAt = (path: string) => (current?.recursivelyReadOnly?.includes(absoluteMountPath(path)) ? "Enabled" : "Disabled");
-  const told = volumeMounts.map(({ name, mountPath, readOnly }) => ({
+  const statuses = volumeMounts.map(({ name, mountPath, readOnly }) => ({
     name,
     mountPath,
     ...(readOnly ? { readOnly, recursiveReadOnly: modeAt(mountPath) } : {}),
   }));
-  return { volumeMounts: told };
+  return { volumeMounts: statuses };
 }
 
 const devicesOf = (devices: ContainerStatus["allocatedResourcesStatus"] = []): Partial<ContainerStatus> =>
   devices.length > 0 ? { allocatedResourcesStatus: devices } : {};
 
 /** Returns the resources that a container was given, and those that it really has while it runs (KEP-1287). */
-function resourcesOf({ resources = {} }: Container, { id, state }: ObservedContainer, facts: ContainerFacts): Partial<ContainerStatus> {
+function resourcesOf(
+  { resources = {} }: Container,
+  { id, state }: ObservedContainer,
+  facts: ContainerStatusInput,
+): Partial<ContainerStatus> {
   return {
     ...(resources.requests ? { allocatedResources: resources.requests } : {}),
     resources: (state === "running" && facts.resources(id)) || resources,
@@ -150,7 +154,7 @@ function willRestart(pod: Pod, container: Container, current: ObservedContainer)
  * Changes the state of a container that has to be started again but can't yet. It is "waiting" then, and its end becomes the last
  * state.
  */
-function explainWaiting(status: ContainerStatus, name: string, facts: ContainerFacts): void {
+function explainWaiting(status: ContainerStatus, name: string, facts: ContainerStatusInput): void {
   const failure = facts.startFailure(name);
   if (!failure || facts.terminal) return;
   if (status.state?.terminated) status.lastState = status.state;
@@ -160,29 +164,29 @@ function explainWaiting(status: ContainerStatus, name: string, facts: ContainerF
 /** The reason and message that upstream uses. The real exit codes of the removed containers aren't kept. */
 const REMOVED = { reason: "RestartingAllContainers", message: "The container is removed because RestartAllContainers in place" };
 
-function removedToStartOver(status: ContainerStatus, before: ContainerStatus | undefined): ContainerStatus {
+function removedForRestart(status: ContainerStatus, before: ContainerStatus | undefined): ContainerStatus {
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
   if (!hasRun) return status;
   return { ...status, state: { waiting: REMOVED }, lastState: { terminated: { exitCode: KILLED, ...REMOVED } } };
 }
 
-function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, facts: ContainerFacts): ContainerStatus {
+function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, facts: ContainerStatusInput): ContainerStatus {
   if (before.state?.terminated) {
     const status = { ...before, ready: before.ready && before.state.terminated.exitCode === 0 };
     if (restartsAfter(pod, container, before.state.terminated.exitCode)) explainWaiting(status, container.name, facts);
     return status;
   }
-  const terminated = { ...UNKNOWN_END, containerID: before.containerID };
+  const terminated = { ...UNKNOWN_TERMINATION, containerID: before.containerID };
   return { ...before, ready: false, started: false, state: { terminated } };
 }
 
-function stateOf(_pod: Pod, container: Container, current: ObservedContainer, facts: ContainerFacts): State {
+function stateOf(_pod: Pod, container: Container, current: ObservedContainer, facts: ContainerStatusInput): State {
   if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAt_ms) } };
   if (current.state === "exited") return { terminated: terminatedOf(container, current, facts) };
   return { waiting: { reason: "ContainerCreating" } };
 }
 
-function terminatedOf(container: Container, c: ObservedContainer, facts: ContainerFacts): NonNullable<State["terminated"]> {
+function terminatedOf(container: Container, c: ObservedContainer, facts: ContainerStatusInput): NonNullable<State["terminated"]> {
   const message = [c.message, facts.terminationMessage(container, c.id)].filter(Boolean).join(": ");
   return {
     exitCode: c.exitCode,

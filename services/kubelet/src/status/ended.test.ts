@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ContainerStatus, Pod, PodStatus } from "@flotilla/api";
-import { asEnded } from "./ended.ts";
+import type { ContainerStatus, PodStatus } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
+import { terminalStatus } from "./ended.ts";
 
 const pod: Pod = { metadata: { name: "p" }, spec: { containers: [] } };
 const waiting = (name: string) => ({ name, state: { waiting: { reason: "Any" } } }) as ContainerStatus;
@@ -9,7 +10,7 @@ const done = (name: string) => ({ name, state: { terminated: { exitCode: 0, reas
 
 /** Returns the phase, and the reason of each container's state. */
 function ending(status: PodStatus): string[] {
-  const { phase, initContainerStatuses = [], containerStatuses = [] } = asEnded(pod, status, status);
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = terminalStatus(pod, status, status);
   return [phase!, ...[...initContainerStatuses, ...containerStatuses].map(({ state }) => (state!.terminated ?? state!.waiting)!.reason!)];
 }
 

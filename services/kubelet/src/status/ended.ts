@@ -1,8 +1,8 @@
-import { type ContainerStatus, isConditionTrue, type Pod, type PodStatus } from "@flotilla/api";
-import { isStaticPod, isTerminalPhase } from "../pods/pod.ts";
+import { type ContainerStatus, isConditionTrue, type PodStatus } from "@flotilla/api";
+import { isStaticPod, isTerminalPhase, type Pod } from "../pods/pod.ts";
 
 /** The end of a container of which the runtime has no record. The exit code is that of SIGKILL. */
-export const UNKNOWN_END = {
+export const UNKNOWN_TERMINATION = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
   message: "The container could not be located when the pod was terminated",
@@ -13,12 +13,13 @@ export const UNKNOWN_END = {
  * (KEP-3329), so one that has never started fails. A container that could have started, but has no recorded end, is reported as killed.
  * Containers that were waiting for an init container keep their state.
  */
-export function asEnded(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
+export function terminalStatus(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
   const { initContainerStatuses: init, containerStatuses: main = [] } = status;
   const hasBegun = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
   // An init container may exit with 0 because it was stopped. So only the status from before tells whether the pod was initialized.
   const isInitialized = !init || isConditionTrue(previous.conditions, "Initialized");
-  const killed = (one: ContainerStatus): ContainerStatus => (one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_END } });
+  const killed = (one: ContainerStatus): ContainerStatus =>
+    one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_TERMINATION } };
   const begun = Math.max(0, init?.findLastIndex(hasBegun) ?? 0);
   return {
     ...status,

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod, PodStatus } from "@flotilla/api";
+import type { PodStatus } from "@flotilla/api";
 import { emptyObservation } from "../cri/observed.ts";
+import type { Pod } from "../pods/pod.ts";
 import { generatePodStatus, type StatusInput } from "./generate.ts";
 
 function statusOf(pod: Pod, previous: PodStatus = {}, failure?: { reason: string; message: string }): PodStatus {

@@ -2,7 +2,6 @@ import {
   featuresToRun,
   type Int64,
   isConditionTrue,
-  type Pod,
   type PodStatus,
   podLimits,
   podQosClass,
@@ -11,11 +10,11 @@ import {
 } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ObservedPod } from "../cri/observed.ts";
-import { ephemeralContainers, initContainers, isTerminalPhase, usesHostNetwork } from "../pods/pod.ts";
+import { ephemeralContainers, initContainers, isTerminalPhase, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import { restartSources } from "../pods/restart.ts";
-import { DISRUPTION_TARGET, podConditions, type Verdict } from "./conditions.ts";
-import { type ContainerFacts, containerStatuses } from "./containers.ts";
-import { asEnded } from "./ended.ts";
+import { type ConditionResult, DISRUPTION_TARGET, podConditions } from "./conditions.ts";
+import { type ContainerStatusInput, containerStatuses } from "./containers.ts";
+import { terminalStatus } from "./ended.ts";
 import { type PodPhase, podPhase } from "./phase.ts";
 
 /** Why a pod has ended although its containers didn't, such as Evicted, DeadlineExceeded or OutOfcpu. */
@@ -27,7 +26,7 @@ export interface PodFailure {
 }
 
 /** The progress of a change of the pod's resources. Empty if there is no change. */
-export interface ResizeFacts {
+export interface ResizeStatus {
   /** Returns the resources that a container really has, or without an id those of the pod as a whole. */
   appliedTo?(id?: string): PodStatus["resources"];
   pending?: { reason: string; message: string };
@@ -35,14 +34,14 @@ export interface ResizeFacts {
   progress?: { error?: string; generation: Int64 | undefined };
 }
 
-export interface StatusInput extends ContainerFacts {
+export interface StatusInput extends ContainerStatusInput {
   previous: PodStatus;
   /** The last status from before the kubelet began to stop the pod. */
   beforeEnd?: PodStatus | undefined;
   hostIPs: readonly string[];
   now_ms: number;
   failure?: PodFailure;
-  resize?: ResizeFacts;
+  resize?: ResizeStatus;
 }
 
 const RESTARTING = "AllContainersRestarting";
@@ -64,7 +63,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   const outcome = isTerminalPhase(before) ? before! : failure ? "Failed" : podPhase(pod, init, main, input.terminal ?? false);
   const phase = running && isTerminalPhase(outcome) ? (before ?? "Pending") : outcome;
   // The pod was refused before it started, so there are no container statuses.
-  if (phase === "Failed" && observed.sandboxes.length === 0 && !input.previous.containerStatuses?.length) return refusedStatus(pod, input);
+  if (phase === "Failed" && observed.sandboxes.length === 0 && !input.previous.containerStatuses?.length) return rejectedStatus(pod, input);
   const sandbox = observed.sandboxes.find((s) => s.ready);
   const ips = podIPs(pod, observed, input);
   const why = failure ?? (input.previous.reason ? { reason: input.previous.reason, message: input.previous.message ?? "" } : undefined);
@@ -81,7 +80,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     startTime: input.previous.startTime ?? rfc3339(input.now_ms),
     ...(initContainers(pod).length ? { initContainerStatuses: init } : {}),
     containerStatuses: byName(main),
-    ...wholePod(pod, input),
+    ...podLevelResources(pod, input),
     ...(ephemeralContainers(pod).length
       ? {
           ephemeralContainerStatuses: byName(
@@ -91,14 +90,14 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       : {}),
     qosClass: podQosClass(pod.spec),
   };
-  return input.terminal && !running ? asEnded(pod, status, input.beforeEnd ?? input.previous) : status;
+  return input.terminal && !running ? terminalStatus(pod, status, input.beforeEnd ?? input.previous) : status;
 }
 
 /**
  * Returns the resources that the pod as a whole was given, and those that it really has (KEP-5419). Without values for the whole pod,
  * these are the sums of its containers.
  */
-function wholePod({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
+function podLevelResources({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
   if (spec.resources) return { allocatedResources: spec.resources.requests, resources: resize?.appliedTo?.() ?? spec.resources };
   const requests = podRequests(spec);
   // If one container has no limit, the pod's cgroup has none. Upstream then goes on showing the sum from the pod's start, even after a resize.
@@ -114,7 +113,7 @@ function wholePod({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodSta
 }
 
 /** Returns the condition AllContainersRestarting. Only pods with a rule for this have it. */
-function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): Verdict[] {
+function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): ConditionResult[] {
   if (!spec || !featuresToRun(spec).includes(RESTART_ALL_CONTAINERS)) return [];
   const about = { type: RESTARTING, generation: undefined };
   if (isTerminalPhase(phase)) return [{ ...about, status: false, reason: `Pod${phase === "Failed" ? "Failed" : "Completed"}` }];
@@ -122,7 +121,7 @@ function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): 
   return [{ ...about, status: true, reason: "RestartAllContainersStarted", message: "container exited with restart policy rule" }];
 }
 
-function extraConditions({ resize = {}, failure }: StatusInput): Verdict[] {
+function extraConditions({ resize = {}, failure }: StatusInput): ConditionResult[] {
   const { pending, progress } = resize;
   const error = progress?.error ? { reason: "Error", message: progress.error } : {};
   return [
@@ -134,7 +133,7 @@ function extraConditions({ resize = {}, failure }: StatusInput): Verdict[] {
   ];
 }
 
-function refusedStatus(pod: Pod, { previous, failure, now_ms }: StatusInput): PodStatus {
+function rejectedStatus(pod: Pod, { previous, failure, now_ms }: StatusInput): PodStatus {
   return {
     ...observedGeneration(pod),
     phase: "Failed",

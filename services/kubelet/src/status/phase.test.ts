@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ContainerStatus, Pod } from "@flotilla/api";
+import type { ContainerStatus } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { podPhase } from "./phase.ts";
 
 /**

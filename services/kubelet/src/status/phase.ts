@@ -1,5 +1,5 @@
-import type { ContainerStatus, Pod, PodStatus } from "@flotilla/api";
-import { initContainers, isSidecar, isTerminalPhase, mainContainers } from "../pods/pod.ts";
+import type { ContainerStatus, PodStatus } from "@flotilla/api";
+import { initContainers, isSidecar, isTerminalPhase, mainContainers, type Pod } from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
 
 export type PodPhase = "Pending" | "Running" | "Succeeded" | "Failed";

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, type Pod } from "@flotilla/api";
+import { apiError } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { FakeClock } from "@flotilla/testing";
-import { StatusWriter } from "./writer.ts";
+import type { Pod } from "../pods/pod.ts";
+import { StatusManager } from "./writer.ts";
 
 const POD: Pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db-0", namespace: "default", uid: "old" }, spec: { containers: [] } };
 
@@ -19,7 +20,7 @@ async function attempts(error: Error): Promise<number> {
   };
   // The writer only patches.
   const client = { patch } as unknown as ApiClient;
-  const writer = new StatusWriter({ random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => POD }, end.signal);
+  const writer = new StatusManager({ random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => POD }, end.signal);
   writer.set(POD, { phase: "Running" });
   for (let second = 0; second < 60; second++) {
     await new Promise(setImmediate);
@@ -57,7 +58,7 @@ test("a status that another client changes during a write is written again", asy
     return versioned(written.length === 1 ? "11" : "13", "True");
   };
   const client = { patch } as unknown as ApiClient;
-  const writer = new StatusWriter(
+  const writer = new StatusManager(
     { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => versioned("10", "False") },
     end.signal,
   );
@@ -82,7 +83,7 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
     return write(body.status!.conditions![0]!.status);
   };
   const client = { patch } as unknown as ApiClient;
-  const writer = new StatusWriter(
+  const writer = new StatusManager(
     { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => shown },
     new AbortController().signal,
   );
@@ -110,7 +111,7 @@ test("a write removes own conditions and addresses that are gone, and leaves the
   };
   const client = { patch } as unknown as ApiClient;
   const apiPod = (): Pod => ({ ...POD, status: shown });
-  const writer = new StatusWriter(
+  const writer = new StatusManager(
     { random: seededRandom(1), clock: new FakeClock(), log: silentLogger, client, apiPod },
     new AbortController().signal,
   );

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { isApiError, isNotFound, type Pod, type PodStatus, Pods } from "@flotilla/api";
+import { isApiError, isNotFound, type PodStatus, Pods } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, readJson, sleep, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { isStaticPod, isTerminalPhase, podKey } from "../pods/pod.ts";
+import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, OWN_CONDITIONS } from "./conditions.ts";
 
 /** All pods of a node fail together if no API server answers, and must not keep it busy with attempts when it comes back. */
@@ -13,7 +13,7 @@ const RETRY = { initial_ms: 300, max_ms: 5_000, jitter: 0.5 };
  */
 const CORRECTION_MS = 10_000;
 
-export interface StatusWriterPorts {
+export interface StatusManagerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -44,19 +44,19 @@ interface Entry {
  * Keeps the statuses of this node's pods and writes them to the API. Different pods are written at the same time, but each pod
  * has only one write at a time, which contains its newest status.
  */
-export class StatusWriter {
-  private readonly ports: StatusWriterPorts;
+export class StatusManager {
+  private readonly ports: StatusManagerDeps;
   private readonly entries = new Map<string, Entry>();
   private readonly shutdown: AbortSignal;
 
-  constructor(ports: StatusWriterPorts, shutdown: AbortSignal) {
+  constructor(ports: StatusManagerDeps, shutdown: AbortSignal) {
     this.ports = ports;
     this.shutdown = shutdown;
   }
 
   /** Returns a pod's newest status. It contains the conditions that other clients have set, since readiness gates refer to them. */
   current(pod: Pod): PodStatus {
-    const known = this.entries.get(pod.metadata.uid!)?.status;
+    const known = this.entries.get(pod.metadata.uid)?.status;
     const shown = this.ports.apiPod(pod)?.status;
     if (known) return shown ? withForeign(known, shown) : known;
     // A static pod may have the same uid as an earlier one, if its manifest was changed and then changed back. The mirror pod may
@@ -66,15 +66,15 @@ export class StatusWriter {
   }
 
   set(pod: Pod, status: PodStatus): void {
-    const entry = this.entries.get(pod.metadata.uid!);
+    const entry = this.entries.get(pod.metadata.uid);
     if (entry) {
       entry.pod = pod;
       if (isDeepStrictEqual(entry.status, status)) return;
       entry.status = status;
     } else {
-      this.entries.set(pod.metadata.uid!, { pod, status, corrected_ms: Number.NEGATIVE_INFINITY });
+      this.entries.set(pod.metadata.uid, { pod, status, corrected_ms: Number.NEGATIVE_INFINITY });
     }
-    this.kick(pod.metadata.uid!);
+    this.kick(pod.metadata.uid);
   }
 
   /** Writes all statuses that the API doesn't have yet. It is called when the API or a mirror pod becomes available. */
@@ -144,7 +144,7 @@ export class StatusWriter {
 
   private async write(entry: Entry): Promise<void> {
     const retries = new Backoff(RETRY, this.ports.random);
-    while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid!) === entry) {
+    while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
       const target = this.ports.apiPod(entry.pod);
       if (!target) return; // the mirror pod doesn't exist yet; `resync` is called when it does
       const status = entry.status;
@@ -175,14 +175,14 @@ export class StatusWriter {
     );
     const conditions = ownConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
     const lists = {
-      conditions: [...conditions, ...gone("type", ownConditions(base, status), conditions)],
-      ...(status.podIPs ? { podIPs: [...status.podIPs, ...gone("ip", base.podIPs, status.podIPs)] } : {}),
-      ...(status.hostIPs ? { hostIPs: [...status.hostIPs, ...gone("ip", base.hostIPs, status.hostIPs)] } : {}),
+      conditions: [...conditions, ...deleteDirectives("type", ownConditions(base, status), conditions)],
+      ...(status.podIPs ? { podIPs: [...status.podIPs, ...deleteDirectives("ip", base.podIPs, status.podIPs)] } : {}),
+      ...(status.hostIPs ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] } : {}),
     };
     const body = { metadata: { uid: target.metadata.uid }, status: { ...removed, ...status, ...lists } };
     const options = { namespace: target.metadata.namespace, subresource: "status" };
     // This kind of patch merges the lists above, so conditions that another client sets at the same time aren't lost.
-    return this.ports.client!.patch(Pods, target.metadata.name!, { type: "strategic", body }, options);
+    return this.ports.client!.patch(Pods, target.metadata.name, { type: "strategic", body }, options);
   }
 }
 
@@ -213,8 +213,11 @@ function withForeign(status: PodStatus, shown: PodStatus): PodStatus {
 }
 
 /** Returns the parts of a patch that remove the items of a list that aren't there any more. `key` is the field by which items are merged. */
-const gone = <K extends string>(key: K, before: readonly { [key in K]?: string }[] = [], now: readonly { [key in K]?: string }[]) =>
-  before.filter((old) => !now.some((item) => item[key] === old[key])).map((old) => ({ [key]: old[key], $patch: "delete" }));
+const deleteDirectives = <K extends string>(
+  key: K,
+  before: readonly { [key in K]?: string }[] = [],
+  now: readonly { [key in K]?: string }[],
+) => before.filter((old) => !now.some((item) => item[key] === old[key])).map((old) => ({ [key]: old[key], $patch: "delete" }));
 
 /**
  * Returns the parts of a status that matter to other clients, as a text that can be compared. The API server may change the

@@ -12,21 +12,21 @@ import { RegistrationService } from "@flotilla/rpc/plugin-registration";
  */
 export async function startClaimDriver(root: string, name: string, fails: (call: string) => string = () => "", instance = "") {
   const calls: string[] = [];
-  const answer = (call: string, claims: Claim[], devices: Device[]) => {
+  const handler = (call: string, claims: Claim[], devices: Device[]) => {
     const error = fails(call);
     if (!error) calls.push(...claims.map((claim) => `${call} ${claim.name}`));
     return { claims: Object.fromEntries(claims.map(({ uid }) => [uid, { devices, error }])) };
   };
   const device = { requestNames: ["one"], poolName: "n1", deviceName: "gpu-0", cdiDeviceIds: [`${name}/gpu=gpu-0`] };
   const driver = {
-    nodePrepareResources: ({ claims }: { claims: Claim[] }) => answer("prepare", claims, [device]),
-    nodeUnprepareResources: ({ claims }: { claims: Claim[] }) => answer("unprepare", claims, []),
+    nodePrepareResources: ({ claims }: { claims: Claim[] }) => handler("prepare", claims, [device]),
+    nodeUnprepareResources: ({ claims }: { claims: Claim[] }) => handler("unprepare", claims, []),
   };
   const watchers = new Set<Replies<any>>();
   const health = { nodeWatchResources: (_request: object, replies: Replies<any>) => void watchers.add(replies) };
-  const folder = join(root, "plugins_registry");
-  mkdirSync(folder, { recursive: true });
-  const socket = join(folder, `${name}${instance}-reg.sock`);
+  const dir = join(root, "plugins_registry");
+  mkdirSync(dir, { recursive: true });
+  const socket = join(dir, `${name}${instance}-reg.sock`);
   let registered = false;
   const registration = {
     getInfo: () => ({

@@ -11,7 +11,7 @@ export interface DriverOptions {
   /** Whether the driver also expands volumes on the node. */
   expands?: boolean;
   /** Where the driver sees the kubelet's folder, if that isn't its real path. */
-  kubeletFolder?: string;
+  kubeletDirectory?: string;
   /** Called before each call. It can throw to refuse the call, with a gRPC code if necessary. */
   before?(call: string): void;
 }
@@ -21,7 +21,7 @@ export async function startCsiDriver(root: string, name: string, options: Driver
   const calls: string[] = [];
   const requests: any[] = [];
   const statuses: { pluginRegistered: boolean; error: string }[] = [];
-  const answer =
+  const handler =
     (call: string, reply: (request: any) => object = () => ({})) =>
     (request: any): any => {
       try {
@@ -35,15 +35,15 @@ export async function startCsiDriver(root: string, name: string, options: Driver
         throw new RpcError(code, message);
       }
     };
-  const real = (path: string) => (options.kubeletFolder ? path.replace(options.kubeletFolder, root) : path);
-  const node = nodeCalls(name, options, answer, real);
-  const folder = join(root, "plugins_registry");
-  mkdirSync(folder, { recursive: true });
-  const socket = join(folder, `${name}-reg.sock`);
-  const endpoint = options.kubeletFolder ? socket.replace(root, options.kubeletFolder) : socket;
+  const real = (path: string) => (options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path);
+  const node = nodeCalls(name, options, handler, real);
+  const dir = join(root, "plugins_registry");
+  mkdirSync(dir, { recursive: true });
+  const socket = join(dir, `${name}-reg.sock`);
+  const endpoint = options.kubeletDirectory ? socket.replace(root, options.kubeletDirectory) : socket;
   const registration = {
-    getInfo: answer("register", () => ({ type: "CSIPlugin", name, endpoint, supportedVersions: options.versions ?? ["1.0.0"] })),
-    notifyRegistrationStatus: answer("status", (status) => {
+    getInfo: handler("register", () => ({ type: "CSIPlugin", name, endpoint, supportedVersions: options.versions ?? ["1.0.0"] })),
+    notifyRegistrationStatus: handler("status", (status) => {
       statuses.push(status);
       return {};
     }),
@@ -63,26 +63,26 @@ export async function startCsiDriver(root: string, name: string, options: Driver
   };
 }
 
-type Answer = (call: string, reply?: (request: any) => object) => (request: any) => any;
+type HandlerFactory = (call: string, reply?: (request: any) => object) => (request: any) => any;
 
-function nodeCalls(name: string, options: DriverOptions, answer: Answer, real: (path: string) => string) {
+function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory, real: (path: string) => string) {
   const capability = (type: number) => ({ type: { $case: "rpc", value: { type } } });
   return {
-    nodeGetInfo: answer("info", () => ({
+    nodeGetInfo: handler("info", () => ({
       nodeId: `node-of-${name}`,
       maxVolumesPerNode: options.maxVolumes ?? 0,
       accessibleTopology: options.topology && { segments: options.topology },
     })),
-    nodeGetCapabilities: answer("capabilities", () => ({ capabilities: [capability(1), ...(options.expands ? [capability(3)] : [])] })),
-    nodeStageVolume: answer("stage"),
-    nodeUnstageVolume: answer("unstage"),
-    nodePublishVolume: answer("publish", ({ targetPath, volumeId }) => {
+    nodeGetCapabilities: handler("capabilities", () => ({ capabilities: [capability(1), ...(options.expands ? [capability(3)] : [])] })),
+    nodeStageVolume: handler("stage"),
+    nodeUnstageVolume: handler("unstage"),
+    nodePublishVolume: handler("publish", ({ targetPath, volumeId }) => {
       mkdirSync(real(targetPath), { recursive: true });
       writeFileSync(join(real(targetPath), "name"), volumeId);
       return {};
     }),
-    nodeExpandVolume: answer("expand", ({ capacityRange }) => ({ capacityBytes: capacityRange.requiredBytes })),
-    nodeUnpublishVolume: answer("unpublish", ({ targetPath }) => {
+    nodeExpandVolume: handler("expand", ({ capacityRange }) => ({ capacityBytes: capacityRange.requiredBytes })),
+    nodeUnpublishVolume: handler("unpublish", ({ targetPath }) => {
       rmSync(real(targetPath), { recursive: true, force: true });
       return {};
     }),

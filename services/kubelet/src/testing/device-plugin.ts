@@ -4,7 +4,7 @@ import { DevicePluginService, RegistrationService } from "@flotilla/rpc/device-p
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
 /** Starts a minimal device plug-in. Each device adds a variable, a mount, a device file and an annotation to its container. */
-export async function startDevicePlugin(folder: string, resourceName: string, devices: Record<string, string>) {
+export async function startDevicePlugin(dir: string, resourceName: string, devices: Record<string, string>) {
   const calls: string[] = [];
   const watchers = new Set<Replies<any>>();
   const list = () => ({ devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })) });
@@ -38,13 +38,13 @@ export async function startDevicePlugin(folder: string, resourceName: string, de
   };
   const endpoint = `${resourceName.replace("/", "-")}.sock`;
   const server: RunningServer = await startServer({
-    address: `unix://${join(folder, endpoint)}`,
+    address: `unix://${join(dir, endpoint)}`,
     services: [bind(DevicePluginService, handlers)],
   });
   return {
     calls,
     register(version = "v1beta1"): Promise<void> {
-      const kubelet = new Channel(`unix://${join(folder, "kubelet.sock")}`, { clock: realClock });
+      const kubelet = new Channel(`unix://${join(dir, "kubelet.sock")}`, { clock: realClock });
       const options = { preStartRequired: true, getPreferredAllocationAvailable: true };
       const registered = kubelet.call(RegistrationService.register, { version, endpoint, resourceName, options });
       return registered.then(() => {}).finally(() => kubelet.close());

@@ -66,7 +66,7 @@ export class FakeRuntime implements Runtime {
     });
 
   async runPodSandbox(config: cri.PodSandboxConfig, handler: string): Promise<string> {
-    this.calls.push(`run ${config.metadata!.name}`);
+    this.calls.push(`run ${config.metadata?.name}`);
     if (this.failSandbox) throw new RpcError(Code.UNKNOWN, this.failSandbox);
     const id = `s${++this.serial}`;
     const hostNetwork = config.linux?.securityContext?.namespaceOptions?.network === cri.NamespaceMode.NODE;
@@ -235,7 +235,7 @@ export class FakeRuntime implements Runtime {
     const c = this.containers.get(id);
     return c && this.statsOf(c, this.layers.get(c.config.metadata!.name) ?? 0);
   };
-  imageFolder = async () => undefined;
+  imageDirectory = async () => undefined;
 
   private statsOf(c: FakeContainer, layer: number): cri.ContainerStats {
     return cri.ContainerStats.create({

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Event, Events, type Node, Nodes, type Pod, type PodSpec, Pods, podQosClass } from "@flotilla/api";
+import { type Event, Events, type Node, Nodes, type PodSpec, Pods, podQosClass } from "@flotilla/api";
 import { type Logger, seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
@@ -9,6 +9,7 @@ import { systemClock, ZPages } from "@flotilla/process";
 import { createKubelet } from "../assemble.ts";
 import type { KubeletConfig } from "../config.ts";
 import type { Exec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { FakeRuntime } from "./fake-runtime.ts";
 
 export const NODE = "n1";
@@ -90,10 +91,10 @@ function config(root: string): KubeletConfig {
     nodeStatusFrequency_ms: 1_000,
     leaseDuration_s: 40,
     syncFrequency_ms: 60_000,
-    starts: { folder: "", count: 4, limit_ms: 120_000 },
+    starts: { dir: "", count: 4, limit_ms: 120_000 },
     fileCheckFrequency_ms: 20_000,
     maxContainerRestartPeriod_ms: 300_000,
-    answersLogQueries: false,
+    enableSystemLogQuery: false,
     imageVerification: { policy: "NeverVerifyPreloadedImages", allowlist: [] },
     imageCollection: { high_percent: 100, low_percent: 80, minAge_ms: 0, maxAge_ms: 0 },
     logRotation: { max_bytes: 10 * 1024 * 1024, maxFiles: 5, period_ms: 10_000 },

@@ -1,5 +1,5 @@
-import { CLAIM_FINALIZER, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "@flotilla/api";
-import type { Volume } from "../pods/pod.ts";
+import { CLAIM_FINALIZER, type PersistentVolume, type PersistentVolumeClaim } from "@flotilla/api";
+import type { Pod, Volume } from "../pods/pod.ts";
 
 /** Reads claims and the volumes that they are bound to. The calls resolve to undefined if the object doesn't exist. */
 export interface ClaimSource {
@@ -25,7 +25,7 @@ export interface ResolvedVolume {
 export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSource): Promise<ResolvedVolume> {
   const { persistentVolumeClaim, ephemeral, name } = volume;
   if (!persistentVolumeClaim && !ephemeral) return { volume, readOnly: isReadOnly(volume), block: false };
-  const namespace = pod.metadata.namespace!;
+  const namespace = pod.metadata.namespace;
   const claimName = persistentVolumeClaim?.claimName ?? `${pod.metadata.name}-${name}`;
   const failed = (why: string) => new Error(`error processing PVC ${namespace}/${claimName}: ${why}`);
   const claim = await source.claim(namespace, claimName);
@@ -38,10 +38,11 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
   if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running") throw failed("PVC is being deleted");
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");
   const persistent = await source.volume(claim.spec?.volumeName ?? "");
-  if (persistent?.spec?.claimRef?.uid !== claim.metadata.uid) throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);
-  checkMode(pod, name, persistent!);
-  const block = persistent!.spec?.volumeMode === "Block";
-  const behind = { name, ...sourceOf(persistent!) } as Volume;
+  if (!persistent || persistent.spec?.claimRef?.uid !== claim.metadata.uid)
+    throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);
+  checkMode(pod, name, persistent);
+  const block = persistent.spec?.volumeMode === "Block";
+  const behind = { name, ...sourceOf(persistent) } as Volume;
   return { volume: behind, persistent, claim, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(behind) };
 }
 

@@ -1,8 +1,8 @@
-import type { ConfigMap, Pod, Secret } from "@flotilla/api";
+import type { ConfigMap, Secret } from "@flotilla/api";
 import { availableTo, fieldValue, type PodAddresses, resourceValue } from "../env/fields.ts";
 import type { ObjectSource } from "../env/resolve.ts";
 import { messageOf } from "../errors.ts";
-import { ephemeralContainers, initContainers, mainContainers, type Volume } from "../pods/pod.ts";
+import { ephemeralContainers, initContainers, mainContainers, type Pod, type Volume } from "../pods/pod.ts";
 import type { FileEntry } from "./atomic-writer.ts";
 import { safeRelative } from "./plan.ts";
 
@@ -20,7 +20,7 @@ type Projection = NonNullable<NonNullable<Volume["projected"]>["sources"]>[numbe
 /** Returns the current files of a configMap, secret, downwardAPI or projected volume. @throws Error that names what is missing */
 export async function volumeFiles(pod: Pod, volume: Volume, sources: FileSources): Promise<Map<string, FileEntry>> {
   const files = new Map<string, FileEntry>();
-  const namespace = pod.metadata.namespace!;
+  const namespace = pod.metadata.namespace;
   if (volume.configMap) {
     const { name = "", items, optional, defaultMode } = volume.configMap;
     await addConfigMap(files, namespace, name, items, optional, defaultMode, sources);
@@ -47,7 +47,7 @@ async function addProjection(
   mode: number | undefined,
   sources: FileSources,
 ): Promise<void> {
-  const namespace = pod.metadata.namespace!;
+  const namespace = pod.metadata.namespace;
   if (source.configMap) {
     const { name = "", items, optional } = source.configMap;
     await addConfigMap(files, namespace, name, items, optional, mode, sources);
@@ -135,7 +135,8 @@ function addDownward(files: Map<string, FileEntry>, pod: Pod, items: DownwardIte
     let value: string | undefined;
     if (item.fieldRef) value = fieldValue(pod, item.fieldRef.fieldPath, sources.addresses);
     else if (item.resourceFieldRef) {
-      const container = [...mainContainers(pod), ...initContainers(pod)].find((c) => c.name === item.resourceFieldRef!.containerName);
+      const { containerName } = item.resourceFieldRef;
+      const container = [...mainContainers(pod), ...initContainers(pod)].find((c) => c.name === containerName);
       if (container)
         value = resourceValue(
           container,

@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { canUseTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";

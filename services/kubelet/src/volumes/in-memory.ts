@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
-import type { Pod } from "@flotilla/api";
 import type { Exec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { hasFiles } from "./atomic-writer.ts";
 import { isMountPoint } from "./mount-table.ts";
 

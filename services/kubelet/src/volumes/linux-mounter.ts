@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Pod, PROVISIONED_BY, storageCapacity } from "@flotilla/api";
+import { PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import type { VolumeExpansion } from "../csi/expansion.ts";
@@ -9,6 +9,7 @@ import { useOf } from "../csi/requests.ts";
 import type { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
@@ -162,8 +163,8 @@ export class LinuxMounter implements VolumeMounter {
 
   /** This is called every two seconds, so it reads synchronously, which wakes up no thread of Node's pool. */
   pods(): string[] {
-    const folder = join(this.root, "pods");
-    return unlessErrorCode(["ENOENT"], () => readdirSync(folder)) ?? [];
+    const dir = join(this.root, "pods");
+    return unlessErrorCode(["ENOENT"], () => readdirSync(dir)) ?? [];
   }
 }
 

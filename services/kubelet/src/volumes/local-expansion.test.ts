@@ -3,11 +3,11 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { VolumeExpansion } from "../csi/expansion.ts";
 import type { Exec } from "../exec.ts";
+import type { Pod } from "../pods/pod.ts";
 import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 

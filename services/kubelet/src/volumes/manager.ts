@@ -1,8 +1,7 @@
-import type { Pod } from "@flotilla/api";
 import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { CsiSource } from "../csi/volumes.ts";
-import { messageOf, PodRejection, SyncError } from "../errors.ts";
-import type { Volume } from "../pods/pod.ts";
+import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
+import type { Pod, Volume } from "../pods/pod.ts";
 import { type ClaimSource, groupOf, type ResolvedVolume, resolveVolume } from "./claims.ts";
 import type { FileSources } from "./files.ts";
 import { usedVolumes } from "./plan.ts";
@@ -68,17 +67,17 @@ export class VolumeManager {
 
   /** Mounts the volumes that a pod uses and returns them by name. @throws SyncError (FailedMount or FailedMapVolume), PodRejection */
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
-    await this.mounter.addPod(pod.metadata.uid!);
+    await this.mounter.addPod(pod.metadata.uid);
     const volumes = usedVolumes(pod);
     const resolved = await this.resolve(pod, volumes, sources);
-    const isMounted = ({ volume }: ResolvedVolume) => this.mounted.get(pod.metadata.uid!)?.has(volume.name) ?? false;
+    const isMounted = ({ volume }: ResolvedVolume) => this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
     const paths = await Promise.all(
       resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
     );
     // Block devices are left out, because a device file doesn't show how full the device is.
     const claims = resolved.flatMap(({ persistent, block }, i) => (block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }]));
     this.claimed.set(
-      pod.metadata.uid!,
+      pod.metadata.uid,
       claims.filter((claim): claim is MountedClaim => claim.name !== undefined),
     );
     const mounted = new Map<string, MountedVolume>(
@@ -88,7 +87,7 @@ export class VolumeManager {
         return [volume.name, { path: paths[i]!, readOnly, ...(block ? { block } : {}), ...(group === undefined ? {} : { group }) }];
       }),
     );
-    this.mounted.set(pod.metadata.uid!, mounted);
+    this.mounted.set(pod.metadata.uid, mounted);
     return mounted;
   }
 
@@ -97,12 +96,12 @@ export class VolumeManager {
    * the pod's containers can still be restarted. @throws SyncError or PodRejection if the pod doesn't have the volume yet
    */
   private failed(pod: Pod, { volume, persistent, block }: ResolvedVolume, error: unknown): string {
-    if (error instanceof PodRejection) throw error;
+    if (error instanceof PodRejectionError) throw error;
     const [reason, step] = block
       ? (["FailedMapVolume", "MapVolume.SetUpDevice"] as const)
       : (["FailedMount", "MountVolume.SetUp"] as const);
     const message = `${step} failed for volume "${persistent?.metadata.name ?? volume.name}" : ${messageOf(error)}`;
-    const before = this.mounted.get(pod.metadata.uid!)?.get(volume.name);
+    const before = this.mounted.get(pod.metadata.uid)?.get(volume.name);
     if (!before) throw new SyncError(reason, message);
     this.warn(pod, reason, message);
     return before.path;

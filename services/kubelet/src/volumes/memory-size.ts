@@ -1,4 +1,5 @@
-import { type Container, type Pod, podLimits } from "@flotilla/api";
+import { type Container, podLimits } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { bytes } from "../pods/quantity.ts";
 
 /**

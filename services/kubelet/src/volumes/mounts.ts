@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { type Random, randomInt } from "@flotilla/base";
 import * as cri from "@flotilla/rpc/cri";
 import { expand } from "../env/expand.ts";
 import { StartError } from "../errors.ts";
 import type { HostFiles, VolumeMount } from "../files/host-files.ts";
-import { absoluteMountPath } from "../pods/pod.ts";
+import { absoluteMountPath, type Pod } from "../pods/pod.ts";
 import type { MountedVolume } from "./manager.ts";
 import { podDirectory } from "./plan.ts";
 
@@ -61,7 +61,7 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     });
   }
   if (!mounts.some((m) => m.containerPath === "/etc/hosts")) {
-    const path = join(podDirectory(input.root, pod.metadata.uid!), "etc-hosts");
+    const path = join(podDirectory(input.root, pod.metadata.uid), "etc-hosts");
     await input.files.write(path, input.hostsFile, 0o644);
     mounts.push(plainMount("/etc/hosts", path));
   }
@@ -118,7 +118,7 @@ export async function terminationLog(
   random: Random,
 ): Promise<cri.Mount> {
   const name = Array.from({ length: 8 }, () => randomInt(random, 16).toString(16)).join("");
-  const path = join(podDirectory(root, pod.metadata.uid!), "containers", container.name, name);
+  const path = join(podDirectory(root, pod.metadata.uid), "containers", container.name, name);
   await files.write(path, "", 0o666); // the container may run as any user
   return plainMount(container.terminationMessagePath ?? "/dev/termination-log", path);
 }

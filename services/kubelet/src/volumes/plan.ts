@@ -1,6 +1,5 @@
 import { join, normalize, resolve } from "node:path";
-import type { Pod } from "@flotilla/api";
-import { allContainers, type Volume } from "../pods/pod.ts";
+import { allContainers, type Pod, type Volume } from "../pods/pod.ts";
 
 /** How a volume of a pod is created. `path` is where it is on this machine. */
 export type VolumePlan =
@@ -33,16 +32,16 @@ export function usedVolumes(pod: Pod): Volume[] {
  */
 export function nestedMountPaths(pod: Pod, volume: string): string[] {
   return allContainers(pod).flatMap(({ volumeMounts = [] }) => {
-    const whole = volumeMounts.filter(({ subPath, subPathExpr }) => !subPath && !subPathExpr);
-    const paths = whole.map(({ mountPath }) => resolve("/", mountPath));
-    const own = paths.filter((_, i) => whole[i]!.name === volume);
+    const withoutSubPath = volumeMounts.filter(({ subPath, subPathExpr }) => !subPath && !subPathExpr);
+    const paths = withoutSubPath.map(({ mountPath }) => resolve("/", mountPath));
+    const own = paths.filter((_, i) => withoutSubPath[i]!.name === volume);
     return own.flatMap((outer) => paths.filter((path) => path.startsWith(`${outer}/`)).map((path) => path.slice(outer.length + 1)));
   });
 }
 
 /** Returns the plan for a volume. Only volumes from a PersistentVolume can have the field `local`. */
 export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { path: string; fsType?: string } }): VolumePlan {
-  const at = (plugin: string) => join(podDirectory(root, pod.metadata.uid!), "volumes", `kubernetes.io~${plugin}`, volume.name);
+  const at = (plugin: string) => join(podDirectory(root, pod.metadata.uid), "volumes", `kubernetes.io~${plugin}`, volume.name);
   if (volume.emptyDir) {
     const { medium, sizeLimit } = volume.emptyDir;
     return { kind: "emptyDir", path: at("empty-dir"), memory: medium === "Memory", sizeLimit };

@@ -6,12 +6,12 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { mountsIn } from "@flotilla/process/mount-table.ts";
 import { FakeClock } from "@flotilla/testing";
 import { type Exec, systemExec } from "../exec.ts";
 import { linuxFiles } from "../host/linux-files.ts";
+import type { Pod } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import { LinuxMounter } from "./linux-mounter.ts";
 import { mountLocal } from "./local.ts";

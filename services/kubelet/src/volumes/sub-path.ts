@@ -49,9 +49,9 @@ export async function prepareSubPath(container: Container, mount: VolumeMount, v
 export async function openSubPath(container: Container, mount: VolumeMount, volume: string, path: string): Promise<FileHandle> {
   try {
     const base = await realpath(volume);
-    if (path === base) return await openFolder(base, base);
-    const folder = await openFolder(base, dirname(path));
-    const target = await open(below(folder, basename(path)), O_PATH | O_NOFOLLOW).finally(() => folder.close());
+    if (path === base) return await openDirectory(base, base);
+    const dir = await openDirectory(base, dirname(path));
+    const target = await open(below(dir, basename(path)), O_PATH | O_NOFOLLOW).finally(() => dir.close());
     if (!(await target.stat()).isSymbolicLink()) return target;
     await target.close();
   } catch (error) {
@@ -62,9 +62,9 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
 
 /** Returns where `name` in a folder of the volume leads to. If it is missing, it becomes a folder with the volume's permissions. */
 async function step(base: string, path: string, name: string, mode: number): Promise<string> {
-  const folder = await openFolder(base, path);
+  const dir = await openDirectory(base, path);
   try {
-    const next = below(folder, name);
+    const next = below(dir, name);
     if (!(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
       const made = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
@@ -72,20 +72,20 @@ async function step(base: string, path: string, name: string, mode: number): Pro
     }
     return await realpath(next);
   } finally {
-    await folder.close();
+    await dir.close();
   }
 }
 
 /** Opens a folder of the volume. @throws Error if a part of its path is a link now */
-async function openFolder(base: string, path: string): Promise<FileHandle> {
+async function openDirectory(base: string, path: string): Promise<FileHandle> {
   const flags = O_PATH | O_DIRECTORY | O_NOFOLLOW;
-  let folder = await open(base, flags);
+  let dir = await open(base, flags);
   for (const part of relative(base, path).split("/").filter(Boolean)) {
-    const parent = folder;
-    folder = await open(below(parent, part), flags).finally(() => parent.close());
+    const parent = dir;
+    dir = await open(below(parent, part), flags).finally(() => parent.close());
   }
-  return folder;
+  return dir;
 }
 
 /** A path that begins at an open folder, wherever that folder is by now. */
-const below = (folder: FileHandle, name: string): string => `/proc/self/fd/${folder.fd}/${name}`;
+const below = (dir: FileHandle, name: string): string => `/proc/self/fd/${dir.fd}/${name}`;

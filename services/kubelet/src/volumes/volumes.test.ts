@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import { volumeFiles } from "./files.ts";
 import { memoryDir_bytes } from "./memory-size.ts";

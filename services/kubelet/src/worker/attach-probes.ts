@@ -1,24 +1,24 @@
-import type { Pod, PodStatus } from "@flotilla/api";
+import type { PodStatus } from "@flotilla/api";
 import type { ObservedPod } from "../cri/observed.ts";
-import { allContainers, allStatuses, usesHostNetwork } from "../pods/pod.ts";
+import { allContainers, allStatuses, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import type { ProbeManager } from "../probes/manager.ts";
 
-export interface ProbingKit {
+export interface AttachProbesDeps {
   readonly node: { hostIPs(): readonly string[] };
   readonly probes: Pick<ProbeManager, "add" | "retain">;
 }
 
 /** Starts and ends probes, so that exactly the containers that run now have them. */
-export function attachProbes(kit: ProbingKit, pod: Pod, observed: ObservedPod, previous: PodStatus): void {
+export function attachProbes(kit: AttachProbesDeps, pod: Pod, observed: ObservedPod, previous: PodStatus): void {
   const running = observed.containers.filter((c) => c.state === "running");
-  kit.probes.retain(pod.metadata.uid!, new Set(running.map((c) => c.id)));
+  kit.probes.retain(pod.metadata.uid, new Set(running.map((c) => c.id)));
   const podIP = usesHostNetwork(pod) ? (kit.node.hostIPs()[0] ?? "127.0.0.1") : observed.sandboxes.find((s) => s.ready)?.ips[0];
   if (!podIP) return;
-  const told = allStatuses(previous);
+  const reported = allStatuses(previous);
   for (const observedContainer of running) {
     const container = allContainers(pod).find((c) => c.name === observedContainer.name);
     if (!container) continue;
-    const before = told.find((s) => s.containerID?.endsWith(`://${observedContainer.id}`));
+    const before = reported.find((s) => s.containerID?.endsWith(`://${observedContainer.id}`));
     kit.probes.add(pod, container, observedContainer.id, podIP, observedContainer.startedAt_ms, before);
   }
 }

@@ -1,11 +1,11 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { type Clock, formatDuration } from "@flotilla/base";
 import type { KeyedBackoff } from "../actions/backoff.ts";
 import { containerHash } from "../cri/labels.ts";
 import { latest, type ObservedPod } from "../cri/observed.ts";
 import { StartError } from "../errors.ts";
 import type { EmitEvent } from "../images/manager.ts";
-import { describePod } from "../pods/pod.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
 
 /** A container with another image or other resources gets a new key. So it doesn't wait, since the change may be what it needs to run. */
 export function backoffKey(pod: Pod, container: Container): string {

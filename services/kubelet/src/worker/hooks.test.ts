@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
-import type { Pod, Stored } from "@flotilla/api";
+import type { Stored } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
+import type { Pod } from "../pods/pod.ts";
 import { httpGet } from "../probes/network.ts";
 import { type Hook, runHook } from "./hooks.ts";
 

@@ -1,10 +1,10 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { joinHostPort, sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
-import { describePod } from "../pods/pod.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
 import { NOT_HTTPS, type ProbeTarget } from "../probes/handler.ts";
 import { type HttpTarget, httpTarget, unknownPortMessage } from "../probes/targets.ts";
-import type { Kit } from "./kit.ts";
+import type { WorkerDeps } from "./kit.ts";
 
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
@@ -16,7 +16,7 @@ type Limit = number | AbortSignal;
 
 /** Runs a lifecycle hook and waits for its end. @throws Error with upstream's message if it fails */
 export async function runHook(
-  kit: Pick<Kit, "clock" | "events" | "host" | "runtime">,
+  kit: Pick<WorkerDeps, "clock" | "events" | "host" | "runtime">,
   hook: Hook,
   { pod, container, containerId, podIP }: ProbeTarget & { pod: Pod },
   limit: Limit,
@@ -42,7 +42,7 @@ export async function runHook(
 }
 
 /** Runs a command in a container. Returns why it has failed and what it has written, or undefined if it has succeeded. */
-async function execute(kit: Pick<Kit, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
+async function execute(kit: Pick<WorkerDeps, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
   const textOf = (...outputs: Uint8Array[]) => Buffer.concat(outputs).toString("utf8", 0, OUTPUT_BYTES_MAX);
   try {
     const { exitCode, stdout, stderr } = await kit.runtime.execSync(id, command, timeout_s);
@@ -54,7 +54,7 @@ async function execute(kit: Pick<Kit, "runtime">, id: string, command: string[],
 }
 
 /** Old kubelets ignored the scheme of hooks, so manifests may name HTTPS for a server that only has HTTP. It is asked again then. */
-async function request(kit: Pick<Kit, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
+async function request(kit: Pick<WorkerDeps, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
     await kit.host.reach.httpGet(target, limit);
   } catch (error) {

@@ -1,15 +1,16 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { ImageSpec } from "@flotilla/rpc/cri";
 import type { ImageRequest } from "../images/manager.ts";
+import type { Pod } from "../pods/pod.ts";
 import type { MountedVolume } from "../volumes/manager.ts";
-import type { Kit } from "./kit.ts";
+import type { WorkerDeps } from "./kit.ts";
 
 /**
  * Pulls the images that a container mounts as volumes, according to the pull policies of the volumes. Returns all volumes.
  * @throws StartError
  */
 export async function withImageVolumes(
-  kit: Pick<Kit, "images">,
+  kit: Pick<WorkerDeps, "images">,
   pod: Pod,
   container: Container,
   request: Omit<ImageRequest, "image" | "pullPolicy"> & { volumes: ReadonlyMap<string, MountedVolume> },

@@ -1,10 +1,10 @@
-import type { Container, Pod } from "@flotilla/api";
+import type { Container } from "@flotilla/api";
 import { raceTimeout } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound, messageOf } from "../errors.ts";
-import { allContainers, initContainers, isSidecar } from "../pods/pod.ts";
+import { allContainers, initContainers, isSidecar, type Pod } from "../pods/pod.ts";
 import { runHook } from "./hooks.ts";
-import type { Kit, StopKit } from "./kit.ts";
+import type { KillDeps, WorkerDeps } from "./kit.ts";
 
 /** The shortest time between SIGTERM and SIGKILL, even if the preStop hook has used up the grace period (as in upstream). */
 const GRACE_MIN_S = 2;
@@ -14,7 +14,7 @@ const GRACE_MIN_S = 2;
  * @param turn if given, SIGTERM waits for it, but no longer than the grace period
  */
 export async function killContainer(
-  kit: StopKit,
+  kit: KillDeps,
   pod: Pod,
   observed: ObservedContainer,
   grace_s: number,
@@ -35,8 +35,8 @@ export async function killContainer(
   }
 }
 
-async function preStop(kit: StopKit, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
-  const podIP = kit.podCache.peek(pod.metadata.uid!)?.sandboxes[0]?.ips[0] ?? kit.node.hostIPs()[0]!;
+async function preStop(kit: KillDeps, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
+  const podIP = kit.podCache.peek(pod.metadata.uid)?.sandboxes[0]?.ips[0] ?? kit.node.hostIPs()[0]!;
   const target = { pod, container, containerId: observed.id, podIP };
   const hook = runHook(kit, container.lifecycle!.preStop!, target, grace_s * 1000).catch((error) => {
     kit.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
@@ -49,7 +49,7 @@ async function preStop(kit: StopKit, pod: Pod, container: Container, observed: O
  * Stops everything of a pod: first all containers, then the sandboxes. All preStop hooks run at once, but a sidecar gets SIGTERM only
  * after the ordinary containers and the sidecars that have started after it have ended (KEP-753).
  */
-export async function killPod(kit: StopKit & Pick<Kit, "starts">, pod: Pod, observed: ObservedPod, grace_s: number): Promise<void> {
+export async function killPod(kit: KillDeps & Pick<WorkerDeps, "starts">, pod: Pod, observed: ObservedPod, grace_s: number): Promise<void> {
   const sidecars = initContainers(pod)
     .filter(isSidecar)
     .map((c) => c.name);

@@ -1,4 +1,4 @@
-import type { Container, Pod, RuntimeClass, Secret, Service } from "@flotilla/api";
+import type { Container, RuntimeClass, Secret, Service } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { DNSConfig } from "@flotilla/rpc/cri";
 import type { RestartDelays } from "../actions/restart-delays.ts";
@@ -9,16 +9,17 @@ import type { Devices } from "../devices/manager.ts";
 import type { ObjectSource } from "../env/resolve.ts";
 import type { HostFiles } from "../files/host-files.ts";
 import type { ImageManager } from "../images/manager.ts";
-import type { Reach } from "../probes/handler.ts";
+import type { Pod } from "../pods/pod.ts";
+import type { ProbeClient } from "../probes/handler.ts";
 import type { ProbeManager } from "../probes/manager.ts";
-import type { ClaimManager } from "../resource-claims/manager.ts";
+import type { DraManager } from "../resource-claims/manager.ts";
 import type { StartQueue } from "../starts/start-queue.ts";
 import type { ClaimSource } from "../volumes/claims.ts";
 import type { VolumeManager } from "../volumes/manager.ts";
-import type { WorkCounter } from "./work-counter.ts";
+import type { KubeletMetricsRecorder } from "./work-counter.ts";
 
 /** Facts about the node that its pods need. */
-export interface NodeFacts {
+export interface NodeInfo {
   name: string;
   /** The node's addresses, the most important one first. */
   hostIPs(): readonly string[];
@@ -38,7 +39,7 @@ export interface NodeFacts {
 }
 
 /** Reads API objects for pods. If the API server doesn't answer, older versions of the objects are used where possible. */
-export interface ApiFacts extends ObjectSource, ClaimSource, CsiSource {
+export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   services(pod: Pod): Promise<readonly Service[]>;
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
   pullSecrets(pod: Pod): Promise<Secret[]>;
@@ -58,24 +59,24 @@ export interface EventSink {
 }
 
 /** What it takes to stop a container. */
-export type StopKit = Pick<Kit, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
+export type KillDeps = Pick<WorkerDeps, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
 
 /** Everything that pod workers use. All of them share one set. */
-export interface Kit {
+export interface WorkerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  host: { files: HostFiles; reach: Reach };
+  host: { files: HostFiles; reach: ProbeClient };
   runtime: Runtime;
   podCache: PodCache;
   images: ImageManager;
   volumes: VolumeManager;
   devices: Devices;
   /** Prepares the devices of ResourceClaims. Undefined without an API server, or if the host can't run DRA plugins. */
-  claims: ClaimManager | undefined;
+  claims: DraManager | undefined;
   probes: ProbeManager;
-  node: NodeFacts;
-  api: ApiFacts;
+  node: NodeInfo;
+  api: ApiReader;
   status: StatusSink;
   events: EventSink;
   restarts: RestartDelays;
@@ -90,5 +91,5 @@ export interface Kit {
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
   syncPeriod_ms: number;
   /** Undefined if nobody reads metrics. */
-  work: WorkCounter | undefined;
+  work: KubeletMetricsRecorder | undefined;
 }

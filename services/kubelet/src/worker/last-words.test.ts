@@ -3,28 +3,28 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { Pod } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
 import { ANNOTATION } from "../cri/labels.ts";
 import type { ObservedContainer } from "../cri/observed.ts";
 import { linuxFiles } from "../host/linux-files.ts";
-import { lastWords } from "./last-words.ts";
+import type { Pod } from "../pods/pod.ts";
+import { terminationMessage } from "./last-words.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "last-words-"));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const dir = mkdtempSync(join(tmpdir(), "last-words-"));
+after(() => rmSync(dir, { recursive: true, force: true }));
 
 const TIME = "2026-01-01T00:00:00.000000000Z";
 const docker = (line: string) => `${JSON.stringify({ log: `${line}\n`, stream: "stdout", time: TIME })}\n`;
 const cri = (line: string) => `${TIME} stdout F ${line}\n`;
 
 async function words(file: string, log: string, exitCode = 1, policy = "FallbackToLogsOnError", others = 0): Promise<string> {
-  const [message, logPath] = [join(folder, "message"), join(folder, "log")];
+  const [message, logPath] = [join(dir, "message"), join(dir, "log")];
   writeFileSync(message, file);
   writeFileSync(logPath, log);
   const containers = [{ name: "c", terminationMessagePolicy: policy }, ...Array(others).fill({ name: "other" })];
   const pod = { spec: { containers } } as Pod;
   const container = { name: "c", exitCode, logPath, annotations: { [ANNOTATION.terminationLog]: message } } as unknown as ObservedContainer;
-  return lastWords({ clock: new FakeClock(), files: linuxFiles(folder) }, pod, container);
+  return terminationMessage({ clock: new FakeClock(), files: linuxFiles(dir) }, pod, container);
 }
 
 test("the message is the end of the file, even if there is a log", async () => {

@@ -1,9 +1,8 @@
-import type { Pod } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { ANNOTATION } from "../cri/labels.ts";
 import type { ObservedContainer } from "../cri/observed.ts";
 import type { HostFiles } from "../files/host-files.ts";
-import { allContainers } from "../pods/pod.ts";
+import { allContainers, type Pod } from "../pods/pod.ts";
 
 /** Upstream's limits for the length of a termination message, from the container's file or from its log. */
 const FILE_BYTES_MAX = 4096;
@@ -22,22 +21,22 @@ interface Deps {
  * is empty, the container has failed and its policy allows it, the end of its log is used. It is cut off if the pod has so many
  * containers that their messages would make its status too large.
  */
-export async function lastWords(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
+export async function terminationMessage(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
   const part_bytes = Math.floor(POD_BYTES_MAX / Math.max(1, allContainers(pod).length));
-  return Buffer.from(await wordsOf(deps, pod, container)).toString("utf8", 0, part_bytes);
+  return Buffer.from(await readMessage(deps, pod, container)).toString("utf8", 0, part_bytes);
 }
 
-async function wordsOf(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
+async function readMessage(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
   const path = container.annotations[ANNOTATION.terminationLog];
   // The container controls this file, and its status must be published whatever it has done to it or to its log.
   const text = path ? await deps.files.readTail(path, FILE_BYTES_MAX).catch(() => "") : "";
   const policy = allContainers(pod).find((c) => c.name === container.name)?.terminationMessagePolicy;
   if (text !== "" || policy !== "FallbackToLogsOnError" || container.exitCode === 0) return text;
-  return logEnd(deps, container.logPath).catch(() => "");
+  return logTail(deps, container.logPath).catch(() => "");
 }
 
 /** Returns the last lines as `kubectl logs` shows them, whatever the format of the log is. */
-async function logEnd({ clock, files }: Deps, path: string): Promise<string> {
+async function logTail({ clock, files }: Deps, path: string): Promise<string> {
   let end: Buffer = Buffer.alloc(0);
   const write = async (data: Buffer) => {
     end = Buffer.concat([end, data]).subarray(-LOG_BYTES_MAX);

@@ -1,19 +1,18 @@
-import type { Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
-import { messageOf, PodRejection, SyncError } from "../errors.ts";
-import { gracePeriodOf, isStaticPod } from "../pods/pod.ts";
+import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
+import { gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
 import { killPod } from "./kill.ts";
-import type { Kit } from "./kit.ts";
-import { createMemory, publish } from "./publish.ts";
-import { removeAllRecords } from "./records.ts";
-import type { Waiting } from "./resize/order.ts";
+import type { WorkerDeps } from "./kit.ts";
+import { createSyncState, publish } from "./publish.ts";
+import { removePodFromRuntime } from "./records.ts";
+import type { PendingResize } from "./resize/order.ts";
 import { syncPod } from "./sync.ts";
 
 const RETRY_INITIAL_MS = 500;
 const RETRY_MAX_MS = 10_000;
 /** For so long, changes of a pod that is being stopped are gathered. */
-const SETTLE_MS = 200;
+const STATUS_DEBOUNCE_MS = 200;
 
 /** The phase of a pod on this machine. It only changes to a later one in this list. */
 export type WorkerPhase =
@@ -30,11 +29,11 @@ export interface WorkerCallbacks {
   beforeSync(pod: Pod): Promise<void>;
   /** Called when the pod's final status is written and everything is stopped, so that its object can be deleted from the API. */
   confirmDeletion(pod: Pod): Promise<void>;
-  gone(worker: PodWorker): void;
+  removed(worker: PodWorker): void;
   /** Called when other pods may get more resources, because this pod has ended or was given less. */
   freed(): void;
   /** Returns the other pods, with the resources that they were given. */
-  neighbours(pod: Pod): Pod[];
+  otherActivePods(pod: Pod): Pod[];
 }
 
 /**
@@ -46,9 +45,9 @@ export interface WorkerCallbacks {
 export class PodWorker {
   phase: WorkerPhase = { kind: "syncing" };
   pod: Pod;
-  private readonly kit: Kit;
+  private readonly kit: WorkerDeps;
   private readonly callbacks: WorkerCallbacks;
-  private readonly memory = createMemory();
+  private readonly state = createSyncState();
   private readonly shutdown: AbortSignal;
   private wakeUp = new AbortController();
   private current = new AbortController();
@@ -56,7 +55,7 @@ export class PodWorker {
   private removed = false;
   private failures = 0;
 
-  constructor(kit: Kit, pod: Pod, callbacks: WorkerCallbacks, shutdown: AbortSignal) {
+  constructor(kit: WorkerDeps, pod: Pod, callbacks: WorkerCallbacks, shutdown: AbortSignal) {
     this.kit = kit;
     this.pod = pod;
     this.callbacks = callbacks;
@@ -72,43 +71,43 @@ export class PodWorker {
   }
 
   /** The pod with the resources that it was given. They differ from its spec while a resize has to wait for other pods. */
-  get given(): Pod {
-    return this.memory.resources.pod(this.pod);
+  get allocated(): Pod {
+    return this.state.resources.pod(this.pod);
   }
 
   /** Set while the pod doesn't have the resources that its spec asks for. */
-  get waiting(): Waiting | undefined {
-    return this.phase.kind === "syncing" ? this.memory.resources.waiting(this.pod) : undefined;
+  get waiting(): PendingResize | undefined {
+    return this.phase.kind === "syncing" ? this.state.resources.waiting(this.pod) : undefined;
   }
 
   /** Checks whether the pod can now have the resources that it asks for, and starts the change if so. */
   retryResize(): void {
-    if (this.memory.resources.decide(this.kit, this.pod, () => this.callbacks.neighbours(this.pod))) this.wake();
+    if (this.state.resources.decide(this.kit, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.wake();
   }
 
   update(pod: Pod): void {
     this.pod = pod;
-    if (pod.metadata.deletionTimestamp) this.end(gracePeriodOf(pod));
+    if (pod.metadata.deletionTimestamp) this.terminate(gracePeriodOf(pod));
     this.wake();
   }
 
   /** Called when the pod's API object or manifest was deleted. */
   remove(): void {
     this.removed = true;
-    this.end(gracePeriodOf(this.pod));
+    this.terminate(gracePeriodOf(this.pod));
     this.wake();
   }
 
   /** Stops the pod for good. With a `failure`, its status becomes Failed with this reason. */
-  end(grace_s: number, failure?: PodFailure): void {
+  terminate(grace_s: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
       this.phase = { kind: "ending", grace_s, failure };
-      this.kit.probes.stopLiveness(this.pod.metadata.uid!);
+      this.kit.probes.stopLiveness(this.pod.metadata.uid);
       this.current.abort();
     } else if (this.phase.kind === "ending" && grace_s < this.phase.grace_s) {
       // The new grace period is shorter than the one before, so the pod is stopped again without waiting.
       this.phase = { ...this.phase, grace_s };
-      const observed = this.kit.podCache.peek(this.pod.metadata.uid!);
+      const observed = this.kit.podCache.peek(this.pod.metadata.uid);
       if (observed) killPod(this.kit, this.pod, observed, grace_s).catch((error) => this.kit.log.warn("could not stop pod", { error }));
     }
     this.wake();
@@ -155,16 +154,16 @@ export class PodWorker {
     if (overdue_ms <= 0) {
       const message = "Pod was active on the node longer than the specified deadline";
       this.kit.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
-      this.end(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
+      this.terminate(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
       return 0;
     }
     await this.callbacks.beforeSync(this.pod);
     if (this.phase.kind !== "syncing") return 0; // the pod was refused or deleted in the meantime
-    if (this.memory.resources.decide(this.kit, this.pod, () => this.callbacks.neighbours(this.pod))) this.callbacks.freed();
-    const result = await syncPod(this.kit, this.given, this.memory, this.current.signal);
+    if (this.state.resources.decide(this.kit, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
+    const result = await syncPod(this.kit, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delay_ms, overdue_ms);
-    this.end(gracePeriodOf(this.pod));
+    this.terminate(gracePeriodOf(this.pod));
     return 0;
   }
 
@@ -177,17 +176,17 @@ export class PodWorker {
 
   private async stop(): Promise<number> {
     const phase = this.phase as Extract<WorkerPhase, { kind: "ending" }>;
-    const uid = this.pod.metadata.uid!;
+    const uid = this.pod.metadata.uid;
     const before = await this.kit.podCache.observe(uid);
-    await publish(this.kit, this.given, before, this.memory, { failure: phase.failure, terminal: false });
+    await publish(this.kit, this.allocated, before, this.state, { failure: phase.failure, terminal: false });
     await this.publishDuring(killPod(this.kit, this.pod, before, phase.grace_s), phase.failure);
-    this.memory.acted_ms = this.kit.clock.monotonic();
+    this.state.acted_ms = this.kit.clock.monotonic();
     const after = await this.kit.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
     this.kit.probes.retain(uid, new Set());
     // This comes before the final status, after which the scheduler may give the devices to another pod.
     await this.kit.claims?.release(uid);
-    await publish(this.kit, this.given, after, this.memory, { failure: phase.failure, terminal: true });
+    await publish(this.kit, this.allocated, after, this.state, { failure: phase.failure, terminal: true });
     await this.kit.volumes.remove(uid);
     this.phase = { kind: "ended" };
     this.callbacks.freed();
@@ -207,11 +206,11 @@ export class PodWorker {
       this.wakeUp = new AbortController();
       await sleep(clock, syncPeriod_ms, this.wakeUp.signal, stopped.signal);
       // Most pods end at once, and need no status in between.
-      await sleep(clock, SETTLE_MS, stopped.signal);
+      await sleep(clock, STATUS_DEBOUNCE_MS, stopped.signal);
       if (stopped.signal.aborted) break;
       try {
-        const observed = await podCache.observe(this.pod.metadata.uid!);
-        await publish(this.kit, this.given, observed, this.memory, { failure, terminal: false });
+        const observed = await podCache.observe(this.pod.metadata.uid);
+        await publish(this.kit, this.allocated, observed, this.state, { failure, terminal: false });
       } catch (error) {
         log.warn("the status of a pod that ends could not be told", { pod: this.pod.metadata.name, error: messageOf(error) });
       }
@@ -223,20 +222,20 @@ export class PodWorker {
     const deleted = this.pod.metadata.deletionTimestamp !== undefined;
     if (!deleted && !this.removed) return this.kit.syncPeriod_ms;
     if (!isStaticPod(this.pod) && !this.removed) await this.callbacks.confirmDeletion(this.pod);
-    await removeAllRecords(this.kit, this.pod);
-    const uid = this.pod.metadata.uid!;
+    await removePodFromRuntime(this.kit, this.pod);
+    const uid = this.pod.metadata.uid;
     this.kit.images.forget(uid);
     this.kit.restarts.forget(`${uid}_`);
     this.kit.api.forget(uid);
     this.phase = { kind: "gone" };
-    this.callbacks.gone(this);
+    this.callbacks.removed(this);
     return 0;
   }
 
   private failed(error: unknown): number {
-    if (error instanceof PodRejection) {
+    if (error instanceof PodRejectionError) {
       this.kit.events.emit(this.pod, "Warning", error.reason, error.message);
-      this.end(gracePeriodOf(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
+      this.terminate(gracePeriodOf(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
       return 0;
     }
     if (this.current.signal.aborted && this.phase.kind === "ending" && !(error instanceof SyncError)) this.failures = 0;

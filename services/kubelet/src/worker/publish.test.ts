@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod, PodStatus } from "@flotilla/api";
+import type { PodStatus } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
 import type { ObservedPod } from "../cri/observed.ts";
-import { createMemory, publish } from "./publish.ts";
+import type { Pod } from "../pods/pod.ts";
+import { createSyncState, publish } from "./publish.ts";
 
 /** Returns a function that publishes the status of a pod whose only container so far runs, or has ended with the given code. */
 function publisher(spec: object, name: string) {
@@ -16,7 +17,7 @@ function publisher(spec: object, name: string) {
     probes: { add() {}, retain() {} },
     status: { current: () => status, set: (_: Pod, next: PodStatus) => (status = next) },
   };
-  const memory = createMemory();
+  const memory = createSyncState();
   return (exitCode?: number, end?: { terminal: boolean }) => {
     const state = exitCode === undefined ? "running" : "exited";
     const container = { id: "c", sandboxId: "s", name, state, exitCode, restartCount: 0, startedAt_ms: 0, finishedAt_ms: 0 };

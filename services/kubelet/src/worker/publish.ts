@@ -1,16 +1,17 @@
-import type { Container, Pod, PodStatus } from "@flotilla/api";
+import type { Container, PodStatus } from "@flotilla/api";
 import type { ObservedPod } from "../cri/observed.ts";
+import type { Pod } from "../pods/pod.ts";
 import { PodStarts } from "../starts/pod-starts.ts";
 import type { StartFailure } from "../status/containers.ts";
 import { generatePodStatus, type PodFailure } from "../status/generate.ts";
 import { attachProbes } from "./attach-probes.ts";
-import type { Kit } from "./kit.ts";
-import { lastWords } from "./last-words.ts";
+import type { WorkerDeps } from "./kit.ts";
+import { terminationMessage } from "./last-words.ts";
 import { PodResources } from "./resize/resize.ts";
-import type { ContainerType, WorkCounter } from "./work-counter.ts";
+import type { ContainerType, KubeletMetricsRecorder } from "./work-counter.ts";
 
 /** What a worker remembers about its pod between two syncs. */
-export interface PodMemory {
+export interface PodSyncState {
   /** Why containers could not be started, by container name. If `shown` is set, the status has that instead. */
   failures: Map<string, StartFailure & { shown?: StartFailure }>;
   /** The termination messages by container id. */
@@ -27,7 +28,7 @@ export interface PodMemory {
   beforeEnd?: PodStatus;
 }
 
-export const createMemory = (): PodMemory => ({
+export const createSyncState = (): PodSyncState => ({
   failures: new Map(),
   messages: new Map(),
   resources: new PodResources(),
@@ -41,7 +42,7 @@ export const createMemory = (): PodMemory => ({
  * Remembers why a container could not be started. After a failed postStart hook, the status goes on showing that failure during the
  * back-off, because no event and no log has the hook's output.
  */
-export function rememberFailure({ failures }: PodMemory, name: string, { reason, message }: StartFailure): void {
+export function recordStartFailure({ failures }: PodSyncState, name: string, { reason, message }: StartFailure): void {
   const before = failures.get(name);
   const cause = before?.shown ?? before;
   const hidesHook = reason === "CrashLoopBackOff" && cause?.reason === "PostStartHookError";
@@ -50,62 +51,67 @@ export function rememberFailure({ failures }: PodMemory, name: string, { reason,
 
 /** Starts and ends probes for the containers that run now, and then publishes the pod's status. */
 export async function publish(
-  kit: Pick<Kit, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "work">,
+  kit: Pick<WorkerDeps, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "work">,
   pod: Pod,
   observed: ObservedPod,
-  memory: PodMemory,
+  syncState: PodSyncState,
   end?: { failure?: PodFailure; terminal: boolean },
 ): Promise<PodStatus> {
   const previous = kit.status.current(pod);
-  memory.seen_ms ??= kit.clock.monotonic();
-  if (end) memory.beforeEnd ??= previous;
+  syncState.seen_ms ??= kit.clock.monotonic();
+  if (end) syncState.beforeEnd ??= previous;
   if (!end?.terminal) attachProbes(kit, pod, observed, previous);
-  await readLastWords(kit, pod, observed, memory);
+  await readTerminationMessages(kit, pod, observed, syncState);
   const status = generatePodStatus(pod, observed, {
     previous,
-    beforeEnd: memory.beforeEnd,
+    beforeEnd: syncState.beforeEnd,
     hostIPs: kit.node.hostIPs(),
     now_ms: kit.clock.now(),
     runtimeName: kit.node.runtimeName(),
     failure: end?.failure,
     terminal: end?.terminal,
-    resize: memory.resources,
-    ...facts(kit, pod, memory),
+    resize: syncState.resources,
+    ...facts(kit, pod, syncState),
   });
   kit.status.set(pod, status);
-  if (status.phase === "Running" && previous.phase !== "Running") kit.work?.podStarted(kit.clock.monotonic() - memory.seen_ms);
-  countEnds(kit.work, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
-  countEnds(kit.work, status.containerStatuses, previous.containerStatuses, "container");
-  countEnds(kit.work, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");
+  if (status.phase === "Running" && previous.phase !== "Running") kit.work?.podStarted(kit.clock.monotonic() - syncState.seen_ms);
+  countTerminations(kit.work, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
+  countTerminations(kit.work, status.containerStatuses, previous.containerStatuses, "container");
+  countTerminations(kit.work, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");
   return status;
 }
 
 /** Counts the containers that have ended since the last status. */
-function countEnds(work: WorkCounter | undefined, now: Statuses, before: Statuses, type: ContainerType): void {
+function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Statuses, before: Statuses, type: ContainerType): void {
   for (const { name, state } of now ?? []) {
     if (!state?.terminated || before?.find((one) => one.name === name)?.state?.terminated) continue;
-    work?.containerEnded(type, state.terminated.exitCode, state.terminated.reason ?? "");
+    metrics?.containerTerminated(type, state.terminated.exitCode, state.terminated.reason ?? "");
   }
 }
 
 type Statuses = PodStatus["containerStatuses"];
 
-function facts(kit: Pick<Kit, "claims" | "devices" | "probes">, pod: Pod, memory: PodMemory) {
+function facts(kit: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
   return {
     devices: (container: Container) => [...(kit.devices.health(pod, container.name) ?? []), ...(kit.claims?.health(pod, container) ?? [])],
-    startFailure: (name: string) => memory.failures.get(name)?.shown ?? memory.failures.get(name),
+    startFailure: (name: string) => syncState.failures.get(name)?.shown ?? syncState.failures.get(name),
     started: (container: Container, id: string) => !container.startupProbe || kit.probes.startup(id) === true,
     ready: (container: Container, id: string) => !container.readinessProbe || kit.probes.readiness(id) === true,
-    resources: (id: string) => memory.resources.appliedTo(id),
-    terminationMessage: (_container: Container, id: string) => memory.messages.get(id),
+    resources: (id: string) => syncState.resources.appliedTo(id),
+    terminationMessage: (_container: Container, id: string) => syncState.messages.get(id),
   };
 }
 
-async function readLastWords(kit: Pick<Kit, "clock" | "host">, pod: Pod, observed: ObservedPod, memory: PodMemory): Promise<void> {
+async function readTerminationMessages(
+  kit: Pick<WorkerDeps, "clock" | "host">,
+  pod: Pod,
+  observed: ObservedPod,
+  syncState: PodSyncState,
+): Promise<void> {
   const ids = new Set(observed.containers.map((c) => c.id));
-  for (const id of memory.messages.keys()) if (!ids.has(id)) memory.messages.delete(id);
+  for (const id of syncState.messages.keys()) if (!ids.has(id)) syncState.messages.delete(id);
   for (const c of observed.containers) {
-    if (c.state !== "exited" || memory.messages.has(c.id)) continue;
-    memory.messages.set(c.id, await lastWords({ clock: kit.clock, files: kit.host.files }, pod, c));
+    if (c.state !== "exited" || syncState.messages.has(c.id)) continue;
+    syncState.messages.set(c.id, await terminationMessage({ clock: kit.clock, files: kit.host.files }, pod, c));
   }
 }

@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import type { Pod } from "@flotilla/api";
 import { podLogDirectory } from "../containers/sandbox-config.ts";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound } from "../errors.ts";
-import type { Kit } from "./kit.ts";
+import type { Pod } from "../pods/pod.ts";
+import type { WorkerDeps } from "./kit.ts";
 
 /** The newest container and the one before are kept, for lastState and for `kubectl logs --previous`. */
 const KEPT_PER_CONTAINER = 2;
 
 /** Returns the ended containers beyond those that are kept, and the sandboxes that no container needs any more. */
-export function oldRecords(observed: ObservedPod): { containers: ObservedContainer[]; sandboxes: string[] } {
+export function collectableContainers(observed: ObservedPod): { containers: ObservedContainer[]; sandboxes: string[] } {
   const seen = new Map<string, number>();
   const containers = observed.containers.filter((c) => {
     const count = (seen.get(c.name) ?? 0) + 1;
@@ -24,19 +24,19 @@ export function oldRecords(observed: ObservedPod): { containers: ObservedContain
   return { containers, sandboxes };
 }
 
-export async function removeOldRecords(
-  kit: Pick<Kit, "host" | "logDirectory" | "runtime">,
+export async function garbageCollectPod(
+  kit: Pick<WorkerDeps, "host" | "logDirectory" | "runtime">,
   pod: Pod,
   observed: ObservedPod,
 ): Promise<void> {
-  const old = oldRecords(observed);
-  for (const c of old.containers) await removeRecord(kit, pod, c);
+  const old = collectableContainers(observed);
+  for (const c of old.containers) await removeContainer(kit, pod, c);
   for (const id of old.sandboxes) await kit.runtime.removePodSandbox(id);
 }
 
 /** Removes a container and its log. */
-export async function removeRecord(
-  kit: Pick<Kit, "host" | "logDirectory" | "runtime">,
+export async function removeContainer(
+  kit: Pick<WorkerDeps, "host" | "logDirectory" | "runtime">,
   pod: Pod,
   container: ObservedContainer,
 ): Promise<void> {
@@ -45,18 +45,18 @@ export async function removeRecord(
 }
 
 /** Removes everything of a deleted pod from the runtime and the log folder. */
-export async function removeAllRecords(
-  kit: Pick<Kit, "host" | "logDirectory" | "podCache" | "runtime" | "starts">,
+export async function removePodFromRuntime(
+  kit: Pick<WorkerDeps, "host" | "logDirectory" | "podCache" | "runtime" | "starts">,
   pod: Pod,
 ): Promise<void> {
-  const observed = await kit.podCache.observe(pod.metadata.uid!);
-  const gone = (error: unknown) => {
+  const observed = await kit.podCache.observe(pod.metadata.uid);
+  const ignoreNotFound = (error: unknown) => {
     if (!isRpcNotFound(error)) throw error;
   };
   await kit.starts.remove(pod, async () => {
-    await Promise.all(observed.containers.map((c) => kit.runtime.removeContainer(c.id).catch(gone)));
-    await Promise.all(observed.sandboxes.map((s) => kit.runtime.removePodSandbox(s.id).catch(gone)));
+    await Promise.all(observed.containers.map((c) => kit.runtime.removeContainer(c.id).catch(ignoreNotFound)));
+    await Promise.all(observed.sandboxes.map((s) => kit.runtime.removePodSandbox(s.id).catch(ignoreNotFound)));
   });
   await kit.host.files.removeLogDirectory(podLogDirectory(kit.logDirectory, pod));
-  await kit.podCache.observe(pod.metadata.uid!);
+  await kit.podCache.observe(pod.metadata.uid);
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Container, EphemeralContainer, Pod, Secret, Service } from "@flotilla/api";
+import type { Container, EphemeralContainer, Secret, Service } from "@flotilla/api";
 import { raceAbort } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import type * as cri from "@flotilla/rpc/cri";
@@ -9,7 +9,7 @@ import { ANNOTATION } from "../cri/labels.ts";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
 import { resolveEnv } from "../env/resolve.ts";
 import { messageOf, runtimeMessageOf, StartError } from "../errors.ts";
-import { allStatuses, isCritical, usesHostNetwork } from "../pods/pod.ts";
+import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
@@ -17,7 +17,7 @@ import { backoffSince_ms, checkBackoff } from "./crash-back-off.ts";
 import { runHook } from "./hooks.ts";
 import { withImageVolumes } from "./image-volumes.ts";
 import { killContainer } from "./kill.ts";
-import type { Kit, StopKit } from "./kit.ts";
+import type { KillDeps, WorkerDeps } from "./kit.ts";
 
 /** Everything that the containers started in one sync share. */
 export interface StartContext {
@@ -41,7 +41,7 @@ export interface StartContext {
  * @param made called with the id of the new container
  */
 export async function startContainer(
-  kit: Kit,
+  kit: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
@@ -85,7 +85,7 @@ export async function startContainer(
  * a replacement would then run next to it. Returns undefined if there is no such container, or if it can't be started.
  */
 async function resumeStart(
-  kit: Kit,
+  kit: WorkerDeps,
   { name }: Container,
   observed: ObservedPod,
   context: StartContext,
@@ -99,14 +99,14 @@ async function resumeStart(
     const isRefusal = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
     if (!isRefusal) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
   }
-  const { containers } = await kit.podCache.look(observed.uid);
+  const { containers } = await kit.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
 }
 
 type Emit = (type: "Normal" | "Warning", reason: string, message: string) => void;
 
 async function create(
-  kit: Kit,
+  kit: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
@@ -126,7 +126,7 @@ async function create(
 }
 
 async function buildConfig(
-  kit: Kit,
+  kit: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
@@ -157,8 +157,8 @@ async function buildConfig(
   const last = latest(observed, container.name);
   const before = allStatuses(kit.status.current(pod)).find((s) => s.name === container.name);
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
-  const told = hasRun ? before!.restartCount + 1 : 0;
-  const restartCount = Math.max(last ? last.restartCount + 1 : 0, told);
+  const reported = hasRun ? before!.restartCount + 1 : 0;
+  const restartCount = Math.max(last ? last.restartCount + 1 : 0, reported);
   const devices = await kit.devices.prepare(pod, container);
   const config = containerConfig(pod, container, {
     checkedPaths,
@@ -195,7 +195,7 @@ function targetOf(container: EphemeralContainer, observed: ObservedPod): string 
   throw new StartError("CreateContainerConfigError", `unable to find target container ${JSON.stringify(name)}`);
 }
 
-async function postStart(kit: StopKit, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
+async function postStart(kit: KillDeps, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
   const podIP = context.podIPs[0] ?? kit.node.hostIPs()[0]!;
   try {
     const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
@@ -204,7 +204,7 @@ async function postStart(kit: StopKit, pod: Pod, container: Container, id: strin
   } catch (error) {
     if (context.signal.aborted) throw new Error("the pod is being ended", { cause: error });
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");
-    const now = await kit.podCache.observe(pod.metadata.uid!);
+    const now = await kit.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
     if (running) await killContainer(kit, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
     throw new StartError("PostStartHookError", messageOf(error), { cause: error });

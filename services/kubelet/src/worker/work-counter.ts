@@ -1,7 +1,7 @@
 import type { Probed } from "../probes/manager.ts";
 
 /** Counts the kubelet's work for its metrics. */
-export interface WorkCounter {
+export interface KubeletMetricsRecorder {
   /** Called after each list of all pods and containers of the runtime. */
   relisted(took_ms: number): void;
   probed(result: Probed): void;
@@ -10,10 +10,10 @@ export interface WorkCounter {
   /** Called when a pod runs. `took_ms` is the time since the kubelet first saw it. */
   podStarted(took_ms: number): void;
   /** Called after each attempt to create a pod's sandbox. */
-  sandboxMade(hasOwnUsers: boolean, failed: boolean): void;
+  sandboxCreated(hasOwnUsers: boolean, failed: boolean): void;
   /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
   containerStarted(type: ContainerType, failure?: string, hasOwnUsers?: boolean): void;
-  containerEnded(type: ContainerType, exitCode: number, reason: string): void;
+  containerTerminated(type: ContainerType, exitCode: number, reason: string): void;
 }
 
 /** Upstream's names in metrics. */

@@ -1,17 +1,16 @@
-import type { Pod } from "@flotilla/api";
 import type { ObservedPod } from "../cri/observed.ts";
 import { orphan } from "../pods/orphan.ts";
-import { isStaticPod, isTerminalPhase, podKey } from "../pods/pod.ts";
-import type { Kit } from "./kit.ts";
+import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
+import type { WorkerDeps } from "./kit.ts";
 import { PodWorker, type WorkerCallbacks } from "./pod-worker.ts";
-import { compareWaiting } from "./resize/order.ts";
+import { comparePendingResizes } from "./resize/order.ts";
 
 /** What has to be done for a pod outside of its worker. See `WorkerCallbacks` for the first two. */
 export interface PodCallbacks {
   beforeSync(pod: Pod, workers: PodWorkers): Promise<void>;
   confirmDeletion(pod: Pod): Promise<void>;
   /** Called when everything of the pod was removed from this machine. */
-  left(pod: Pod, workers: PodWorkers): void;
+  removed(pod: Pod, workers: PodWorkers): void;
 }
 
 /**
@@ -24,15 +23,15 @@ export class PodWorkers {
   private readonly workers = new Map<string, PodWorker>();
   /** Static pods that wait for the end of their older version, by name. */
   private readonly waiting = new Map<string, Pod>();
-  private readonly kit: Kit;
+  private readonly kit: WorkerDeps;
   private readonly callbacks: PodCallbacks;
   private readonly shutdown: AbortSignal;
 
-  constructor(kit: Kit, callbacks: PodCallbacks, shutdown: AbortSignal) {
+  constructor(kit: WorkerDeps, callbacks: PodCallbacks, shutdown: AbortSignal) {
     this.kit = kit;
     this.callbacks = callbacks;
     this.shutdown = shutdown;
-    kit.restarts.follow(() => this.wakeAll(), shutdown);
+    kit.restarts.watchFaults(() => this.wakeAll(), shutdown);
   }
 
   get(uid: string): PodWorker | undefined {
@@ -57,19 +56,19 @@ export class PodWorkers {
   }
 
   /** Returns the other active pods, with the resources that they were given. */
-  neighbours(pod: Pod): Pod[] {
+  otherActivePods(pod: Pod): Pod[] {
     return this.active()
-      .filter((w) => w.pod.metadata.uid !== pod.metadata.uid && !this.hasToldItsEnd(w))
-      .map((w) => w.given);
+      .filter((w) => w.pod.metadata.uid !== pod.metadata.uid && !this.hasTerminalStatus(w))
+      .map((w) => w.allocated);
   }
 
   /** The scheduler gives a pod's resources to others as soon as its final status is written, although its volumes may still be there. */
-  private hasToldItsEnd({ phase, pod }: PodWorker): boolean {
+  private hasTerminalStatus({ phase, pod }: PodWorker): boolean {
     return phase.kind === "ending" && isTerminalPhase(this.kit.status.current(pod).phase);
   }
 
   update(pod: Pod): void {
-    const uid = pod.metadata.uid!;
+    const uid = pod.metadata.uid;
     const known = this.workers.get(uid);
     // If a manifest was changed and then changed back, the new pod has the same uid as the old one, whose worker may still be
     // ending it.
@@ -77,7 +76,7 @@ export class PodWorkers {
       known.update(pod);
       return;
     }
-    if (isStaticPod(pod) && this.endOlder(pod)) {
+    if (isStaticPod(pod) && this.terminateOlder(pod)) {
       this.waiting.set(podKey(pod), pod);
       return;
     }
@@ -90,7 +89,7 @@ export class PodWorkers {
    * Stops a pod that shouldn't run any more. It is never synced, because a sync may need the API server, and this pod may be what
    * keeps the API server from starting.
    */
-  endOrphan(observed: ObservedPod): void {
+  terminateOrphan(observed: ObservedPod): void {
     const worker = this.add(orphan(observed));
     worker.remove();
     worker.start();
@@ -105,11 +104,11 @@ export class PodWorkers {
    * Returns whether another pod with the same name still exists. If it has no worker, because its manifest was changed while the
    * kubelet was down, it is stopped.
    */
-  private endOlder(pod: Pod): boolean {
+  private terminateOlder(pod: Pod): boolean {
     const key = podKey(pod);
     for (const observed of this.kit.podCache.known()) {
       if (observed.uid === pod.metadata.uid || `${observed.namespace}/${observed.name}` !== key || this.workers.has(observed.uid)) continue;
-      this.endOrphan(observed);
+      this.terminateOrphan(observed);
     }
     return this.all().some((w) => podKey(w.pod) === key);
   }
@@ -131,24 +130,24 @@ export class PodWorkers {
     const callbacks: WorkerCallbacks = {
       beforeSync: (p) => this.callbacks.beforeSync(p, this),
       confirmDeletion: (p) => this.callbacks.confirmDeletion(p),
-      gone: (w: PodWorker) => this.gone(w),
+      removed: (w: PodWorker) => this.onWorkerRemoved(w),
       freed: () => this.retryResizes(),
-      neighbours: (p: Pod) => this.neighbours(p),
+      otherActivePods: (p: Pod) => this.otherActivePods(p),
     };
     const worker = new PodWorker(this.kit, pod, callbacks, this.shutdown);
-    this.workers.set(pod.metadata.uid!, worker);
+    this.workers.set(pod.metadata.uid, worker);
     return worker;
   }
 
   /** Gives free resources to the pods that wait for them, one after another. */
   private retryResizes(): void {
     const waiting = this.all().flatMap((worker) => (worker.waiting ? [{ worker, ...worker.waiting }] : []));
-    for (const { worker } of waiting.sort(compareWaiting)) worker.retryResize();
+    for (const { worker } of waiting.sort(comparePendingResizes)) worker.retryResize();
   }
 
-  private gone(worker: PodWorker): void {
-    this.workers.delete(worker.pod.metadata.uid!);
-    this.callbacks.left(worker.pod, this);
+  private onWorkerRemoved(worker: PodWorker): void {
+    this.workers.delete(worker.pod.metadata.uid);
+    this.callbacks.removed(worker.pod, this);
     this.retryResizes();
     const key = podKey(worker.pod);
     const next = this.waiting.get(key);

@@ -1,14 +1,14 @@
 import { apiError } from "@flotilla/api";
 import {
-  answer,
-  answerJson,
+  containerLogsHandler,
+  errorResponse,
   findRoute,
   findRunning,
+  type HandlerRequest,
   type Kubelet,
-  logsPage,
-  type PageRequest,
   type Route,
-  refusalOf,
+  respond,
+  respondJson,
   TEXT,
 } from "@flotilla/kubelet/core";
 import { type CommandClient, exitStatus } from "@flotilla/streaming";
@@ -23,12 +23,17 @@ const GET = ["GET"];
 const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
 
 /** What the API server asks a kubelet: logs, programs in containers, and how much they use. */
-export function kubeletPort(process: SimProcess, { parts }: Kubelet, runtime: SimulatedRuntime, containers: NodeContainers): KubeletPort {
-  const logs = logsPage(parts, parts.kit.host.files.streamLog);
+export function kubeletPort(
+  process: SimProcess,
+  { components: parts }: Kubelet,
+  runtime: SimulatedRuntime,
+  containers: NodeContainers,
+): KubeletPort {
+  const logs = containerLogsHandler(parts, parts.kit.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", page: logs },
-    { methods: GET, path: "/stats/summary", page: async (_, response) => answerJson(response, summaryOf(runtime)) },
-    { methods: GET, path: "/healthz", page: async (_, response) => answer(response, TEXT, "ok") },
+    { methods: GET, path: "/stats/summary", page: async (_, response) => respondJson(response, summaryOf(runtime)) },
+    { methods: GET, path: "/healthz", page: async (_, response) => respond(response, TEXT, "ok") },
   ];
   const read = (url: string, routes: readonly Route[]) => {
     const [path = "", query] = url.split("?");
@@ -40,11 +45,11 @@ export function kubeletPort(process: SimProcess, { parts }: Kubelet, runtime: Si
     try {
       const { route, ...found } = read(url, routes);
       // These pages only use members that the pretended classes have.
-      const asked = { ...found, signal: gone.signal } as unknown as PageRequest;
+      const asked = { ...found, signal: gone.signal } as unknown as HandlerRequest;
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       await route.page!(asked, response as any);
     } catch (error) {
-      const { code, text } = refusalOf(error);
+      const { code, text } = errorResponse(error);
       response.writeHead(code, { "content-type": TEXT }).end(text);
     }
   };
@@ -59,7 +64,7 @@ export function kubeletPort(process: SimProcess, { parts }: Kubelet, runtime: Si
       if (why) return client.finish(apiError("InternalError", `failed to create task for container: ${why}`).status);
       client.finish(exitStatus(await runFor(client, container, words, query.get("tty") === "1")));
     } catch (error) {
-      client.finish(apiError("InternalError", `unable to upgrade connection: ${refusalOf(error).text}`).status);
+      client.finish(apiError("InternalError", `unable to upgrade connection: ${errorResponse(error).text}`).status);
     }
   };
   return {

@@ -1,11 +1,11 @@
 import type { KubeletConfig } from "../../config.ts";
-import { answerJson, type Page } from "../http.ts";
+import { type Handler, respondJson } from "../http.ts";
 
 const duration = (ms: number): string => `${ms / 1000}s`;
 
 /** /configz: shows the kubelet's configuration, with the field names of KubeletConfiguration (kubelet.config.k8s.io/v1beta1). */
-export const configPage =
-  (config: KubeletConfig): Page =>
+export const configzHandler =
+  (config: KubeletConfig): Handler =>
   async (_request, response) => {
     const { authentication, authorization, address, port, healthzAddress, healthzPort } = config.server;
     const { imageCollection: images, logRotation: logs } = config;
@@ -59,7 +59,7 @@ export const configPage =
       featureGates: { WatchListClient: config.newestPods },
       enableDebuggingHandlers: true,
       enableSystemLogHandler: true,
-      enableSystemLogQuery: config.answersLogQueries,
+      enableSystemLogQuery: config.enableSystemLogQuery,
     };
-    answerJson(response, { kubeletconfig });
+    respondJson(response, { kubeletconfig });
   };

@@ -2,39 +2,39 @@ import { HealthMetrics, healthPage, type ZPages } from "@flotilla/process";
 import type { KubeletConfig } from "../../config.ts";
 import { streamLog } from "../../containers/log-file.ts";
 import type { Kubelet } from "../../kubelet.ts";
-import { answer, HttpError, type Page, TEXT } from "../http.ts";
+import { type Handler, HttpError, respond, TEXT } from "../http.ts";
 import type { Route } from "../routes.ts";
 import { EXPOSITION } from "../stats/exposition.ts";
-import { configPage } from "./config.ts";
-import { logsPage } from "./logs.ts";
-import { podsPage, runningPodsPage } from "./pods.ts";
-import { runPage } from "./run.ts";
-import { commandPage, portForwardPage } from "./streams.ts";
-import { systemLogsPage } from "./system-logs.ts";
+import { configzHandler } from "./config.ts";
+import { containerLogsHandler } from "./logs.ts";
+import { podsHandler, runningPodsHandler } from "./pods.ts";
+import { runHandler } from "./run.ts";
+import { commandHandler, portForwardHandler } from "./streams.ts";
+import { systemLogsHandler } from "./system-logs.ts";
 
 const READ = ["GET", "HEAD"];
 const STREAM = ["GET", "POST"];
 
 /** Returns all pages of the kubelet's port. The paths with a uid are older forms. */
-export function pagesOf(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
-  const { parts } = kubelet;
+export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
+  const { components: parts } = kubelet;
   const [exec, attach, portForward, run] = [
-    commandPage(parts, "exec"),
-    commandPage(parts, "attach"),
-    portForwardPage(parts),
-    runPage(parts),
+    commandHandler(parts, "exec"),
+    commandHandler(parts, "attach"),
+    portForwardHandler(parts),
+    runHandler(parts),
   ];
   const health = new HealthMetrics();
   const routes: Route[] = [
     { methods: READ, path: "/healthz", page: healthChecks(kubelet, health) },
     { methods: READ, path: "/healthz/:check", page: healthChecks(kubelet, health) },
-    { methods: READ, path: "/pods", page: podsPage(parts) },
-    { methods: READ, path: "/runningpods", page: runningPodsPage(parts.kit) },
-    { methods: READ, path: "/configz", page: configPage(config) },
+    { methods: READ, path: "/pods", page: podsHandler(parts) },
+    { methods: READ, path: "/runningpods", page: runningPodsHandler(parts.kit) },
+    { methods: READ, path: "/configz", page: configzHandler(config) },
     ...metrics,
-    { methods: READ, path: "/metrics/slis", page: async (_, response) => answer(response, EXPOSITION, await health.text()) },
-    { methods: READ, path: "/logs/*", page: systemLogsPage(config.podLogsDirectory, config.answersLogQueries) },
-    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", page: logsPage(parts, streamLog) },
+    { methods: READ, path: "/metrics/slis", page: async (_, response) => respond(response, EXPOSITION, await health.text()) },
+    { methods: READ, path: "/logs/*", page: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery) },
+    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", page: containerLogsHandler(parts, streamLog) },
     { methods: STREAM, path: "/exec/:namespace/:pod/:container", upgrade: exec },
     { methods: STREAM, path: "/exec/:namespace/:pod/:uid/:container", upgrade: exec },
     { methods: STREAM, path: "/attach/:namespace/:pod/:container", upgrade: attach },
@@ -50,16 +50,16 @@ export function pagesOf(kubelet: Kubelet, config: KubeletConfig, metrics: readon
 }
 
 const zPage =
-  (zPages: ZPages, routes: () => readonly Route[]): Page =>
+  (zPages: ZPages, routes: () => readonly Route[]): Handler =>
   async ({ request, path }, response) => {
     const paths = routes().map((route) => route.path);
     const { code, body, type = TEXT } = zPages.page(path, request.headers.accept, paths)!;
     if (code !== 200) throw new HttpError(code, body);
-    answer(response, type, body);
+    respond(response, type, body);
   };
 
 /** Answers with the checks that upstream's kubelet has. Without its container runtime, this kubelet can't do its work in time. */
-const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Page => {
+const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Handler => {
   const checks = [
     { name: "ping", check: () => undefined },
     { name: "log", check: () => undefined },
@@ -68,6 +68,6 @@ const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Page => {
   return async ({ path, query }, response) => {
     const { code, body } = healthPage(path, checks, query, metrics);
     if (code !== 200) throw new HttpError(code, body);
-    answer(response, TEXT, body);
+    respond(response, TEXT, body);
   };
 };

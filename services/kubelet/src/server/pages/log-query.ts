@@ -85,10 +85,10 @@ async function patternOf(params: URLSearchParams, errors: FieldErrors): Promise<
  * Finds the log files of a query. The file of a service has its name, with or without ".log", and may be in a folder with that name.
  * Services without a file are named in `missing`.
  */
-export function findLogs(folder: string, { services, file }: LogQuery): { files: string[]; missing: string[] } {
+export function findLogs(dir: string, { services, file }: LogQuery): { files: string[]; missing: string[] } {
   // The path is first joined to "/", so that ".." can't lead out of the folder.
   const find = (names: string[]) =>
-    names.map((name) => join(folder, posix.join("/", name))).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+    names.map((name) => join(dir, posix.join("/", name))).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   const wanted = file === undefined ? services.map((name) => [name, `${name}.log`, `${name}/${name}.log`]) : [[file]];
   const found = wanted.map((names) => ({ name: names[0]!, path: find(names) }));
   return {

@@ -4,17 +4,17 @@ import type { streamLog } from "../../containers/log-file.ts";
 import type { LogStreamName } from "../../containers/log-format.ts";
 import type { LogOptions } from "../../containers/log-stream.ts";
 import type { ObservedContainer } from "../../cri/observed.ts";
-import type { KubeletParts } from "../../parts.ts";
+import type { KubeletComponents } from "../../parts.ts";
 import { allContainers, allStatuses } from "../../pods/pod.ts";
-import { findPod, logContainerId, type Served } from "../find.ts";
-import { HttpError, type Page, TEXT } from "../http.ts";
+import { findPod, type HandlerDeps, logContainerId } from "../find.ts";
+import { type Handler, HttpError, TEXT } from "../http.ts";
 
 /**
  * /containerLogs/NAMESPACE/POD/CONTAINER: returns the log for `kubectl logs`.
  * @param stream reads the log at a path
  */
-export const logsPage =
-  (parts: Served & { readonly status: Pick<KubeletParts["status"], "current"> }, stream: typeof streamLog): Page =>
+export const containerLogsHandler =
+  (parts: HandlerDeps & { readonly status: Pick<KubeletComponents["status"], "current"> }, stream: typeof streamLog): Handler =>
   async ({ params, query, signal }, response) => {
     const { clock, podCache } = parts.kit;
     const options = logOptions(query, clock.now());
@@ -24,9 +24,9 @@ export const logsPage =
       throw new HttpError(404, `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(params.pod)}`);
     const id = logContainerId(pod, allStatuses(parts.status.current(pod)), container, isTrue(query.get("previous")));
     const withId = ({ containers }: { containers: readonly ObservedContainer[] }) => containers.find((each) => each.id === id);
-    const uid = pod.metadata.uid!;
+    const uid = pod.metadata.uid;
     // A container that has just started and ended may be in the status, but not in the last observation of the runtime.
-    const found = withId(await podCache.get(uid, 0)) ?? withId(await podCache.look(uid));
+    const found = withId(await podCache.get(uid, 0)) ?? withId(await podCache.fetch(uid));
     const lost = () => apiError("BadRequest", `the log of container "${container}" is no longer on this node`);
     if (!found?.logPath) throw lost();
     const running = async () => withId(await podCache.get(uid, 0))?.state === "running";
@@ -34,7 +34,7 @@ export const logsPage =
       response.writeHead(200, { "Content-Type": TEXT });
       response.flushHeaders();
     };
-    const write = (data: Buffer) => writeHeldBack(response, data, signal);
+    const write = (data: Buffer) => writeWithBackpressure(response, data, signal);
     try {
       await stream(found.logPath, options, { clock, running, start, write }, signal);
     } catch (error) {
@@ -43,7 +43,7 @@ export const logsPage =
     response.end();
   };
 
-function writeHeldBack(response: ServerResponse, data: Buffer, signal: AbortSignal): Promise<void> {
+function writeWithBackpressure(response: ServerResponse, data: Buffer, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (response.write(data)) return resolve();
     const done = () => {

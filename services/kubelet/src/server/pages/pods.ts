@@ -1,23 +1,23 @@
-import type { Pod } from "@flotilla/api";
 import { ContainerState } from "@flotilla/rpc/cri";
 import { LABEL } from "../../cri/labels.ts";
-import type { KubeletParts } from "../../parts.ts";
-import type { Kit } from "../../worker/kit.ts";
-import { answerJson, type Page } from "../http.ts";
+import type { KubeletComponents } from "../../parts.ts";
+import type { Pod } from "../../pods/pod.ts";
+import type { WorkerDeps } from "../../worker/kit.ts";
+import { type Handler, respondJson } from "../http.ts";
 
 const list = (items: object[]) => ({ kind: "PodList", apiVersion: "v1", metadata: {}, items });
 
 /** /pods: lists the pods that should run on this node, with their status. */
-export const podsPage =
-  ({ workers, status }: Pick<KubeletParts, "workers" | "status">): Page =>
+export const podsHandler =
+  ({ workers, status }: Pick<KubeletComponents, "workers" | "status">): Handler =>
   async (_request, response) => {
     const pods = workers.all().map(({ pod }): Pod => ({ ...pod, status: status.current(pod) }));
-    answerJson(response, list(pods));
+    respondJson(response, list(pods));
   };
 
 /** /runningpods/: lists everything that the runtime runs, including pods that the kubelet doesn't know. */
-export const runningPodsPage =
-  ({ runtime }: Pick<Kit, "runtime">): Page =>
+export const runningPodsHandler =
+  ({ runtime }: Pick<WorkerDeps, "runtime">): Handler =>
   async (_request, response) => {
     const containers = (await runtime.listContainers()).filter(({ state }) => state === ContainerState.CONTAINER_RUNNING);
     const pods = new Map<string, { metadata: object; spec: { containers: object[] }; status: object }>();
@@ -32,5 +32,5 @@ export const runningPodsPage =
       known.spec.containers.push({ name: labels[LABEL.containerName] ?? metadata?.name, image: image?.image, resources: {} });
       pods.set(uid, known);
     }
-    answerJson(response, list([...pods.values()]));
+    respondJson(response, list([...pods.values()]));
   };

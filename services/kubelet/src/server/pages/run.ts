@@ -1,9 +1,9 @@
-import { findRunning, type ServedWithRuntime } from "../find.ts";
-import { HttpError, type Page, TEXT } from "../http.ts";
+import { findRunning, type RuntimeHandlerDeps } from "../find.ts";
+import { type Handler, HttpError, TEXT } from "../http.ts";
 
 /** POST /run: runs a command and returns its output. The parameter `cmd` contains the command's words, separated by spaces. */
-export const runPage =
-  (parts: ServedWithRuntime): Page =>
+export const runHandler =
+  (parts: RuntimeHandlerDeps): Handler =>
   async ({ params, query }, response) => {
     const command = query.get("cmd") ?? "";
     const { id } = await findRunning(parts, params);

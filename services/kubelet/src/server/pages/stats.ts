@@ -1,7 +1,7 @@
 import type { KubeletConfig } from "../../config.ts";
 import { readMachine, readResources } from "../../node/machine.ts";
-import type { Kit } from "../../worker/kit.ts";
-import { answer, answerJson } from "../http.ts";
+import type { WorkerDeps } from "../../worker/kit.ts";
+import { respond, respondJson } from "../http.ts";
 import type { Route } from "../routes.ts";
 import { cadvisorMetrics } from "../stats/cadvisor-metrics.ts";
 import { EXPOSITION, exposition } from "../stats/exposition.ts";
@@ -13,8 +13,8 @@ import { summaryOf } from "../stats/summary.ts";
 import { VolumeMetrics } from "../stats/volume-metrics.ts";
 
 /** Returns the pages that show the resource usage of the node and its pods. metrics-server and Prometheus read them too. */
-export function statsPages(
-  kit: Pick<Kit, "clock" | "runtime" | "podCache" | "volumes">,
+export function statsRoutes(
+  kit: Pick<WorkerDeps, "clock" | "runtime" | "podCache" | "volumes">,
   config: KubeletConfig,
   metrics: KubeletMetrics,
 ): Route[] {
@@ -31,7 +31,7 @@ export function statsPages(
       path: "/stats/summary",
       page: async ({ query }, response) => {
         const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
-        answerJson(response, await summaryOf(await usage.read(), await processes.read(), facts, onlyCpuAndMemory));
+        respondJson(response, await summaryOf(await usage.read(), await processes.read(), facts, onlyCpuAndMemory));
       },
     },
     {
@@ -39,15 +39,15 @@ export function statsPages(
       path: "/metrics",
       page: async (_, response) => {
         const families = await volumes.families(kit.volumes.claims());
-        answer(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
+        respond(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
       },
     },
-    { methods, path: "/metrics/probes", page: async (_, response) => answer(response, EXPOSITION, await metrics.probes.metrics()) },
+    { methods, path: "/metrics/probes", page: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()) },
     {
       methods,
       path: "/metrics/cadvisor",
-      page: async (_, response) => answer(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
+      page: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
     },
-    { methods, path: "/metrics/resource", page: async (_, response) => answer(response, EXPOSITION, resourceMetrics(await usage.read())) },
+    { methods, path: "/metrics/resource", page: async (_, response) => respond(response, EXPOSITION, resourceMetrics(await usage.read())) },
   ];
 }

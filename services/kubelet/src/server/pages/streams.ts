@@ -2,20 +2,20 @@ import { type ClientRequest, request as httpRequest, type OutgoingHttpHeaders } 
 import { request as httpsRequest } from "node:https";
 import type { Duplex } from "node:stream";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
-import { findRunning, findSandbox, type ServedWithRuntime } from "../find.ts";
-import { HttpError, type PageRequest, type UpgradePage } from "../http.ts";
+import { findRunning, findSandbox, type RuntimeHandlerDeps } from "../find.ts";
+import { type HandlerRequest, HttpError, type UpgradeHandler } from "../http.ts";
 
 /**
  * /exec and /attach: connect the client with the runtime's streaming server. The kubelet passes the data on without reading them.
  */
-export const commandPage =
-  (parts: ServedWithRuntime, kind: "exec" | "attach"): UpgradePage =>
+export const commandHandler =
+  (parts: RuntimeHandlerDeps, kind: "exec" | "attach"): UpgradeHandler =>
   async (page, socket, head) => {
     const { params, query } = page;
-    const asked = (name: string) => query.get(name) === "1";
-    const tty = asked("tty");
+    const requested = (name: string) => query.get(name) === "1";
+    const tty = requested("tty");
     // A terminal combines stdout and stderr into one output.
-    const wanted = { stdin: asked("input"), stdout: asked("output"), stderr: asked("error") && !tty, tty };
+    const wanted = { stdin: requested("input"), stdout: requested("output"), stderr: requested("error") && !tty, tty };
     if (!wanted.stdin && !wanted.stdout && !wanted.stderr) throw new HttpError(400, "you must specify at least 1 of stdin, stdout, stderr");
     const { id } = await findRunning(parts, params);
     const { runtime } = parts.kit;
@@ -26,8 +26,8 @@ export const commandPage =
   };
 
 /** /portForward: connects the client to ports of a pod, including those that only listen on its loopback address. */
-export const portForwardPage =
-  (parts: ServedWithRuntime): UpgradePage =>
+export const portForwardHandler =
+  (parts: RuntimeHandlerDeps): UpgradeHandler =>
   async (page, socket, head) => {
     const isWebSocket = page.request.headers.upgrade?.toLowerCase() === "websocket";
     const ports = isWebSocket ? portsOf(page.query) : [];
@@ -48,7 +48,7 @@ function portsOf(query: URLSearchParams): number[] {
 }
 
 /** Passes a connection on to a URL of the runtime's streaming server. */
-function toRuntime(url: string, { request }: PageRequest, socket: Duplex, head: Buffer): Promise<void> {
+function toRuntime(url: string, { request }: HandlerRequest, socket: Duplex, head: Buffer): Promise<void> {
   const kept = Object.entries(request.headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== "authorization" && name !== "host");
   const headers: OutgoingHttpHeaders = { ...Object.fromEntries(kept), connection: "Upgrade", upgrade: request.headers.upgrade };
   const options = { method: request.method, headers };

@@ -4,27 +4,27 @@ import type { ServerResponse } from "node:http";
 import { dirname, join, posix } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { ignoreErrorCodes } from "@flotilla/base";
-import { answer, HttpError, type Page, TEXT } from "../http.ts";
+import { type Handler, HttpError, respond, TEXT } from "../http.ts";
 import { findLogs, type LogQuery, logLines, parseLogQuery } from "./log-query.ts";
 
 const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-async function answerQuery(folder: string, query: LogQuery, response: ServerResponse): Promise<void> {
-  const { files, missing } = findLogs(folder, query);
+async function serveLogQuery(dir: string, query: LogQuery, response: ServerResponse): Promise<void> {
+  const { files, missing } = findLogs(dir, query);
   response.writeHead(200, { "Content-Type": TEXT });
   for (const file of files) for await (const line of logLines(file, query)) response.write(`${line}\n`);
   response.end(missing.map((name) => `\nlog not found for ${name}\n`).join(""));
 }
 
 /** /logs/: shows the files in the machine's log folder, which also contains the logs of the pods. */
-export const systemLogsPage =
-  (podLogsDirectory: string, answersQueries: boolean): Page =>
+export const systemLogsHandler =
+  (podLogsDirectory: string, enableQueries: boolean): Handler =>
   async ({ path, query }, response) => {
-    const asksFor = answersQueries && path === "/logs/" ? await parseLogQuery(query) : undefined;
-    if (asksFor) return answerQuery(dirname(podLogsDirectory), asksFor, response);
+    const logQuery = enableQueries && path === "/logs/" ? await parseLogQuery(query) : undefined;
+    if (logQuery) return serveLogQuery(dirname(podLogsDirectory), logQuery, response);
     // The path is first joined to "/", so that ".." can't lead out of the folder.
-    const asked = posix.join("/", decodeURIComponent(path.slice("/logs".length)));
-    const file = join(dirname(podLogsDirectory), asked);
+    const requested = posix.join("/", decodeURIComponent(path.slice("/logs".length)));
+    const file = join(dirname(podLogsDirectory), requested);
     const found = await stat(file).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"));
     if (!found) throw new HttpError(404, "404 page not found");
     if (found.isDirectory()) {
@@ -32,7 +32,7 @@ export const systemLogsPage =
       const entries = await readdir(file, { withFileTypes: true });
       const names = entries.map((entry) => `${entry.name}${entry.isDirectory() ? "/" : ""}`).sort();
       const links = names.map((name) => `<a href="${encodeURI(name)}">${escapeHtml(name)}</a>\n`).join("");
-      return answer(response, "text/html; charset=utf-8", `<pre>\n${links}</pre>\n`);
+      return respond(response, "text/html; charset=utf-8", `<pre>\n${links}</pre>\n`);
     }
     if (!found.isFile()) throw new HttpError(404, "404 page not found");
     // Only what the file contains at this moment is sent.

@@ -224,7 +224,7 @@ export class KubeletMetrics {
 
   probed({ pod, container, kind, success }: Probed): void {
     const { name = "", namespace = "", uid = "" } = pod.metadata;
-    const probe_type = kind[0]!.toUpperCase() + kind.slice(1);
+    const probe_type = kind.charAt(0).toUpperCase() + kind.slice(1);
     this.probeResults.inc({
       container: container.name,
       namespace,

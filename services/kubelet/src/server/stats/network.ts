@@ -18,8 +18,8 @@ export async function readNetwork(pid: number, proc = "/proc"): Promise<Interfac
   const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => ""); // the process may have exited
   return text.split("\n").flatMap((line) => {
     const [, name, rest] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
-    if (!name || name === "lo") return [];
-    const values = rest!.split(/\s+/).map(Number);
+    if (!name || rest === undefined || name === "lo") return [];
+    const values = rest.split(/\s+/).map(Number);
     const counters = (at: number): Counters => ({
       bytes: values[at]!,
       packets: values[at + 1]!,

@@ -1,10 +1,10 @@
 import { sleep } from "@flotilla/base";
 import type * as cri from "@flotilla/rpc/cri";
 import { type CgroupUsage, readCgroup } from "../../cgroups/cgroup.ts";
-import { machinePressures, type PressureStalls } from "../../cgroups/pressure.ts";
+import { nodePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
 import { emptyObservation, latest } from "../../cri/observed.ts";
-import type { Kit } from "../../worker/kit.ts";
+import type { WorkerDeps } from "../../worker/kit.ts";
 import { type InterfaceCounters, readNetwork } from "./network.ts";
 
 /** The resources that a running container uses. */
@@ -54,20 +54,20 @@ interface Sample {
   cpu_ns: Map<string, number>;
 }
 
-type UsageKit = Pick<Kit, "clock" | "podCache" | "runtime">;
+type UsageDeps = Pick<WorkerDeps, "clock" | "podCache" | "runtime">;
 
 /**
  * Measures the resources that the pods of this node use, with the counters of the runtime and the kernel. Calls at the same time
  * share one result.
  */
 export class UsageSource {
-  private readonly kit: UsageKit;
+  private readonly kit: UsageDeps;
   private last: Sample | undefined;
   private total_ns = 0;
   private readonly processes = new Map<string, number | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
-  constructor(kit: UsageKit) {
+  constructor(kit: UsageDeps) {
     this.kit = kit;
   }
 
@@ -95,7 +95,7 @@ export class UsageSource {
       cpu_ns: this.total_ns,
       cpu_nanoCores: sum((container) => container.cpu_nanoCores),
       workingSet_bytes: sum((container) => container.workingSet_bytes),
-      pressures: await machinePressures(),
+      pressures: await nodePressures(),
       pods,
     };
   }

@@ -22,7 +22,7 @@ const FIGURES: [name: string, help: string, of: (stats: StatsFs) => number][] = 
  */
 export class VolumeMetrics {
   private readonly clock: Clock;
-  private readonly asked = new Map<string, Promise<StatsFs | undefined>>();
+  private readonly inFlight = new Map<string, Promise<StatsFs | undefined>>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -31,7 +31,7 @@ export class VolumeMetrics {
   async families(claims: readonly MountedClaim[]): Promise<Family[]> {
     // Pods that use the same claim share its values.
     const unique = [...new Map(claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()];
-    const stats = await Promise.all(unique.map(({ path }) => this.ask(path)));
+    const stats = await Promise.all(unique.map(({ path }) => this.statVolume(path)));
     return FIGURES.map(([name, help, of]) => ({
       name: `kubelet_volume_stats_${name}`,
       help,
@@ -42,14 +42,14 @@ export class VolumeMetrics {
     }));
   }
 
-  private async ask(path: string): Promise<StatsFs | undefined> {
-    let question = this.asked.get(path);
-    if (!question) {
-      question = statfs(path)
+  private async statVolume(path: string): Promise<StatsFs | undefined> {
+    let pending = this.inFlight.get(path);
+    if (!pending) {
+      pending = statfs(path)
         .catch(() => undefined) // the metrics of the other volumes are still reported
-        .finally(() => this.asked.delete(path));
-      this.asked.set(path, question);
+        .finally(() => this.inFlight.delete(path));
+      this.inFlight.set(path, pending);
     }
-    return raceTimeout(this.clock, LIMIT_MS, question);
+    return raceTimeout(this.clock, LIMIT_MS, pending);
   }
 }

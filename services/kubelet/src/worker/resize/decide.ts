@@ -1,12 +1,13 @@
-import { type Pod, podRequests, quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/api";
+import { podRequests, quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/api";
 import { resources } from "../../admission/admission.ts";
-import type { ResizeRefusal } from "./given.ts";
+import type { Pod } from "../../pods/pod.ts";
+import type { ResizeRejection } from "./given.ts";
 
 /**
  * Returns why a pod can't get the resources that it asks for, or undefined if it can. "Infeasible" means never on this node, and
  * "Deferred" means after other pods have ended.
  */
-export function refuseResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRefusal | undefined {
+export function checkResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRejection | undefined {
   const wanted = podRequests(pod.spec);
   for (const [name, amount] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
     const [requested, capacity] = [amount(wanted[name]), amount(allocatable[name])];

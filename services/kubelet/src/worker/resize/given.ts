@@ -1,18 +1,18 @@
-import { type Container, type ContainerStatus, jsonEqual, type Pod, type PodStatus } from "@flotilla/api";
-import { allStatuses, initContainers, isStaticPod, mainContainers } from "../../pods/pod.ts";
+import { type Container, type ContainerStatus, jsonEqual, type PodStatus } from "@flotilla/api";
+import { allStatuses, initContainers, isStaticPod, mainContainers, type Pod } from "../../pods/pod.ts";
 
 export type Requirements = NonNullable<Container["resources"]>;
 
 /** The resources that a pod was given, by container name. They differ from the spec while a resize has to wait. */
-export type Given = ReadonlyMap<string, Requirements>;
+export type AllocatedResources = ReadonlyMap<string, Requirements>;
 
 /** The key for the resources of the pod as a whole. No container can have this name. */
-export const WHOLE_POD = "";
+export const POD_LEVEL = "";
 
 /** Returns the resources that the spec asks for. */
-export const asked = (pod: Pod): Given =>
+export const desiredResources = (pod: Pod): AllocatedResources =>
   new Map([
-    ...(pod.spec?.resources ? [[WHOLE_POD, pod.spec.resources] as const] : []),
+    ...(pod.spec?.resources ? [[POD_LEVEL, pod.spec.resources] as const] : []),
     ...[...mainContainers(pod), ...initContainers(pod)].map((c) => [c.name, c.resources ?? {}] as const),
   ]);
 
@@ -20,30 +20,31 @@ export const asked = (pod: Pod): Given =>
  * Returns the resources that a pod has when a kubelet first sees it. If it was running before, these are the ones in its status,
  * because the spec may have changed while the kubelet was down. A new pod has what its spec asks for.
  */
-export function firstGiven(pod: Pod, told: PodStatus): Given {
-  if (isStaticPod(pod)) return asked(pod); // a changed manifest leads to a new pod
-  const before = (name: string) => (name === WHOLE_POD ? told : statusOf(told, name))?.resources;
-  return new Map([...asked(pod)].map(([name, wanted]) => [name, before(name) ?? wanted]));
+export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResources {
+  if (isStaticPod(pod)) return desiredResources(pod); // a changed manifest leads to a new pod
+  const before = (name: string) => (name === POD_LEVEL ? status : statusOf(status, name))?.resources;
+  return new Map([...desiredResources(pod)].map(([name, wanted]) => [name, before(name) ?? wanted]));
 }
 
 /**
  * Whether a container may have been resized while the kubelet was down, without a trace in the status. The status has no resources
  * for a container that wasn't created yet.
  */
-export const mayHideResize = (pod: Pod, told: PodStatus): boolean =>
-  Number(pod.metadata.generation ?? 0) > 1 && [...asked(pod).keys()].some((name) => name !== WHOLE_POD && !statusOf(told, name)?.resources);
+export const mayHideResize = (pod: Pod, status: PodStatus): boolean =>
+  Number(pod.metadata.generation ?? 0) > 1 &&
+  [...desiredResources(pod).keys()].some((name) => name !== POD_LEVEL && !statusOf(status, name)?.resources);
 
-const statusOf = (told: PodStatus, name: string): ContainerStatus | undefined => allStatuses(told).find((s) => s.name === name);
+const statusOf = (status: PodStatus, name: string): ContainerStatus | undefined => allStatuses(status).find((s) => s.name === name);
 
 /** Returns the pod with the resources that it was given instead of those in its spec. */
-export function withGiven(pod: Pod, given: Given | undefined): Pod {
-  if (!given || jsonEqual([...given], [...asked(pod)])) return pod;
-  const apply = (c: Container): Container => (given.has(c.name) ? { ...c, resources: given.get(c.name)! } : c);
+export function withAllocation(pod: Pod, allocated: AllocatedResources | undefined): Pod {
+  if (!allocated || jsonEqual([...allocated], [...desiredResources(pod)])) return pod;
+  const apply = (c: Container): Container => (allocated.has(c.name) ? { ...c, resources: allocated.get(c.name) } : c);
   const spec = { ...pod.spec, containers: mainContainers(pod).map(apply) };
   if (pod.spec?.initContainers) spec.initContainers = initContainers(pod).map(apply);
-  if (given.has(WHOLE_POD)) spec.resources = given.get(WHOLE_POD)!;
+  if (allocated.has(POD_LEVEL)) spec.resources = allocated.get(POD_LEVEL);
   else delete spec.resources;
   return { ...pod, spec };
 }
 
-export type ResizeRefusal = { reason: "Infeasible" | "Deferred"; message: string };
+export type ResizeRejection = { reason: "Infeasible" | "Deferred"; message: string };

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Pod } from "@flotilla/api";
-import { compareWaiting, type Waiting } from "./order.ts";
+import type { Pod } from "../../pods/pod.ts";
+import { comparePendingResizes, type PendingResize } from "./order.ts";
 
 const pod = (cpu: string, priority: number, limits?: object) =>
   ({ spec: { priority, containers: [{ name: "c", resources: { requests: { cpu, memory: "1Mi" }, limits } }] } }) as unknown as Pod;
-const waiting = (since_ms: number, wants: string, priority = 0, limits?: object): Waiting => ({
+const waiting = (since_ms: number, wants: string, priority = 0, limits?: object): PendingResize => ({
   desired: pod(wants, priority, limits),
-  given: pod("2", priority, limits),
+  allocated: pod("2", priority, limits),
   since_ms,
 });
 
@@ -19,7 +19,7 @@ test("free resources are given to waiting pods in the right order", () => {
     important: waiting(4, "3", 100),
     smaller: waiting(5, "1"),
   };
-  const order = Object.entries(list).sort(([, a], [, b]) => compareWaiting(a, b));
+  const order = Object.entries(list).sort(([, a], [, b]) => comparePendingResizes(a, b));
   assert.deepEqual(
     order.map(([name]) => name),
     ["smaller", "important", "guaranteed", "early", "late"],

@@ -1,11 +1,12 @@
-import { jsonEqual, maxResourceLists, type Pod } from "@flotilla/api";
+import { jsonEqual, maxResourceLists } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type CgroupAmounts, cgroupSettings, podAmounts } from "../../containers/resources.ts";
-import type { Kit } from "../kit.ts";
+import type { Pod } from "../../pods/pod.ts";
+import type { WorkerDeps } from "../kit.ts";
 
 /** The sandbox whose cgroup is changed. */
 interface Target {
-  runtime: Kit["runtime"];
+  runtime: WorkerDeps["runtime"];
   /** Undefined if the pod has no sandbox. The next one is made with the resources that the pod was given. */
   sandboxId: string | undefined;
   /** Whether the resize can't be done without this cgroup, because the resources of the pod as a whole have changed. */
@@ -42,7 +43,7 @@ export class PodCgroup {
     this.has = larger;
   }
 
-  async settle(target: Target, pod: Pod): Promise<void> {
+  async finalize(target: Target, pod: Pod): Promise<void> {
     if (this.has || !this.isKnown) await update(target, podAmounts(pod.spec));
     this.has = undefined;
     this.isKnown = true;

@@ -37,11 +37,11 @@ test("the limits of a running container can be changed, and its status shows thi
   assert.deepEqual(status("grows")!.containerStatuses![0]!.resources, both("100m"));
   await resize("grows", both("200m"));
   await eventually("the new limits", () => h.runtime.calls.includes("update grows 20000 67108864"));
-  const told = await eventually("the status", () => {
+  const reported = await eventually("the status", () => {
     const [first] = status("grows")!.containerStatuses!;
     return first!.resources?.limits?.["cpu"] === "200m" && !condition("grows", "PodResizeInProgress") ? first : undefined;
   });
-  assert.deepEqual([told.allocatedResources, told.restartCount], [both("200m").requests, 0]);
+  assert.deepEqual([reported.allocatedResources, reported.restartCount], [both("200m").requests, 0]);
   assert.deepEqual([status("grows")!.observedGeneration, condition("grows", "Ready")!.observedGeneration], [2, 2]);
   const summary = {
     containers: [{ name: "grows", resources: { limits: both("200m").limits, requests: both("200m").requests } }],

@@ -1,13 +1,22 @@
-import { type Container, type Int64, jsonEqual, type Pod, quantityValue, type ResourceList } from "@flotilla/api";
+import { type Container, type Int64, jsonEqual, quantityValue, type ResourceList } from "@flotilla/api";
 import { linuxResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { messageOf } from "../../errors.ts";
-import { allContainers, initContainers, mainContainers } from "../../pods/pod.ts";
+import { allContainers, initContainers, mainContainers, type Pod } from "../../pods/pod.ts";
 import { killContainer } from "../kill.ts";
-import type { Kit, StopKit } from "../kit.ts";
-import { refuseResize } from "./decide.ts";
-import { asked, firstGiven, type Given, mayHideResize, type Requirements, type ResizeRefusal, WHOLE_POD, withGiven } from "./given.ts";
-import type { Waiting } from "./order.ts";
+import type { KillDeps, WorkerDeps } from "../kit.ts";
+import { checkResize } from "./decide.ts";
+import {
+  type AllocatedResources,
+  desiredResources,
+  initialAllocation,
+  mayHideResize,
+  POD_LEVEL,
+  type Requirements,
+  type ResizeRejection,
+  withAllocation,
+} from "./given.ts";
+import type { PendingResize } from "./order.ts";
 import { PodCgroup } from "./pod-cgroup.ts";
 
 /**
@@ -18,17 +27,17 @@ import { PodCgroup } from "./pod-cgroup.ts";
  */
 export class PodResources {
   /** Why the pod can't have what it asks for. Undefined if it has it. */
-  pending: ResizeRefusal | undefined;
+  pending: ResizeRejection | undefined;
   /** Set while a change is being made. `error` says why it can't be finished. */
   progress: { error?: string; generation: Int64 | undefined } | undefined;
-  private given: Given | undefined;
+  private allocated: AllocatedResources | undefined;
   private since_ms = 0;
-  /** The resources that are in force, by container id. Those of the whole pod have the key `WHOLE_POD`. */
+  /** The resources that are in force, by container id. Those of the whole pod have the key `POD_LEVEL`. */
   private readonly applied = new Map<string, Requirements>();
   private readonly cgroup = new PodCgroup();
 
   pod(desired: Pod): Pod {
-    return withGiven(desired, this.given);
+    return withAllocation(desired, this.allocated);
   }
 
   /** Records the resources of a container that was just created. */
@@ -37,11 +46,11 @@ export class PodResources {
   }
 
   /** Returns the pod's entry in the queue for free resources, or undefined if it has what it asks for. */
-  waiting(desired: Pod): Waiting | undefined {
-    return this.pending && { desired, given: this.pod(desired), since_ms: this.since_ms };
+  waiting(desired: Pod): PendingResize | undefined {
+    return this.pending && { desired, allocated: this.pod(desired), since_ms: this.since_ms };
   }
 
-  appliedTo(id = WHOLE_POD): Requirements | undefined {
+  appliedTo(id = POD_LEVEL): Requirements | undefined {
     return this.applied.get(id);
   }
 
@@ -49,29 +58,29 @@ export class PodResources {
    * Gives the pod the resources that its spec asks for, if the node has enough. Returns whether this changes what the pod has.
    * @param others returns the other pods on the node
    */
-  decide(kit: Pick<Kit, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
-    if (!this.given) {
-      const told = kit.status.current(desired);
-      this.given = firstGiven(desired, told);
-      if (mayHideResize(desired, told)) this.cgroup.markUnknown();
+  decide(kit: Pick<WorkerDeps, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
+    if (!this.allocated) {
+      const status = kit.status.current(desired);
+      this.allocated = initialAllocation(desired, status);
+      if (mayHideResize(desired, status)) this.cgroup.markUnknown();
     }
-    const wanted = asked(desired);
-    if (jsonEqual([...wanted], [...this.given])) {
+    const wanted = desiredResources(desired);
+    if (jsonEqual([...wanted], [...this.allocated])) {
       this.pending = undefined;
       return false;
     }
-    const refusal = refuseResize(desired, others(), kit.node.allocatable());
-    if (refusal) {
-      if (!jsonEqual(refusal, this.pending)) tell(kit, desired, "Warning", refusal.reason, refusal.message);
+    const rejection = checkResize(desired, others(), kit.node.allocatable());
+    if (rejection) {
+      if (!jsonEqual(rejection, this.pending)) recordResizeEvent(kit, desired, "Warning", rejection.reason, rejection.message);
       if (!this.pending) this.since_ms = kit.clock.monotonic();
-      this.pending = refusal;
+      this.pending = rejection;
       return false;
     }
     this.pending = undefined;
     this.cgroup.begin(this.pod(desired));
-    this.given = wanted;
+    this.allocated = wanted;
     this.progress = { generation: desired.metadata.generation };
-    tell(kit, desired, "Normal", "started");
+    recordResizeEvent(kit, desired, "Normal", "started");
     return true;
   }
 
@@ -79,66 +88,66 @@ export class PodResources {
    * Changes the limits of the sandbox and of running containers to what the pod was given. Returns true if something was changed,
    * if a container has to be restarted, or if the status has to show that this has failed.
    */
-  async apply(kit: StopKit, desired: Pod, observed: ObservedPod): Promise<boolean> {
+  async apply(kit: KillDeps, desired: Pod, observed: ObservedPod): Promise<boolean> {
     const pod = this.pod(desired);
     const running = observed.containers.filter((c) => c.state === "running");
-    const known = new Set([WHOLE_POD, ...observed.containers.map((c) => c.id)]);
+    const known = new Set([POD_LEVEL, ...observed.containers.map((c) => c.id)]);
     for (const id of this.applied.keys()) if (!known.has(id)) this.applied.delete(id);
     let changed = false;
     try {
       const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
-      const whole = this.newForWholePod(sandboxId);
+      const podLevel = this.unappliedPodLevelResources(sandboxId);
       const ids = running.map((c) => c.id);
-      if (whole) await refuseBelowUsage(kit, ids, this.applied.get(WHOLE_POD), whole);
-      const target = { runtime: kit.runtime, sandboxId, isNeeded: whole !== undefined };
+      if (podLevel) await validateMemoryResize(kit, ids, this.applied.get(POD_LEVEL), podLevel);
+      const target = { runtime: kit.runtime, sandboxId, isNeeded: podLevel !== undefined };
       await this.cgroup.widen(target, pod);
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
-        const wanted = this.given?.get(current.name);
+        const wanted = this.allocated?.get(current.name);
         if (!container || !wanted) continue;
         // After a restart of the kubelet the container has the resources that its status shows.
         if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, wanted);
         // A container without its own limit has that of the pod, which has changed.
-        const inherits = whole !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
+        const inherits = podLevel !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), wanted) && !inherits) continue;
         await this.change(kit, pod, container, current, wanted);
         changed = true;
       }
-      await this.cgroup.settle(target, pod);
-      if (whole) this.applied.set(WHOLE_POD, whole);
-      changed ||= whole !== undefined;
+      await this.cgroup.finalize(target, pod);
+      if (podLevel) this.applied.set(POD_LEVEL, podLevel);
+      changed ||= podLevel !== undefined;
     } catch (error) {
       const message = messageOf(error);
       const isFirst = this.progress?.error === undefined;
-      if (this.progress?.error !== message) tell(kit, pod, "Warning", "error", message);
+      if (this.progress?.error !== message) recordResizeEvent(kit, pod, "Warning", "error", message);
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
       return changed || isFirst;
     }
     if (this.progress && !changed) {
       this.progress = undefined;
-      tell(kit, pod, "Normal", "completed");
+      recordResizeEvent(kit, pod, "Normal", "completed");
       return true;
     }
     return changed;
   }
 
   /** Returns the resources that the pod names for itself as a whole, if they aren't in force yet. */
-  private newForWholePod(sandboxId: string | undefined): Requirements | undefined {
-    const wanted = this.given?.get(WHOLE_POD);
+  private unappliedPodLevelResources(sandboxId: string | undefined): Requirements | undefined {
+    const wanted = this.allocated?.get(POD_LEVEL);
     if (!wanted) return undefined;
     // A new sandbox has the resources that the pod was given. After a restart of the kubelet they come from the status.
-    if (sandboxId === undefined || (!this.applied.has(WHOLE_POD) && !this.progress)) this.applied.set(WHOLE_POD, wanted);
-    return jsonEqual(this.applied.get(WHOLE_POD), wanted) ? undefined : wanted;
+    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) this.applied.set(POD_LEVEL, wanted);
+    return jsonEqual(this.applied.get(POD_LEVEL), wanted) ? undefined : wanted;
   }
 
-  private async change(kit: StopKit, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
+  private async change(kit: KillDeps, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
     const before = this.applied.get(current.id);
     // The pod's own change is finished last, so `applied` still has its old limits.
-    if (needsRestart(container, inherited(before, this.applied.get(WHOLE_POD)), inherited(wanted, pod.spec?.resources))) {
+    if (needsRestart(container, inherited(before, this.applied.get(POD_LEVEL)), inherited(wanted, pod.spec?.resources))) {
       const message = `Container ${container.name} resize requires restart`;
       await killContainer(kit, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
     } else {
-      await refuseBelowUsage(kit, [current.id], before, wanted);
+      await validateMemoryResize(kit, [current.id], before, wanted);
       await kit.runtime.updateContainerResources(current.id, linuxResources(pod, container, kit.node));
     }
     this.applied.set(current.id, wanted);
@@ -160,8 +169,8 @@ function needsRestart(container: Container, before: Requirements, wanted: Requir
 }
 
 /** Refuses a memory limit below the current usage, since the kernel would kill a process. @throws Error */
-async function refuseBelowUsage(
-  kit: Pick<Kit, "runtime">,
+async function validateMemoryResize(
+  kit: Pick<WorkerDeps, "runtime">,
   ids: readonly string[],
   before: Requirements | undefined,
   wanted: Requirements,
@@ -182,7 +191,13 @@ const REASONS = {
   Infeasible: "ResizeInfeasible",
 };
 
-function tell(kit: Pick<Kit, "events">, pod: Pod, type: "Normal" | "Warning", what: keyof typeof REASONS, error?: string): void {
+function recordResizeEvent(
+  kit: Pick<WorkerDeps, "events">,
+  pod: Pod,
+  type: "Normal" | "Warning",
+  what: keyof typeof REASONS,
+  error?: string,
+): void {
   const summaryOf = ({ name, resources }: Container) => ({ name, resources: { limits: resources?.limits, requests: resources?.requests } });
   const summary = {
     initContainers: initContainers(pod).length > 0 ? initContainers(pod).map(summaryOf) : undefined,
