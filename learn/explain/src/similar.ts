@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceType } from "@flotilla/api";
-import { typingErrors } from "@flotilla/base";
+import { editDistance } from "@flotilla/base";
 import type { Text } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
@@ -9,7 +9,7 @@ const errorsMax = (name: string): number => Math.min(3, Math.max(1, Math.floor(n
 /** Returns the name that somebody probably meant who has written `name`, or undefined if none is like it. */
 export function similarName(name: string, candidates: Iterable<string>): string | undefined {
   const wanted = name.toLowerCase();
-  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: typingErrors(wanted, candidate.toLowerCase()) }));
+  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: editDistance(wanted, candidate.toLowerCase()) }));
   return ranked.sort((a, b) => a.errors - b.errors).find(({ errors }) => errors <= errorsMax(name))?.candidate;
 }
 

@@ -1,9 +1,9 @@
-import { typingErrors } from "@flotilla/base";
+import { editDistance } from "@flotilla/base";
 
 const ERRORS_MAX = 2;
 
 /** Returns the names that the user may have meant, as kubectl chooses them. */
 export const suggestions = (typed: string, names: readonly string[]): string[] => {
   const wanted = typed.toLowerCase();
-  return names.filter((name) => typingErrors(wanted, name.toLowerCase(), false) <= ERRORS_MAX || name.toLowerCase().startsWith(wanted));
+  return names.filter((name) => editDistance(wanted, name.toLowerCase(), false) <= ERRORS_MAX || name.toLowerCase().startsWith(wanted));
 };

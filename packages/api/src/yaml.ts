@@ -1,4 +1,4 @@
-import { isInt64, wholeNumber } from "@flotilla/base";
+import { isInt64, normalizeInt64 } from "@flotilla/base";
 import type { DocumentOptions, ParseOptions, SchemaOptions } from "yaml";
 
 /** Octal numbers of YAML 1.2, such as 0o644. Kubernetes reads them as well as 0644. */
@@ -53,7 +53,7 @@ function exact<T extends object>(tag: T): T {
       const approximate = resolve(text, error, options);
       if (Number.isSafeInteger(approximate) || !Number.isFinite(approximate)) return approximate; // "0_" isn't a number, although its tag matches
       const integer = resolve(text, error, { ...options, intAsBigInt: true }) as bigint;
-      return isInt64(integer) ? wholeNumber(integer) : approximate;
+      return isInt64(integer) ? normalizeInt64(integer) : approximate;
     },
   };
 }

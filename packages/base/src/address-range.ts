@@ -1,6 +1,6 @@
 import { formatIp, type IpAddress, parseIp } from "./ip.ts";
 
-/** All addresses from the first to the last one. Both have the same IP family. */
+/** An inclusive range of IP addresses of one family. */
 export interface AddressRange {
   first: IpAddress;
   last: IpAddress;
@@ -11,7 +11,7 @@ export function parseAddressRanges(text: string): AddressRange[] {
   return text.split(",").map((range) => {
     const [first, last, ...more] = range.split("-").map((part) => parseIp(part.trim()));
     if (!first || !last || first.bits !== last.bits || first.value > last.value || more.length > 0) {
-      throw new Error(`"${range}" is no range of addresses such as 172.30.0.200-172.30.0.250`);
+      throw new Error(`"${range}" is not an address range such as 172.30.0.200-172.30.0.250`);
     }
     return { first, last };
   });

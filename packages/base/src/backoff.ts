@@ -7,7 +7,7 @@ export interface BackoffOptions {
   jitter?: number; // default 0, no jitter
 }
 
-/** Computes exponentially growing delays, separately for each key, up to `max_ms`. `reset` starts again with the first delay. */
+/** Per-key exponential backoff, capped at `max_ms`. `reset` returns a key to the initial delay. */
 export class Backoff<K = string> {
   private readonly options: BackoffOptions;
   private readonly random: Random;

@@ -7,8 +7,8 @@ export type Captures<N extends number> = [...Tuple<string, N>, ...(string | unde
 
 /**
  * Returns the groups of the first match, or undefined if the text doesn't match.
- * @param mandatory how many of the leading groups take part in every match
- * @throws InvariantError if one of these didn't, which is a mistake in the pattern
+ * @param mandatory how many of the leading groups participate in every match
+ * @throws InvariantError if one of these didn't, which is a bug in the pattern
  */
 export function captures<N extends number>(pattern: RegExp, text: string, mandatory: N): Captures<N> | undefined {
   const match = pattern.exec(text);

@@ -34,7 +34,7 @@ export function sleep(clock: Clock, delay_ms: number, ...signals: readonly (Abor
   });
 }
 
-/** The last second that was formatted. It is kept because thousands of objects may be written within one second. */
+/** Caches the last formatted second, because thousands of objects may be written within one second. */
 let formatted = { second: Number.NaN, text: "" };
 
 /** RFC 3339 in UTC with whole seconds, as metav1.Time is written ("2006-01-02T15:04:05Z"). */
@@ -55,7 +55,7 @@ export function rfc3339Micro(epoch_ms: number): string {
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 
 /**
- * Returns the milliseconds since the epoch, or NaN if the text isn't a time of RFC 3339. Date.parse alone also takes other forms, and
- * reads some of them in the machine's own time zone.
+ * Returns milliseconds since the epoch, or NaN if the text isn't an RFC 3339 timestamp. Date.parse also accepts other formats, and
+ * interprets some of them in the local time zone.
  */
 export const parseRfc3339 = (text: string): number => (RFC_3339.test(text) ? Date.parse(text) : Number.NaN);

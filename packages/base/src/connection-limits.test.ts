@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { test } from "node:test";
-import { answerPings } from "./answer-pings.ts";
 import type { Clock } from "./clock.ts";
 import { ConnectionLimiter, type ConnectionLimits } from "./connection-limits.ts";
+import { replyToPings } from "./websocket-pings.ts";
 
 class FakeSocket extends EventEmitter {
   readonly remoteAddress: string;
@@ -67,7 +67,7 @@ test("authenticated connections are limited too, and a closed one frees its slot
   assert.deepEqual(closed([authenticated(), first, third]), [false, true, false]);
 });
 
-test("the unauthenticated connections that have sent the most are closed, and the timer ends with them", () => {
+test("the unauthenticated connections that have sent the most are closed, and the timer stops with them", () => {
   const { limiter, connect, intervals } = limited({ unauthenticated_bytes_max: 1000 });
   const sockets = Array.from({ length: 12 }, () => connect("10.0.0.1"));
   for (const [i, socket] of sockets.entries()) socket.bytesRead = i < 4 ? 950 : 10;
@@ -82,7 +82,7 @@ test("a WebSocket client that pings without reading gets one pong at a time, and
   const socket = Object.assign(new EventEmitter(), {
     pong: (data: Uint8Array, _mask: undefined, sent: () => void) => void pongs.push({ data: data[0]!, sent }),
   });
-  answerPings(socket);
+  replyToPings(socket);
   for (let i = 1; i <= 100; i++) socket.emit("ping", Uint8Array.of(i));
   assert.equal(pongs.length, 1);
   pongs[0]!.sent();

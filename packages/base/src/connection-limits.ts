@@ -1,3 +1,4 @@
+import { assert } from "./assert.ts";
 import type { Clock, Timer } from "./clock.ts";
 
 /** Identifies a TCP connection. A socket, the TLS socket on top of it and the socket of an HTTP/2 request all have these fields. */
@@ -7,14 +8,14 @@ export interface ConnectionAddresses {
   readonly remotePort?: number | undefined;
 }
 
-/** The part of Node's `net.Socket` that the limiter needs. */
+/** The subset of `net.Socket` that the limiter needs. */
 export interface LimitedSocket extends ConnectionAddresses {
   readonly bytesRead: number;
   destroy(): unknown;
   once(event: "close", listener: () => void): unknown;
 }
 
-/** The part of Node's TCP, TLS, HTTP and HTTP/2 servers that the limiter needs. */
+/** The subset of Node's TCP, TLS, HTTP and HTTP/2 servers that the limiter needs. */
 export interface LimitedServer {
   // biome-ignore lint/suspicious/noExplicitAny: matches EventEmitter's signature
   on(event: string, listener: (socket: any) => void): unknown;
@@ -147,6 +148,8 @@ class Pool {
   oldestOfBusiestAddress(): Tracked {
     let busiest = new Set<Tracked>();
     for (const group of this.byAddress.values()) if (group.size > busiest.size) busiest = group;
-    return busiest.values().next().value!;
+    const [oldest] = busiest;
+    assert(oldest, "the pool is empty");
+    return oldest;
   }
 }

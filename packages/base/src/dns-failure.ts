@@ -1,8 +1,8 @@
-/** Makes the answer SERVFAIL to a DNS question, so that the program that asked needn't wait for a time-out. */
-export function dnsFailure(question: Uint8Array): Uint8Array {
-  const answer = Uint8Array.from(question);
-  if (answer.length < 4) return answer;
-  answer[2] = answer[2]! | 0x80; // this is an answer
-  answer[3] = 0x80 | 2; // recursion is available, and the code is SERVFAIL
-  return answer;
+/** Builds a SERVFAIL response to a DNS query, so that the client needn't wait for a timeout. */
+export function dnsFailure(query: Uint8Array): Uint8Array {
+  const response = Uint8Array.from(query);
+  if (response.length < 4) return response;
+  response[2] = new DataView(response.buffer).getUint8(2) | 0x80; // QR: this is a response
+  response[3] = 0x80 | 2; // RA, and RCODE = SERVFAIL
+  return response;
 }

@@ -17,7 +17,7 @@ const ADDRESSES: [string, bigint | undefined][] = [
 ];
 for (const [text, value] of ADDRESSES) test(`address ${text}`, () => assert.equal(parseIp(text)?.value, value));
 
-test("addresses are formatted as RFC 5952 asks for", () => {
+test("addresses are formatted per RFC 5952", () => {
   for (const [text, canonical] of [
     ["10.96.0.1", "10.96.0.1"],
     ["FD00:0:0::00a1", "fd00::a1"],
@@ -30,7 +30,7 @@ test("addresses are formatted as RFC 5952 asks for", () => {
   }
 });
 
-test("a range begins at its first address, whatever address it was written with", () => {
+test("a CIDR is normalized to its network address", () => {
   const range = parseCidr("10.96.3.4/12")!;
   assert.equal(formatCidr(range), "10.96.0.0/12");
   assert.deepEqual([addressAt(range, 1), addressAt(range, sizeOf(range) - 1n)], ["10.96.0.1", "10.111.255.255"]);
@@ -41,14 +41,14 @@ test("a range begins at its first address, whatever address it was written with"
   );
 });
 
-test("ranges overlap if one contains the other", () => {
+test("CIDRs overlap if one contains the other", () => {
   const overlap = (a: string, b: string) => rangesOverlap(parseCidr(a)!, parseCidr(b)!);
   assert.deepEqual([overlap("10.0.0.0/8", "10.96.0.0/12"), overlap("10.96.0.0/12", "10.0.0.0/8")], [true, true]);
   assert.equal(overlap("10.96.0.0/12", "10.112.0.0/12"), false);
   assert.equal(overlap("0.0.0.0/0", "::/0"), false, "the families are apart");
 });
 
-test("a range includes the addresses of its family from the first to the last", () => {
+test("a CIDR includes the addresses of its family from the first to the last", () => {
   const includes = (range: string, address: string) => rangeIncludes(parseCidr(range)!, parseIp(address)!);
   assert.deepEqual(
     ["10.0.0.255", "10.0.1.0", "::a00:1"].map((address) => includes("10.0.0.0/24", address)),
@@ -57,7 +57,7 @@ test("a range includes the addresses of its family from the first to the last", 
 });
 
 for (const bad of ["10.96.0.0", "10.96.0.0/33", "10.96.0/12", "x/12", "010.0.0.0/8", "10.0.0.256/8", "/8", "10.0.0.0/", "fd00::/129"])
-  test(`"${bad}" is no range`, () => assert.equal(parseCidr(bad), undefined));
+  test(`"${bad}" is not a valid CIDR`, () => assert.equal(parseCidr(bad), undefined));
 
 test("the bytes of an address are in network byte order", () => {
   assert.deepEqual([...ipToBytes({ bits: 32, value: 0x0a000102n })], [10, 0, 1, 2]);

@@ -1,4 +1,4 @@
-/** IP addresses and ranges as numbers, for both families. */
+/** IPv4 and IPv6 addresses and CIDRs as integers. */
 export type IpFamily = "IPv4" | "IPv6";
 
 export interface IpAddress {
@@ -9,9 +9,9 @@ export interface IpAddress {
 
 export interface IpRange {
   readonly bits: 32 | 128;
-  /** The range's first address. */
+  /** The network address. */
   readonly address: bigint;
-  /** The number of leading bits that all its addresses share: 12 for 10.96.0.0/12. */
+  /** The prefix length: 12 for 10.96.0.0/12. */
   readonly prefix: number;
 }
 
@@ -29,8 +29,8 @@ const fold = (parts: readonly number[], width: bigint): bigint => parts.reduce((
 function ipv6Groups(text: string): number[] | undefined {
   const halves = text.split("::");
   if (halves.length > 2 || !text.includes(":")) return undefined;
-  const [head, tail] = halves.map((half) => (half === "" ? [] : half.split(":")));
-  const last = (tail ?? head)!;
+  const [head = [], tail] = halves.map((half) => (half === "" ? [] : half.split(":")));
+  const last = tail ?? head;
   // The end may be an IPv4 address: ::ffff:10.0.0.1.
   const embedded = last.at(-1);
   if (embedded?.includes(".")) {
@@ -38,9 +38,9 @@ function ipv6Groups(text: string): number[] | undefined {
     const [a, b, c, d] = embedded.split(".").map(Number) as [number, number, number, number];
     last.splice(-1, 1, (a * 256 + b).toString(16), (c * 256 + d).toString(16));
   }
-  const count = head!.length + (tail?.length ?? 0);
+  const count = head.length + (tail?.length ?? 0);
   if (tail ? count > 7 : count !== 8) return undefined;
-  const all = [...head!, ...Array.from({ length: 8 - count }, () => "0"), ...(tail ?? [])];
+  const all = [...head, ...Array.from({ length: 8 - count }, () => "0"), ...(tail ?? [])];
   return all.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group)) ? all.map((group) => Number.parseInt(group, 16)) : undefined;
 }
 
@@ -59,16 +59,16 @@ export function formatIp({ bits, value }: IpAddress): string {
 export const ipToBytes = ({ bits, value }: IpAddress): Uint8Array =>
   Uint8Array.from({ length: bits / 8 }, (_, at) => Number((value >> BigInt(bits - 8 * (at + 1))) & 255n));
 
-/** Returns the family of a text that is an IP address or a range. */
+/** Returns the IP family of an address or a CIDR. */
 export const familyOf = (text: string): IpFamily => (text.includes(":") ? "IPv6" : "IPv4");
 
-/** Returns a name or an address as URLs have it: "10.0.0.1", "[fd00::1]". */
+/** Formats a hostname or an address for use in a URL: "10.0.0.1", "[fd00::1]". */
 export const urlHost = (host: string): string => (host.includes(":") ? `[${host}]` : host);
 
-/** Joins an address and a port as URLs have them: "10.0.0.1:80", "[fd00::1]:80". */
+/** Like Go's net.JoinHostPort: "10.0.0.1:80", "[fd00::1]:80". */
 export const joinHostPort = (host: string, port: number): string => `${urlHost(host)}:${port}`;
 
-/** Parses "10.96.0.0/12" or "fd00::/64". Bits behind the prefix are ignored, as in "10.96.3.4/12". Returns undefined if the text is no range. */
+/** Parses "10.96.0.0/12" or "fd00::/64". Host bits are masked off, as in "10.96.3.4/12". Returns undefined if the text is not a CIDR. */
 export function parseCidr(text: string): IpRange | undefined {
   const [ip = "", prefix = "", ...more] = text.split("/");
   const parsed = parseIp(ip);
@@ -79,10 +79,10 @@ export function parseCidr(text: string): IpRange | undefined {
 
 export const formatCidr = ({ bits, address, prefix }: IpRange): string => `${formatIp({ bits, value: address })}/${prefix}`;
 
-/** The number of addresses in a range. */
+/** The number of addresses in a CIDR. */
 export const sizeOf = ({ bits, prefix }: IpRange): bigint => 1n << BigInt(bits - prefix);
 
-/** The nth address of a range; 0 is the first. */
+/** The nth address of a CIDR; 0 is the network address. */
 export const addressAt = ({ bits, address }: IpRange, n: number | bigint): string => formatIp({ bits, value: address + BigInt(n) });
 
 export const rangeIncludes = (range: IpRange, { bits, value }: IpAddress): boolean =>

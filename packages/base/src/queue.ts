@@ -1,4 +1,4 @@
-/** Keeps what arrives until it is read. It has one reader, who waits with `for await` or `next()`. */
+/** An unbounded async FIFO queue with a single consumer, which waits with `for await` or `next()`. */
 export class Queue<T> implements AsyncIterableIterator<T> {
   private readonly waiting: T[] = [];
   private ended = false;
@@ -10,13 +10,13 @@ export class Queue<T> implements AsyncIterableIterator<T> {
     this.wake();
   }
 
-  /** Nothing more comes. What has arrived can still be read. */
+  /** Closes the queue. Buffered items can still be read. */
   end(): void {
     this.ended = true;
     this.wake();
   }
 
-  /** Returns what nobody has read yet. */
+  /** Removes and returns all buffered items. */
   rest(): T[] {
     return this.waiting.splice(0);
   }

@@ -1,6 +1,6 @@
 import { assert } from "./assert.ts";
 
-/** Source of randomness. Programs use the system's generator; tests use one that repeats the same sequence for a seed. */
+/** Source of randomness. Production code uses the system's generator; tests use a seeded one. */
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number;
@@ -19,26 +19,26 @@ export function randomItem<T>(random: Random, list: readonly T[]): T {
   return list[randomInt(random, list.length)]!;
 }
 
-/** Lengthens `base` by a random part of up to `factor` times itself, as wait.Jitter in apimachinery does. */
+/** Adds random jitter of up to `factor * base` to `base`, like wait.Jitter in apimachinery. */
 export function jitter(random: Random, base: number, factor: number): number {
   return base + random.next() * factor * base;
 }
 
 const codesOf = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
 const HEX = codesOf("0123456789abcdef");
-/** The characters of the UUID that is being made. Joining short texts instead would make twenty strings for each. */
+/** Scratch buffer for the UUID's characters. Concatenation would allocate twenty strings per UUID. */
 const UUID = codesOf("00000000-0000-0000-0000-000000000000");
-/** Where the two digits of each byte begin. */
-const PLACES = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
+/** The offset of each byte's two hex digits. */
+const OFFSETS = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 
 /** A random UUID (version 4, RFC 4122). */
 export function uuid(random: Random): string {
   const b = random.bytes(16);
   b[6] = (b[6]! & 0x0f) | 0x40;
   b[8] = (b[8]! & 0x3f) | 0x80;
-  for (let i = 0; i < PLACES.length; i++) {
-    UUID[PLACES[i]!] = HEX[b[i]! >> 4]!;
-    UUID[PLACES[i]! + 1] = HEX[b[i]! & 0x0f]!;
+  for (let i = 0; i < OFFSETS.length; i++) {
+    UUID[OFFSETS[i]!] = HEX[b[i]! >> 4]!;
+    UUID[OFFSETS[i]! + 1] = HEX[b[i]! & 0x0f]!;
   }
   return String.fromCharCode(...UUID);
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Clock } from "./clock.ts";
 import { retry } from "./retry.ts";
 
-/** A clock that jumps ahead whenever somebody waits. */
+/** A fake clock that advances whenever a timer is set. */
 function jumpingClock(): Clock {
   let now_ms = 0;
   const setTimeout: Clock["setTimeout"] = (run, delay_ms) => {

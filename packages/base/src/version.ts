@@ -6,12 +6,12 @@ export const FLOTILLA_VERSION = "0.1.0";
 /** The version that `kubectl version` and a node's kubeletVersion show. */
 export const GIT_VERSION = `${KUBERNETES_VERSION}+flotilla.${FLOTILLA_VERSION}`;
 
-/** tools/build/components.ts replaces this constant. It is undefined if the program runs from its sources. */
+/** tools/build/components.ts replaces this constant. It is undefined when running from source. */
 declare const BUILT_FROM: { commit: string; clean: boolean; date: string } | undefined;
 
-/** The commit from which this program was built, as 40 hexadecimal digits. They are all zero if it is unknown. */
+/** The commit this binary was built from, as 40 hex digits (all zeros if unknown). */
 export const BUILD: { commit: string; clean: boolean; date: string } =
   typeof BUILT_FROM === "undefined" ? { commit: "0".repeat(40), clean: true, date: "1970-01-01T00:00:00Z" } : BUILT_FROM;
 
-/** Converts Node's name of a processor to Go's, which Kubernetes and images use: "x64" is called "amd64" there. */
+/** Converts Node's CPU architecture name to GOARCH, which Kubernetes and images use: "x64" becomes "amd64". */
 export const goArchitecture = (arch: string): string => ({ x64: "amd64", ia32: "386" })[arch] ?? arch;

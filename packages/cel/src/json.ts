@@ -2,7 +2,7 @@
  * Converts JSON to CEL values. Objects and lists are only wrapped, because an expression reads just a few fields of a large
  * object.
  */
-import { fromBase64, isInt64, toBase64, wholeNumber } from "@flotilla/base";
+import { fromBase64, isInt64, normalizeInt64, toBase64 } from "@flotilla/base";
 import { Evaluation } from "./evaluation.ts";
 import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "./time.ts";
 import { type CelType, DYN } from "./types.ts";
@@ -167,8 +167,8 @@ export function toJson(value: Value): unknown {
 
 function convert(value: Value): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "number") return value;
-  if (typeof value === "bigint") return wholeNumber(value);
-  if (value instanceof Uint) return isInt64(value.value) ? wholeNumber(value.value) : Number(value.value);
+  if (typeof value === "bigint") return normalizeInt64(value);
+  if (value instanceof Uint) return isInt64(value.value) ? normalizeInt64(value.value) : Number(value.value);
   if (value instanceof Uint8Array) return toBase64(value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatDuration(value);

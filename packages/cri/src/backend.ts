@@ -28,38 +28,36 @@ import type { EventListener } from "./events.ts";
 export interface Backend {
   /** The handler's name, e.g. "docker" or "process". */
   readonly handler: string;
-  /** Whether ownsSandbox and ownsContainer have to call another process. The multiplexer asks the other backends first then. */
+  /** Whether ownsSandbox and ownsContainer need a call to another process. If so, the multiplexer queries the other backends first. */
   readonly costlyLookup?: boolean;
   version(): Promise<RuntimeVersion>;
   /** Returns RuntimeReady and NetworkReady, and may add others, such as one about limits that can't be enforced. */
   conditions(): Promise<RuntimeCondition[]>;
-  /** The optional abilities of this runtime, and those of this handler. */
+  /** The optional features of this runtime and of this handler. */
   readonly features: RuntimeFeatures;
   readonly handlerFeatures: RuntimeHandlerFeatures;
 
   ownsSandbox(id: string): Promise<boolean>;
   ownsContainer(id: string): Promise<boolean>;
   runSandbox(config: PodSandboxConfig): Promise<string>;
-  /** Succeeds also if the sandbox is stopped already or unknown. */
+  /** Idempotent: succeeds if the sandbox is already stopped or unknown. */
   stopSandbox(id: string): Promise<void>;
-  /** Removes the sandbox and its containers. Succeeds also if the sandbox is unknown. */
+  /** Removes the sandbox and its containers. Idempotent. */
   removeSandbox(id: string): Promise<void>;
-  /** Changes the limits of a pod as a whole. */
+  /** Updates the pod-level resource limits. */
   updateSandboxResources(id: string, resources: LinuxContainerResources): Promise<void>;
   sandboxStatus(id: string, verbose: boolean): Promise<PodSandboxStatusResponse>;
   listSandboxes(filter: PodSandboxFilter | undefined): Promise<PodSandbox[]>;
 
   createContainer(sandboxId: string, config: ContainerConfig, sandbox: PodSandboxConfig): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /**
-   * Sends the stop signal (SIGTERM by default), and SIGKILL after `timeout_s` seconds. Succeeds also if the container has ended.
-   */
+  /** Sends the stop signal (SIGTERM by default), and SIGKILL after `timeout_s` seconds. Succeeds if the container has already exited. */
   stopContainer(id: string, timeout_s: number): Promise<void>;
-  /** Kills the container first if it runs. Succeeds also if the container is unknown. */
+  /** Kills the container first if it is running. Idempotent. */
   removeContainer(id: string): Promise<void>;
   listContainers(filter: ContainerFilter | undefined): Promise<Container[]>;
   containerStatus(id: string, verbose: boolean): Promise<ContainerStatusResponse>;
-  /** Reports what happens to sandboxes and containers from now on. Returns a function that ends this. */
+  /** Subscribes to sandbox and container events. Returns the unsubscribe function. */
   watch(listener: EventListener): () => void;
   updateResources(id: string, resources: LinuxContainerResources): Promise<void>;
   reopenLog(id: string): Promise<void>;
@@ -79,7 +77,7 @@ export interface Backend {
 
   listImages(image: string): Promise<Image[]>;
   imageStatus(image: string): Promise<Image | undefined>;
-  /** Returns the image's id, which CRI calls its reference. @param signal ends the pull, since nobody needs the image any more */
+  /** Returns the image ID, which CRI calls the image reference. @param signal cancels the pull */
   pullImage(image: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string>;
   removeImage(image: string): Promise<void>;
   imageFsInfo(): Promise<FilesystemUsage[]>;
@@ -98,7 +96,7 @@ export interface StreamOptions {
   stderr: boolean;
 }
 
-/** A running exec or attach. Streams that were not asked for are undefined. */
+/** A running exec or attach. Streams that were not requested are undefined. */
 export interface Session {
   stdin: Writable | undefined;
   stdout: Readable | undefined;
@@ -106,6 +104,6 @@ export interface Session {
   resize(columns: number, rows: number): void;
   /** Resolves to the exit code. An attach resolves to 0 when the container's output ends. */
   done: Promise<number>;
-  /** Closes the streams after the client has disconnected. The process of an exec is ended too. */
+  /** Closes the streams after the client has disconnected. Also terminates the process of an exec. */
   abandon(): void;
 }

@@ -5,8 +5,8 @@ import { criErrors } from "./errors.ts";
 import { TOOL_ENV, tool } from "./tools.ts";
 
 /**
- * A program that runs inside of the pod's network namespace and connects stdin and stdout to a port. It reaches servers that only
- * listen on the pod's loopback address.
+ * A script that runs in the pod's network namespace and connects stdin and stdout to a port. It reaches servers that only listen on the
+ * pod's loopback address.
  */
 const BRIDGE = `
 const s = require("node:net").connect(Number(process.argv[1]), "127.0.0.1", () => { process.stdout.write("+"); process.stdin.pipe(s); s.pipe(process.stdout); });

@@ -1,11 +1,11 @@
 import { Code, RpcError } from "@flotilla/rpc";
 
-/** Says why a CRI call failed. `code` is the gRPC status, by which the kubelet decides what to do. */
+/** A failed CRI call. `code` is the gRPC status, which the kubelet acts on. */
 export class CriError extends RpcError {
   override name = "CriError";
 }
 
-/** All errors that runtime handlers answer with. */
+/** All errors that runtime handlers return. */
 export const criErrors = {
   sandboxNotFound: (id: string) => new CriError(Code.NOT_FOUND, `pod sandbox "${id}" not found`),
   containerNotFound: (id: string) => new CriError(Code.NOT_FOUND, `container "${id}" not found`),

@@ -1,4 +1,4 @@
-/** What happened to a container. As in CRI, a sandbox counts as a container, too, and its id is also its `sandboxId`. */
+/** A container lifecycle event. As in CRI, a sandbox counts as a container, and its ID is also its `sandboxId`. */
 export interface ContainerEvent {
   kind: "created" | "started" | "stopped" | "deleted";
   id: string;
@@ -7,15 +7,15 @@ export interface ContainerEvent {
 
 export interface EventListener {
   happened(event: ContainerEvent): void;
-  /** Called if the runtime can't report all events any more. The listener gets no events after this, and has to subscribe again. */
+  /** Called if events may have been dropped. The listener gets no further events and has to resubscribe. */
   lost(error: Error): void;
 }
 
-/** Passes the events of a runtime handler's containers on to everybody who listens. */
+/** Broadcasts a runtime handler's container events to all listeners. */
 export class ContainerEvents {
   private readonly listeners = new Set<EventListener>();
 
-  /** Returns a function that ends the subscription. */
+  /** Returns the unsubscribe function. */
   subscribe(listener: EventListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);

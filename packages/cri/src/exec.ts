@@ -2,7 +2,7 @@ import { capture } from "@flotilla/process/command.ts";
 import { TOOL_ENV } from "./tools.ts";
 
 export interface Output {
-  code: number; // 128 + the signal's number if a signal ended the program, as in a shell
+  code: number; // 128 + the signal number if the process was killed by a signal, as in a shell
   stdout: Buffer;
   stderr: Buffer;
 }
@@ -30,7 +30,7 @@ export function exitCode(code: number | null, signal: string | null): number {
   return code ?? 128 + (SIGNAL_NUMBERS[signal ?? ""] ?? 0);
 }
 
-/** Runs a program to its end. A program that fails is a normal result. @throws Error if the program can't be started */
+/** Runs a command to completion. A nonzero exit code is a normal result. @throws Error if the command can't be started */
 export async function run(argv: string[], { input, env = TOOL_ENV, ...options }: RunOptions = {}): Promise<Output> {
   const { code, signal, stdout, stderr } = await capture(argv, { ...options, stdin: input, env });
   return { code: exitCode(code, signal), stdout, stderr };

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-test("image names are completed as Docker completes them", () => {
+test("image names are normalized as in Docker", () => {
   for (const [given, full] of [
     ["web", "web:latest"],
     ["docker.io/library/web", "web:latest"],
@@ -38,7 +38,7 @@ test("an image can be found by name and id, replaced, listed and removed", async
   assert.deepEqual(await listImages(join(dir, "images")), []);
 });
 
-test("an image whose root file system is missing or relative is refused", async () => {
+test("an image whose rootfs is missing or relative is rejected", async () => {
   await assert.rejects(addImage(dir, { name: "x", rootfs: "relative" }), /must be an absolute path/);
-  await assert.rejects(addImage(dir, { name: "x", rootfs: "/no/such/folder" }), /is not a folder/);
+  await assert.rejects(addImage(dir, { name: "x", rootfs: "/no/such/dir" }), /is not a directory/);
 });

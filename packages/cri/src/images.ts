@@ -6,12 +6,12 @@ import { hasErrorCode } from "@flotilla/base";
 import { criErrors } from "./errors.ts";
 
 /**
- * An image of the process handler's registry, which is a folder that all machines of a cluster share. Each image is a file
- * `<dir>/<encoded name>/image.json`. If it came from an archive, its files are in `rootfs-<random>/` beside it.
+ * An image in the process handler's local registry, a directory shared by all nodes of a cluster. Each image is a file `<dir>/<encoded
+ * name>/image.json`. If it came from an archive, its files are in `rootfs-<random>/` next to it.
  */
 export interface ProcessImage {
   name: string; // with a tag, e.g. "flotilla/etcd:v0.1.0"
-  /** An absolute folder. "/" is the machine's own file system. */
+  /** An absolute path. "/" is the node's own file system. */
   rootfs: string;
   entrypoint: string[];
   cmd: string[];
@@ -19,7 +19,7 @@ export interface ProcessImage {
   workdir: string; // "" means "/"
   /** "uid[:gid]", or a user's name from the image's /etc/passwd. "" means root. */
   user: string;
-  /** The folders of the layers, the topmost first. Only images from a registry have them, and their `rootfs` is "". */
+  /** The layer directories, topmost first. Only pulled images have them, and their `rootfs` is "". */
   layers?: string[];
   /** The name with the digest, e.g. "nginx@sha256:…". Only images from a registry have it. */
   repoDigest?: string;
@@ -29,18 +29,18 @@ export interface ProcessImage {
   namespaces?: string[];
 }
 
-/** Returns the folders that make up the root file system, the topmost first. */
-export const treeOf = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
+/** Returns the directories that make up the rootfs, topmost first. */
+export const rootfsLayersOf = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
 
-/** Whether a container with this root file system runs on the machine's own files. */
-export const isMachine = (tree: readonly string[]): boolean => tree.length === 1 && tree[0] === "/";
+/** Whether this rootfs is the node's own file system. */
+export const isNodeRootfs = (tree: readonly string[]): boolean => tree.length === 1 && tree[0] === "/";
 
 export interface StoredImage extends ProcessImage {
   id: string; // "sha256:…", the hash of the entry
   size_bytes: number;
 }
 
-/** Shortens and completes a reference as Docker does: a missing tag means "latest", and docker.io's prefixes are left out. */
+/** Normalizes a reference as Docker does: a missing tag means "latest", and the docker.io prefixes are dropped. */
 export function normalizeImage(reference: string): string {
   let name = reference.replace(/^(docker\.io|index\.docker\.io)\//, "").replace(/^library\//, "");
   const at = name.indexOf("@");
@@ -49,8 +49,8 @@ export function normalizeImage(reference: string): string {
   return name;
 }
 
-/** Returns the folder of an image. The name is encoded, since it may contain "/" and ":". */
-function folderOf(dir: string, name: string): string {
+/** Returns an image's directory. The name is encoded, since it may contain "/" and ":". */
+function imageDirOf(dir: string, name: string): string {
   return join(dir, encodeURIComponent(normalizeImage(name)));
 }
 
@@ -67,66 +67,65 @@ export async function addImage(dir: string, image: Partial<ProcessImage> & { nam
     user: image.user ?? "",
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
   };
-  if (!(await isFolder(entry.rootfs))) throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a folder`);
-  const folder = folderOf(dir, entry.name);
-  await mkdir(folder, { recursive: true });
-  const size_bytes = entry.rootfs === "/" ? 0 : await folderSize(entry.rootfs);
-  const before = readEntry(folder);
-  // Images are registered again at each start of a cluster. An unchanged one isn't written, so that a full disk doesn't stop the
-  // cluster.
+  if (!(await isDirectory(entry.rootfs))) throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
+  const imageDir = imageDirOf(dir, entry.name);
+  await mkdir(imageDir, { recursive: true });
+  const size_bytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
+  const before = readEntry(imageDir);
+  // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full disk doesn't prevent startup.
   if (before?.id === idOf(entry) && before.size_bytes === size_bytes) return before;
-  const temporary = join(folder, `image.json.${process.pid}`);
+  const temporary = join(imageDir, `image.json.${process.pid}`);
   await writeFile(temporary, `${JSON.stringify({ ...entry, size_bytes }, null, 2)}\n`);
-  await rename(temporary, join(folder, "image.json"));
-  const unpacked = (await readdir(folder)).filter((name) => name.startsWith(UNPACKED)).map((name) => join(folder, name));
+  await rename(temporary, join(imageDir, "image.json"));
+  const unpacked = (await readdir(imageDir)).filter((name) => name.startsWith(UNPACKED)).map((name) => join(imageDir, name));
   for (const old of unpacked) if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
   return { ...entry, size_bytes, id: idOf(entry) };
 }
 
 /**
- * Returns all images, sorted by name. It reads synchronously, because the kubelet asks for them every few seconds, and each
- * asynchronous read wakes up a thread of Node's pool.
+ * Returns all images, sorted by name. Reads synchronously, because the kubelet polls every few seconds and each async read wakes a libuv
+ * pool thread.
  */
 export async function listImages(dir: string): Promise<StoredImage[]> {
-  const folders = existsSync(dir) ? readdirSync(dir) : [];
-  const images = folders.map((folder) => readEntry(join(dir, folder)));
+  const imageDirs = existsSync(dir) ? readdirSync(dir) : [];
+  const images = imageDirs.map((imageDir) => readEntry(join(dir, imageDir)));
   return images.filter((image) => image !== undefined).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** Finds an image by its name or its id. A name without a tag means "latest". */
 export async function findImage(dir: string, reference: string): Promise<StoredImage | undefined> {
   if (reference.startsWith("sha256:")) return (await listImages(dir)).find((image) => image.id === reference);
-  return readEntry(folderOf(dir, reference));
+  return readEntry(imageDirOf(dir, reference));
 }
 
 export async function removeImage(dir: string, reference: string): Promise<boolean> {
   const image = await findImage(dir, reference);
   if (!image) return false;
-  const folder = folderOf(dir, image.name);
-  // The entry goes first. If this process is killed before the rest is gone, nobody can use an image that lacks files.
-  await rm(join(folder, "image.json"), { force: true });
-  await rm(folder, { recursive: true, force: true });
+  const imageDir = imageDirOf(dir, image.name);
+  // Remove the entry first, so that a crash can't leave a usable image with missing files.
+  await rm(join(imageDir, "image.json"), { force: true });
+  await rm(imageDir, { recursive: true, force: true });
   return true;
 }
 
-/** The names of folders with an unpacked archive begin like this. */
+/** Name prefix of directories that hold an unpacked archive. */
 const UNPACKED = "rootfs";
 
 /**
- * Creates a folder for the files of an image that comes from an archive. It replaces the earlier one when the image is registered, and is
- * removed together with the image.
+ * Creates a directory to unpack an image archive into. It replaces the previous one when the image is registered, and is removed with the
+ * image.
  */
-export async function unpackFolder(dir: string, name: string): Promise<string> {
-  const folder = folderOf(dir, name);
-  await mkdir(folder, { recursive: true });
-  const fresh = await mkdtemp(join(folder, `${UNPACKED}-`));
-  await chmod(fresh, 0o755); // it becomes the root folder of containers, whose users have to get in
+export async function createUnpackDir(dir: string, name: string): Promise<string> {
+  const imageDir = imageDirOf(dir, name);
+  await mkdir(imageDir, { recursive: true });
+  const fresh = await mkdtemp(join(imageDir, `${UNPACKED}-`));
+  await chmod(fresh, 0o755); // it becomes the containers' root directory, which non-root users must be able to traverse
   return fresh;
 }
 
-function readEntry(folder: string): StoredImage | undefined {
+function readEntry(imageDir: string): StoredImage | undefined {
   try {
-    const { size_bytes = 0, ...entry } = JSON.parse(readFileSync(join(folder, "image.json"), "utf8"));
+    const { size_bytes = 0, ...entry } = JSON.parse(readFileSync(join(imageDir, "image.json"), "utf8"));
     return { ...entry, size_bytes, id: idOf(entry) };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
@@ -138,7 +137,7 @@ function idOf(entry: ProcessImage): string {
   return `sha256:${createHash("sha256").update(JSON.stringify(entry)).digest("hex")}`;
 }
 
-async function isFolder(path: string): Promise<boolean> {
+async function isDirectory(path: string): Promise<boolean> {
   return stat(path).then(
     (s) => s.isDirectory(),
     () => false,
@@ -147,19 +146,16 @@ async function isFolder(path: string): Promise<boolean> {
 
 const SIZE_ENTRIES_MAX = 20_000;
 
-/**
- * Returns the size of the regular files below `path` in bytes. It stops after about 20,000 entries, so that huge folders stay
- * cheap.
- */
-async function folderSize(path: string): Promise<number> {
+/** Returns the total size in bytes of the regular files under `path`. Stops after about 20,000 entries to bound the cost. */
+async function directorySize(path: string): Promise<number> {
   const queue = [path];
   let total = 0;
-  for (let seen = 0; queue.length > 0 && seen < SIZE_ENTRIES_MAX; ) {
-    const folder = queue.pop()!;
+  let seen = 0;
+  for (let imageDir = queue.pop(); imageDir !== undefined && seen < SIZE_ENTRIES_MAX; imageDir = queue.pop()) {
     // The size is an estimate, so what can't be read is left out.
-    for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    for (const entry of await readdir(imageDir, { withFileTypes: true }).catch(() => [])) {
       seen++;
-      const full = join(folder, entry.name);
+      const full = join(imageDir, entry.name);
       if (entry.isDirectory()) queue.push(full);
       else if (entry.isFile())
         total += await stat(full)

@@ -2,7 +2,7 @@ import { existsSync, rmSync, statSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { addImage, listImages, type ProcessImage, removeImage, unpackFolder } from "@flotilla/cri/images.ts";
+import { addImage, createUnpackDir, listImages, type ProcessImage, removeImage } from "@flotilla/cri/images.ts";
 import { dialDirectly, ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
@@ -76,7 +76,7 @@ export class Images {
 }
 
 async function unpack(dir: string, name: string, archive: string): Promise<string> {
-  const target = await unpackFolder(dir, name);
+  const target = await createUnpackDir(dir, name);
   await run(["tar", "-xf", archive, "-C", target]).catch((error) => {
     rmSync(target, { recursive: true, force: true });
     throw new UsageError(`--path ${archive}: not an archive that tar can read (${(error as Error).message})`, { cause: error });

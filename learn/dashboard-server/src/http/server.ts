@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { answerPings, ConnectionLimiter, type Logger } from "@flotilla/base";
+import { ConnectionLimiter, type Logger, replyToPings } from "@flotilla/base";
 import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
 import { listenOnFreePort } from "@flotilla/process/free-port.ts";
 import { type WebSocket, WebSocketServer } from "ws";
@@ -112,7 +112,7 @@ export class HttpServer {
     }
     this.connections.markAuthenticated(request.socket);
     this.webSockets.handleUpgrade(request, socket, head, (connection) => {
-      answerPings(connection);
+      replyToPings(connection);
       connection.on("error", () => {});
       accept(connection, query);
     });

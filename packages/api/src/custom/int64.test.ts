@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readJson, wholeNumber } from "@flotilla/base";
+import { normalizeInt64, readJson } from "@flotilla/base";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { applyServerSide } from "../apply/index.ts";
@@ -22,7 +22,7 @@ const thing = (spec: unknown): KubeObject => ({ apiVersion: "example.com/v1", ki
 const INT64_MAX = 2n ** 63n - 1n;
 const int64 = fc
   .oneof(fc.bigInt({ min: -INT64_MAX - 1n, max: INT64_MAX }), fc.constantFrom(INT64_MAX, -INT64_MAX - 1n, 2n ** 53n + 1n))
-  .map(wholeNumber);
+  .map(normalizeInt64);
 const { value: anything } = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },

@@ -1,5 +1,5 @@
 /** Validates custom resources by their OpenAPI schema, with the messages of kube-openapi's validator. */
-import { wholeNumber } from "@flotilla/base";
+import { normalizeInt64 } from "@flotilla/base";
 import { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
@@ -160,7 +160,7 @@ function validateMultiple(value: Int64, multipleOf: Int64, path: string, errors:
 function limitOf(limit: Int64, value: Int64): Int64 {
   if (typeof value === "number" && !Number.isInteger(value)) return Number(limit);
   const integer = Math.trunc(Number(limit));
-  return Math.abs(integer) <= 2 ** 63 ? wholeNumber(BigInt(integer)) : integer;
+  return Math.abs(integer) <= 2 ** 63 ? normalizeInt64(BigInt(integer)) : integer;
 }
 
 function isMultiple(value: Int64, of: Int64): boolean {

@@ -2,7 +2,7 @@
  * Gives YAML scalars their types as Kubernetes does. This is YAML 1.1: `yes` and `y` are booleans and 010 is 8, but dates and times are
  * strings. `../yaml.ts` has the same rules for configuration files, and a test compares the two.
  */
-import { fromBase64, isInt64, wholeNumber } from "@flotilla/base";
+import { fromBase64, isInt64, normalizeInt64 } from "@flotilla/base";
 import { DecodeError } from "../schema/conform.ts";
 
 export type YamlScalar = string | number | bigint | boolean | null;
@@ -41,7 +41,7 @@ function integerOf(text: string): number | bigint {
   const approximate = isNegative ? 0 - Number(digits) : Number(digits);
   if (Number.isSafeInteger(approximate) || !Number.isFinite(approximate)) return approximate;
   const exact = isNegative ? -BigInt(digits) : BigInt(digits);
-  return isInt64(exact) ? wholeNumber(exact) : approximate;
+  return isInt64(exact) ? normalizeInt64(exact) : approximate;
 }
 
 const IS_OF_TYPE: Record<string, (value: YamlScalar) => boolean> = {

@@ -1,5 +1,5 @@
 /** Parses JSONPath templates, such as `{range .items[*]}{.metadata.name}{"\n"}{end}` (client-go: util/jsonpath). */
-import { wholeNumber } from "@flotilla/base";
+import { normalizeInt64 } from "@flotilla/base";
 
 export type Node =
   | { type: "text"; text: string }
@@ -121,7 +121,7 @@ class ActionReader {
     this.at += digits.length;
     if (digits === "" || Number.isNaN(Number(digits))) throw new Error(`cannot parse number ${digits}`);
     if (digits.includes(".")) return { type: "value", value: Number(digits), decimal: true };
-    return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? wholeNumber(BigInt(digits)) : Number(digits) };
+    return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? normalizeInt64(BigInt(digits)) : Number(digits) };
   }
 
   private quote(mark: string): Node {

@@ -1,5 +1,5 @@
 /** Checks JSON values of scalar types and brings them into their canonical form. The messages are those of Go's decoders. */
-import { isInt64, parseDuration, wholeNumber } from "@flotilla/base";
+import { isInt64, normalizeInt64, parseDuration } from "@flotilla/base";
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import type { Scalar } from "./schema.ts";
 import { canonicalTime } from "./times.ts";
@@ -43,7 +43,7 @@ export function checkScalar(scalar: Scalar, value: unknown): unknown {
 /** Checks integers beyond 2^53. One written as 1e18 becomes a bigint too. */
 function checkLong(value: unknown): unknown {
   if (typeof value === "bigint") return value;
-  return Number.isInteger(value) && isInt64(BigInt(value as number)) ? wholeNumber(BigInt(value as number)) : MISMATCH;
+  return Number.isInteger(value) && isInt64(BigInt(value as number)) ? normalizeInt64(BigInt(value as number)) : MISMATCH;
 }
 
 function checkQuantity(value: unknown): unknown {

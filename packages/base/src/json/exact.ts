@@ -1,10 +1,10 @@
-import { isInt64, wholeNumber } from "./whole-number.ts";
+import { isInt64, normalizeInt64 } from "./int64.ts";
 
-const WORDS = new Map<string, unknown>(Object.entries({ true: true, false: false, null: null }));
-const WHOLE = /^-?\d+$/;
+const LITERALS = new Map<string, unknown>(Object.entries({ true: true, false: false, null: null }));
+const INTEGER = /^-?\d+$/;
 const [SPACE, COMMA, LIST_END, OBJECT_END] = [0x20, 0x2c, 0x5d, 0x7d];
 
-/** Returns the index of the quote that ends the string whose first quote is at `open`, or the length of the text if it has no end. */
+/** Returns the index of the closing quote of the string that opens at `open`, or the length of the text if the string is unterminated. */
 export function stringEnd(text: string, open: number): number {
   let end = text.indexOf('"', open + 1);
   while (end !== -1) {
@@ -17,8 +17,8 @@ export function stringEnd(text: string, open: number): number {
 }
 
 /**
- * Reads valid JSON and keeps all digits of whole numbers that fit into 64 bits. Larger ones become the nearest floating-point
- * number, as in Kubernetes. This takes several times as long as JSON.parse, so only texts with long numbers are read by it.
+ * Parses valid JSON and preserves integers that fit in 64 bits. Larger ones become the nearest float, as in Kubernetes. This is several
+ * times slower than JSON.parse, so it is used only for input with long numbers.
  */
 export class ExactReader {
   private readonly text: string;
@@ -35,10 +35,10 @@ export class ExactReader {
     if (first === "[") return this.list();
     if (first === '"') return this.string();
     const word = this.word();
-    const value = WORDS.has(word) ? WORDS.get(word) : Number(word);
-    if (typeof value !== "number" || Number.isSafeInteger(value) || !WHOLE.test(word)) return value;
-    const whole = BigInt(word);
-    return isInt64(whole) ? wholeNumber(whole) : value;
+    const value = LITERALS.has(word) ? LITERALS.get(word) : Number(word);
+    if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(word)) return value;
+    const integer = BigInt(word);
+    return isInt64(integer) ? normalizeInt64(integer) : value;
   }
 
   private object(): Record<string, unknown> {
@@ -59,7 +59,10 @@ export class ExactReader {
     return list;
   }
 
-  /** Goes past the opening bracket or the comma in front of the next member. Returns false, and goes past the end, if there is none. */
+  /**
+   * Consumes the opening bracket or the comma before the next member. If there is no member, consumes the closing bracket and returns
+   * false.
+   */
   private more(end: string): boolean {
     const mark = this.mark();
     this.skipSpaces();
@@ -68,10 +71,10 @@ export class ExactReader {
     return false;
   }
 
-  /** Goes past the next character that is not a space, and returns it. */
+  /** Consumes and returns the next non-whitespace character. */
   private mark(): string {
     this.skipSpaces();
-    return this.text[this.at++]!;
+    return this.text.charAt(this.at++);
   }
 
   private string(): string {
@@ -82,7 +85,7 @@ export class ExactReader {
     return inner.includes("\\") ? JSON.parse(`"${inner}"`) : inner;
   }
 
-  /** Reads a value that is neither a string, a list nor an object. */
+  /** Reads a number, a boolean or null. */
   private word(): string {
     const start = this.at;
     for (; this.at < this.text.length; this.at++) {

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { normalizeInt64 } from "./int64.ts";
 import { hasLongNumber, readJson } from "./read.ts";
-import { wholeNumber } from "./whole-number.ts";
 
-const MOST = 2n ** 63n - 1n;
-const LEAST = -(2n ** 63n);
+const INT64_MAX = 2n ** 63n - 1n;
+const INT64_MIN = -(2n ** 63n);
 
-/** The forms that a number in JSON can have, with the value and the text that Kubernetes answers with. */
+/** JSON number formats, with the parsed value and the text that Kubernetes returns. */
 const NUMBERS: [text: string, value: number | bigint, written: string][] = [
   ["9007199254740991", 9007199254740991, "9007199254740991"],
   ["9007199254740992", 9007199254740992n, "9007199254740992"],
   ["9007199254740993", 9007199254740993n, "9007199254740993"],
   ["-9007199254740993", -9007199254740993n, "-9007199254740993"],
-  ["9223372036854775807", MOST, "9223372036854775807"],
-  ["-9223372036854775808", LEAST, "-9223372036854775808"],
+  ["9223372036854775807", INT64_MAX, "9223372036854775807"],
+  ["-9223372036854775808", INT64_MIN, "-9223372036854775808"],
   ["9223372036854775808", 2 ** 63, "9223372036854776000"],
   ["12345678901234567890123", 1.2345678901234568e22, "1.2345678901234568e+22"],
   ["9007199254740993.0", 9007199254740992, "9007199254740992"],
@@ -45,8 +45,8 @@ test("only texts with long numbers are read by the exact reader", () => {
 /** Like fast-check's unit "binary", which needs over a second to list all characters. */
 const anyCharacter = fc.integer({ min: 0, max: 0x10ffff }).map((code) => String.fromCodePoint(code));
 const scalar = fc.oneof(
-  fc.bigInt({ min: LEAST, max: MOST }).map(wholeNumber),
-  fc.constantFrom(MOST, LEAST, 0, 1.5, 1e300),
+  fc.bigInt({ min: INT64_MIN, max: INT64_MAX }).map(normalizeInt64),
+  fc.constantFrom(INT64_MAX, INT64_MIN, 0, 1.5, 1e300),
   fc.double({ noNaN: true, noDefaultInfinity: true }).filter((value) => !Number.isInteger(value)),
   fc.string({ unit: anyCharacter }),
   fc.constantFrom('\\"', "\\", "12345678901234567", "[{,:", true, false, null),
@@ -56,17 +56,17 @@ const { value: json } = fc.letrec((tie) => ({
   value: fc.oneof({ maxDepth: 4 }, scalar, fc.array(tie("value")), fc.dictionary(key, tie("value"), { noNullPrototype: true })),
 }));
 
-test("any JSON is read as it was written, with and without spaces", () => {
+test("any JSON value round-trips, with and without whitespace", () => {
   fc.assert(
     fc.property(json, fc.constantFrom(undefined, 1, "\t"), (value, indent) => {
-      const text = JSON.stringify([MOST, value], null, indent);
-      assert.deepEqual(readJson(text), [MOST, value]);
+      const text = JSON.stringify([INT64_MAX, value], null, indent);
+      assert.deepEqual(readJson(text), [INT64_MAX, value]);
       assert.equal(JSON.stringify(readJson(text), null, indent), text);
     }),
   );
 });
 
-test("texts without long numbers are read like JSON.parse does, also with members that occur twice", () => {
+test("input without long numbers is parsed like JSON.parse does, including duplicate keys", () => {
   const short = fc.json().filter((text) => !hasLongNumber(text));
   fc.assert(fc.property(short, (text) => assert.deepEqual(readJson(text), JSON.parse(text))));
   assert.deepEqual(readJson('{"a":9007199254740993,"a":1,"b":{"c":1},"b":9007199254740993}'), { a: 1, b: 9007199254740993n });

@@ -1,12 +1,12 @@
 import { ExactReader } from "./exact.ts";
 
-/** Whole numbers with fewer digits are exact in JavaScript: 2^53 has 16. */
+/** Integers with fewer digits are exact in JavaScript: 2^53 has 16. */
 const LONG_DIGITS = 16;
 
 /**
- * Reads JSON like JSON.parse, but keeps whole numbers of 64 bits as they are (see whole-number.ts). Everything that reads objects of
- * the API uses this, because users store such numbers in custom resources. JSON.stringify writes them again.
- * @throws SyntaxError of JSON.parse
+ * Like JSON.parse, but preserves 64-bit integers (see int64.ts). All API objects are parsed with this, because users store such numbers in
+ * custom resources. JSON.stringify serializes them losslessly.
+ * @throws SyntaxError from JSON.parse
  */
 export function readJson<T = unknown>(text: string): T {
   const value = JSON.parse(text);
@@ -14,8 +14,8 @@ export function readJson<T = unknown>(text: string): T {
 }
 
 /**
- * Returns whether the text has a whole number of 16 or more digits. So many digits in a row include one whose index is a multiple
- * of 16, so only these characters are looked at. The answer can also be true because of a string, but that is rare.
+ * Returns whether the text contains an integer of 16 or more digits. Such a run always covers an index that is a multiple of 16, so only
+ * those characters are sampled. Digits in a string can cause a rare false positive.
  */
 export function hasLongNumber(text: string): boolean {
   for (let at = LONG_DIGITS - 1; at < text.length; at += LONG_DIGITS) {
@@ -24,7 +24,7 @@ export function hasLongNumber(text: string): boolean {
     let end = at + 1;
     while (isDigit(text.charCodeAt(start - 1))) start--;
     while (isDigit(text.charCodeAt(end))) end++;
-    if (end - start >= LONG_DIGITS && standsAlone(text, start, end)) return true;
+    if (end - start >= LONG_DIGITS && isDelimited(text, start, end)) return true;
     at = end; // the next run of digits begins after this character
   }
   return false;
@@ -32,8 +32,8 @@ export function hasLongNumber(text: string): boolean {
 
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
-/** Returns whether the characters around the digits can be those around a whole number. Digits in strings mostly have others. */
-function standsAlone(text: string, start: number, end: number): boolean {
+/** Returns whether the digits are delimited like a JSON integer. Digits in strings usually aren't. */
+function isDelimited(text: string, start: number, end: number): boolean {
   return (
     (start === 0 || ":,[- \n\r\t".includes(text.charAt(start - 1))) && (end === text.length || ",]} \n\r\t".includes(text.charAt(end)))
   );

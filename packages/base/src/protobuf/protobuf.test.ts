@@ -12,7 +12,7 @@ const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 for (const [name, allocate] of Object.entries(memories)) {
   const writer = () => new Writer(allocate, 1);
 
-  test(`${name}: every value is read back as it was written`, () => {
+  test(`${name}: every value round-trips`, () => {
     const numbers = [0, 1, 127, 128, 2 ** 31 - 1, 2 ** 31, 2 ** 49, Number.MAX_SAFE_INTEGER, -1, -(2 ** 31), Number.MIN_SAFE_INTEGER];
     const ids = ["0", "1", "9007199254740993", "-9223372036854775808", "9223372036854775807", "-5"];
     const texts = ["", "a", "é😀", "\ufeffmark", "x".repeat(64), "x".repeat(300), "é".repeat(70)];
@@ -37,7 +37,7 @@ for (const [name, allocate] of Object.entries(memories)) {
     assert.deepEqual(got, [numbers, ids, texts, -1.5, [1, 0, 255], "a\xff\0", true]);
   });
 
-  test(`${name}: an embedded message is moved if its length needs more room`, () => {
+  test(`${name}: an embedded message is moved if its length prefix needs more bytes`, () => {
     for (const size of [0, 1, 127, 128, 16_383, 16_384, 2_100_000]) {
       const bytes = new Uint8Array(size).fill(7);
       const nested = writer()
@@ -66,7 +66,7 @@ for (const [name, allocate] of Object.entries(memories)) {
   });
 }
 
-test("fields that are zero are left out", () => {
+test("zero-valued fields are omitted", () => {
   const w = new Writer((size_bytes) => new Uint8Array(size_bytes));
   w.int(0x08, 0).bool(0x10, false).id(0x18, "0").bytes(0x22, new Uint8Array()).text(0x2a, "").latin1(0x32, "");
   assert.equal(w.length, 0);
@@ -88,7 +88,7 @@ const MALFORMED: [what: string, bytes: string, message: RegExp][] = [
   ["a group", "0b", /illegal wireType 3/],
 ];
 for (const [what, bytes, message] of MALFORMED) {
-  test(`${what} is refused`, () => {
+  test(`${what} is rejected`, () => {
     const r = new Reader(Buffer.from(bytes, "hex"));
     const read = () => {
       for (let tag = r.tag(); tag !== 0; tag = r.tag()) r.skip(tag);

@@ -1,6 +1,6 @@
-import { wholeNumber } from "../json/whole-number.ts";
+import { normalizeInt64 } from "../json/int64.ts";
 
-/** A message is malformed. The texts are those of Go's decoder. */
+/** A malformed message. The error strings match Go's decoder. */
 export class WireError extends Error {
   override name = "WireError";
 }
@@ -64,7 +64,7 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     const value = this.int();
     if (Number.isSafeInteger(value)) return value;
     this.at = from;
-    return wholeNumber(BigInt.asIntN(64, this.big()));
+    return normalizeInt64(BigInt.asIntN(64, this.big()));
   }
 
   bool(): boolean {
@@ -137,7 +137,7 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     }
   }
 
-  /** Skips a block with its length in front. Returns the offset of its content. */
+  /** Skips a length-delimited field. Returns the offset of its content. */
   private block(): number {
     const length = this.int();
     this.advance(length);
@@ -150,8 +150,9 @@ export class Reader<B extends Uint8Array = Uint8Array> {
   }
 
   private byte(): number {
-    if (this.at >= this.end) throw new WireError("unexpected EOF");
-    return this.buffer[this.at++]!;
+    const byte = this.at < this.end ? this.buffer[this.at++] : undefined;
+    if (byte === undefined) throw new WireError("unexpected EOF");
+    return byte;
   }
 
   /** Collects the bits in three small numbers, since each operation with a bigint allocates memory. */

@@ -80,32 +80,32 @@ export class Writer<B extends Uint8Array = Uint8Array> {
    * @param expected_bytes about how long the message will be. A good guess for a long message saves moving its content
    */
   message(tag: number, body: () => void, expected_bytes = 0): this {
-    const room = lengthBytes(expected_bytes);
-    const start = this.begin(tag, room);
+    const prefix_bytes = lengthBytes(expected_bytes);
+    const start = this.begin(tag, prefix_bytes);
     body();
-    return this.end(start, room);
+    return this.end(start, prefix_bytes);
   }
 
   /**
-   * Begins an embedded message. All further fields belong to it until `end` is called with the returned number.
-   * @param room how many bytes to reserve for the message's length. `end` must get the same number
+   * Begins an embedded message. All further fields belong to it until `end` is called with the returned offset.
+   * @param prefix_bytes how many bytes to reserve for the length prefix. `end` must get the same value
    */
-  begin(tag: number, room = 1): number {
-    this.varint(tag).grow(room);
-    this.at += room;
+  begin(tag: number, prefix_bytes = 1): number {
+    this.varint(tag).grow(prefix_bytes);
+    this.at += prefix_bytes;
     return this.at;
   }
 
-  end(start: number, room = 1): this {
+  end(start: number, prefix_bytes = 1): this {
     const size = this.at - start;
     // If the length needs more or fewer bytes than were reserved, the content is moved.
-    const more = lengthBytes(size) - room;
+    const more = lengthBytes(size) - prefix_bytes;
     if (more !== 0) {
       if (more > 0) this.grow(more);
       this.buffer.copyWithin(start + more, start, this.at);
     }
     const end = this.at + more;
-    this.at = start - room;
+    this.at = start - prefix_bytes;
     this.put(size);
     this.at = end;
     return this;
@@ -129,7 +129,7 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     return this;
   }
 
-  /** Writes text as UTF-8 with its length in front. */
+  /** Writes a length-prefixed UTF-8 string. */
   string(value: string): this {
     this.grow(1);
     const start = ++this.at;
@@ -139,7 +139,7 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     return this.end(start);
   }
 
-  /** Writes bytes with their length in front. */
+  /** Writes length-prefixed bytes. */
   sized(value: Uint8Array): this {
     return this.varint(value.length).raw(value);
   }
@@ -161,7 +161,7 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     return true;
   }
 
-  /** Writes a number that isn't negative. There must be enough room for it. */
+  /** Writes a non-negative varint. The caller must have reserved the capacity. */
   private put(value: number): this {
     let rest = value;
     for (; rest > UINT31_MAX; rest = Math.floor(rest / 128)) this.buffer[this.at++] = (rest % 128) | 128;

@@ -6,13 +6,13 @@ import { test } from "node:test";
 import { ContainerConfig } from "@flotilla/rpc/cri";
 import { withCdiDevices } from "./inject.ts";
 
-test("a container gets what its devices need, once for each file and device", async (t) => {
+test("container edits are applied once per spec file and device", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cdi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
-  const folders = ["etc", "run"].map((name) => join(root, name));
-  for (const folder of folders) mkdirSync(folder);
+  const dirs = ["etc", "run"].map((name) => join(root, name));
+  for (const dir of dirs) mkdirSync(dir);
   writeFileSync(
-    join(folders[0]!, "toy.yaml"),
+    join(dirs[0]!, "toy.yaml"),
     `cdiVersion: "0.6.0"
 kind: example.com/toy
 containerEdits: {env: ["DRIVER=1.2", "LEVEL=low"]}
@@ -25,10 +25,10 @@ devices:
   containerEdits: {hooks: [{hookName: createContainer, path: /bin/true}]}
 `,
   );
-  writeFileSync(join(folders[1]!, "broken.json"), "{");
+  writeFileSync(join(dirs[1]!, "broken.json"), "{");
   const inject = (...names: string[]) => {
     const envs = [{ key: "LEVEL", value: "high" }];
-    return withCdiDevices(ContainerConfig.create({ envs, CDIDevices: names.map((name) => ({ name })) }), folders);
+    return withCdiDevices(ContainerConfig.create({ envs, CDIDevices: names.map((name) => ({ name })) }), dirs);
   };
   const config = await inject("example.com/toy=a", "example.com/toy=b");
   assert.deepEqual(

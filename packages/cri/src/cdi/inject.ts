@@ -2,18 +2,18 @@ import { type ContainerConfig, Device, Mount } from "@flotilla/rpc/cri";
 import { criErrors } from "../errors.ts";
 import { type ContainerEdits, editsFor } from "./specs.ts";
 
-/** Where drivers write the descriptions of their devices. The second folder is for those that a reboot removes. */
-export const CDI_FOLDERS = ["/etc/cdi", "/var/run/cdi"];
+/** Where drivers write CDI specs. The second directory is for dynamic specs, which don't survive a reboot. */
+export const CDI_SPEC_DIRS = ["/etc/cdi", "/var/run/cdi"];
 
 /**
- * Replaces the named devices of a container by what they need: files, mounts and variables. So no runtime handler has to know them.
- * @throws CriError if a device is unknown, or needs something that Flotilla's runtimes don't have
+ * Resolves a container's CDI devices into device nodes, mounts and environment variables, so runtime handlers needn't know about CDI.
+ * @throws CriError if a device is unknown or requires an unsupported feature
  */
-export async function withCdiDevices(config: ContainerConfig, folders: readonly string[]): Promise<ContainerConfig> {
+export async function withCdiDevices(config: ContainerConfig, dirs: readonly string[]): Promise<ContainerConfig> {
   if (config.CDIDevices.length === 0) return config;
   const names = config.CDIDevices.map(({ name }) => name);
-  const edits = await editsFor(names, folders);
-  for (const edit of edits) refuseUnsupported(edit, names);
+  const edits = await editsFor(names, dirs);
+  for (const edit of edits) rejectUnsupported(edit, names);
   const given = new Set(config.envs.map(({ key }) => key));
   const envs = edits.flatMap(({ env = [] }) => env.map(variable)).filter(({ key }) => !given.has(key));
   const devices = edits.flatMap(({ deviceNodes = [] }) =>
@@ -33,7 +33,7 @@ export async function withCdiDevices(config: ContainerConfig, folders: readonly 
 
 const variable = (text: string) => ({ key: text.slice(0, text.indexOf("=")), value: text.slice(text.indexOf("=") + 1) });
 
-function refuseUnsupported({ hooks, intelRdt, netDevices, additionalGids, mounts = [] }: ContainerEdits, names: readonly string[]): void {
+function rejectUnsupported({ hooks, intelRdt, netDevices, additionalGids, mounts = [] }: ContainerEdits, names: readonly string[]): void {
   const special = mounts.find(({ type }) => type !== undefined && type !== "" && type !== "bind" && type !== "none");
   const needs = [
     hooks?.length && "OCI hooks",

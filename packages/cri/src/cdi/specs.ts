@@ -25,13 +25,13 @@ interface Spec {
 }
 
 /**
- * Finds devices by their names, such as "vendor.com/gpu=0". Files in later folders take precedence.
- * @throws CriError that names the devices that no file describes
+ * Resolves qualified device names such as "vendor.com/gpu=0". Specs in later directories take precedence.
+ * @throws CriError listing the unresolvable devices
  */
-export async function editsFor(names: readonly string[], folders: readonly string[]): Promise<ContainerEdits[]> {
+export async function editsFor(names: readonly string[], dirs: readonly string[]): Promise<ContainerEdits[]> {
   const edits = new Set<ContainerEdits>();
   const missing = new Set(names);
-  for (const spec of await readSpecs(folders)) {
+  for (const spec of await readSpecs(dirs)) {
     for (const device of spec.devices ?? []) {
       if (!missing.delete(`${spec.kind}=${device.name}`)) continue;
       if (spec.containerEdits) edits.add(spec.containerEdits);
@@ -42,15 +42,15 @@ export async function editsFor(names: readonly string[], folders: readonly strin
   return [...edits];
 }
 
-/** Reads all files, those with the highest precedence first. Files that can't be read are left out, as their writer may be busy. */
-async function readSpecs(folders: readonly string[]): Promise<Spec[]> {
+/** Reads all specs, highest precedence first. Unreadable files are skipped, since they may still be being written. */
+async function readSpecs(dirs: readonly string[]): Promise<Spec[]> {
   const { parse } = await import("yaml"); // only containers with such devices need it
   const specs: Spec[] = [];
-  for (const folder of folders.toReversed()) {
-    for (const name of ((await readdir(folder).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EACCES"))) ?? []).sort()) {
+  for (const dir of dirs.toReversed()) {
+    for (const name of ((await readdir(dir).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EACCES"))) ?? []).sort()) {
       if (!/\.(json|ya?ml)$/.test(name)) continue;
       try {
-        const spec = parse(await readFile(join(folder, name), "utf8"));
+        const spec = parse(await readFile(join(dir, name), "utf8"));
         if (typeof spec?.kind === "string") specs.push(spec);
       } catch {
         // One vendor's broken file must not affect the others. Its devices are reported as unresolvable.

@@ -3,7 +3,7 @@ import type { Attachment } from "./types.ts";
 
 const PROTOCOLS = ["tcp", "udp", "sctp"]; // the index is the number in CRI's enum Protocol
 
-/** Returns what CNI plug-ins are told about a pod. `netns` is empty if the namespace is gone. */
+/** Returns the CNI parameters for a pod. `netns` is empty if the namespace no longer exists. */
 export function podAttachment(id: string, netns: string, config: Pick<PodSandboxConfig, "metadata" | "portMappings">): Attachment {
   const { metadata } = config;
   const mapped = config.portMappings.filter((p) => p.hostPort > 0);

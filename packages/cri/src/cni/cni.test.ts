@@ -26,7 +26,7 @@ const attachment = (containerId = "c1"): Attachment => ({
   capabilityArgs: { portMappings: [{ hostPort: 80 }], bandwidth: {} },
 });
 
-test("the network is the first file by name; a configuration with a single plug-in becomes a list with one entry", async () => {
+test("the first config file by name wins; a single-plugin config becomes a one-entry list", async () => {
   writeFileSync(join(dir, "20-b.conflist"), '{"cniVersion":"1.0.0","name":"b","plugins":[{"type":"bridge"}]}');
   writeFileSync(join(dir, "10-a.conf"), '{"cniVersion":"0.4.0","name":"a","type":"ptp"}');
   writeFileSync(join(dir, "00-readme.txt"), "not one");
@@ -38,7 +38,7 @@ test("the network is the first file by name; a configuration with a single plug-
   assert.equal(await loadNetwork(join(dir, "none")), undefined);
 });
 
-test("the error about a wrong configuration says what is wrong with it", async () => {
+test("an invalid configuration is rejected with the reason", async () => {
   for (const [value, why] of [
     [{}, "it has no name"],
     [{ name: "a", plugins: [] }, "it lists no plugins"],
@@ -50,7 +50,7 @@ test("the error about a wrong configuration says what is wrong with it", async (
   await assert.rejects(loadNetwork(dir), /CNI configuration .*1\.conflist: /);
 });
 
-test("a plug-in gets its configuration, the list's name, the previous result and the capability arguments that it asked for", () => {
+test("a plugin gets its configuration, the network name, the previous result and the capability arguments that it declares", () => {
   const list = { cniVersion: "1.0.0", name: "n", plugins: [] };
   const input = pluginInput(list, { type: "portmap", capabilities: { portMappings: true } }, attachment(), { ips: [] });
   assert.deepEqual(input, {
@@ -62,7 +62,7 @@ test("a plug-in gets its configuration, the list's name, the previous result and
   });
 });
 
-/** Creates a network whose plug-ins are shell scripts that record how they are called. */
+/** Creates a network whose plugins are shell scripts that record their invocations. */
 function scriptNetwork(scripts: Record<string, string>) {
   mkdirSync(join(dir, "bin"));
   mkdirSync(join(dir, "conf"));
@@ -83,7 +83,7 @@ const calls = () =>
     .split("\n")
     .map((l) => l.split(" ").slice(0, 2).join(" "));
 
-test("ADD runs the plug-ins in order and DEL in reverse order; the addresses come from the last result", async () => {
+test("ADD runs the plugins in order and DEL in reverse order; the addresses come from the last result", async () => {
   const result = (address: string) =>
     `[ $CNI_COMMAND = DEL ] || echo '{"cniVersion":"1.0.0","interfaces":[{"name":"veth2"},{"name":"eth0","sandbox":"/x"}],"ips":[{"address":"${address}"}]}'`;
   const network = scriptNetwork({ one: result("10.0.0.1/24"), two: result("10.0.0.2/24") });
@@ -98,7 +98,7 @@ test("ADD runs the plug-ins in order and DEL in reverse order; the addresses com
   );
 });
 
-test("a failed ADD is undone, and its error contains the plug-in's message", async () => {
+test("a failed ADD is rolled back, and its error contains the plugin's message", async () => {
   const fail = `[ $CNI_COMMAND = DEL ] && exit 0; echo '{"code":7,"msg":"no address","details":"all taken"}'; exit 1`;
   const network = scriptNetwork({ one: "true", two: fail });
   await assert.rejects(
@@ -108,7 +108,7 @@ test("a failed ADD is undone, and its error contains the plug-in's message", asy
   assert.deepEqual(calls(), ["ADD one", "ADD two", "DEL two", "DEL one"]);
 });
 
-test("without a configuration or a plug-in the network isn't ready, and the problem says why", async () => {
+test("without a configuration or a plugin the network isn't ready, and reports the reason", async () => {
   const network = createPodNetwork({ confDir: dir, binDirs: ["/nowhere"], builtin: {} });
   assert.match((await network.problem())!, /cni plugin not initialized: no network configuration/);
   writeFileSync(join(dir, "1.conf"), '{"name":"a","type":"mystery"}');
@@ -116,7 +116,7 @@ test("without a configuration or a plug-in the network isn't ready, and the prob
   await assert.rejects(network.add(attachment()), /failed to find plugin "mystery"/);
 });
 
-test("the candidates include each address of a subnet once, beginning after the one that was given last", () => {
+test("the candidates include each address of a subnet once, starting after the last one allocated", () => {
   const subnet = parseSubnet("10.244.3.77/29");
   assert.equal(addressAt(subnet, 0), "10.244.3.72");
   assert.equal(gatewayOf(subnet), "10.244.3.73");
@@ -129,7 +129,7 @@ test("the candidates include each address of a subnet once, beginning after the 
   for (const wrong of ["10.0.0.0", "10.0.0.0/31", "256.0.0.0/8", "::/129"]) assert.throws(() => parseSubnet(wrong), /invalid subnet/);
 });
 
-test("host-local gives no address twice, reuses freed ones, and fails if the range is full", () => {
+test("host-local never allocates an address twice, reuses released ones, and fails if the range is exhausted", () => {
   const conf = { type: "bridge", name: "n", ipam: { ranges: [[{ subnet: "10.1.0.0/29" }]], dataDir: dir } };
   const got = ["a", "b", "c", "d", "e"].map((id) => reserve(conf, attachment(id))[0]!);
   assert.deepEqual(
@@ -153,7 +153,7 @@ test("a pod gets an address from each range, or none at all", () => {
   assert.ok(!existsSync(join(dir, "n/10.1.0.4")), "the IPv4 address is free again");
 });
 
-test("host ports lead to the pod's address of the same IP family", () => {
+test("host ports are forwarded to the pod IP of the same family", () => {
   const mappings = [
     { hostPort: 80, containerPort: 8080, protocol: "tcp" },
     { hostPort: 81, containerPort: 8081, protocol: "tcp", hostIP: "10.0.0.1" },
@@ -163,7 +163,7 @@ test("host ports lead to the pod's address of the same IP family", () => {
   assert.deepEqual(targets("fd00::2"), ["[fd00::2]:8080"]);
 });
 
-test("the built-in bridge leaves configurations that it doesn't support to the real plug-in", () => {
+test("the built-in bridge defers to the real plugin for unsupported configurations", () => {
   const ipam = { type: "host-local", ranges: [[{ subnet: "10.1.0.0/24" }]], routes: [{ dst: "0.0.0.0/0" }] };
   const base = { type: "bridge", bridge: "cni0", isGateway: true, ipam };
   for (const [conf, supported] of [

@@ -4,8 +4,8 @@ import { criErrors } from "../errors.ts";
 import type { NetworkList } from "./types.ts";
 
 /**
- * Returns the network configuration from the first file by name, as every CNI runtime does, or undefined if there is no file. It
- * reads synchronously, because the kubelet asks for it every few seconds, and each asynchronous read wakes up a thread of Node's pool.
+ * Returns the network configuration from the first file by name, as every CNI runtime does, or undefined if there is none. Reads
+ * synchronously, because the kubelet polls it every few seconds and each async read wakes a libuv pool thread.
  * @throws CriError if the file is malformed
  */
 export async function loadNetwork(dir: string): Promise<NetworkList | undefined> {
@@ -21,7 +21,7 @@ export async function loadNetwork(dir: string): Promise<NetworkList | undefined>
   return undefined;
 }
 
-/** Accepts a list of plug-ins, or the configuration of a single plug-in, which becomes a list with one entry. @throws Error */
+/** Accepts a plugin list, or a single-plugin configuration, which becomes a one-entry list. @throws Error */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 export function parseNetwork(value: any): NetworkList {
   if (typeof value?.name !== "string" || value.name === "") throw new Error("it has no name");

@@ -1,19 +1,17 @@
 import { readFileSync } from "node:fs";
 
-/**
- * Returns the names of the interfaces in this process's network namespace, which is the machine's (proc(5): /proc/PID/net/dev).
- */
-function interfacesHere(): Set<string> {
+/** Returns the interface names in this process's network namespace, which is the node's (proc(5): /proc/PID/net/dev). */
+function localInterfaces(): Set<string> {
   const lines = readFileSync("/proc/self/net/dev", "utf8").split("\n").slice(2);
-  return new Set(lines.map((line) => line.split(":")[0]!.trim()));
+  return new Set(lines.map((line) => beforeFirst(line, ":").trim()));
 }
 
 /**
- * Whether a pod is still connected to this machine. A machine that was started again has a new network namespace. The processes
- * of its older pods still run, but the interfaces that connected them are gone.
+ * Whether a pod is still attached to this node's network. A restarted node has a new network namespace: its old pods' processes keep
+ * running, but their veth pairs no longer exist.
  */
 export function isConnected(hostInterfaces: string[]): boolean {
   if (hostInterfaces.length === 0) return true;
-  const here = interfacesHere();
-  return hostInterfaces.every((name) => here.has(name));
+  const local = localInterfaces();
+  return hostInterfaces.every((name) => local.has(name));
 }

@@ -3,16 +3,13 @@ import { run } from "../exec.ts";
 import { isExecutable, TOOL_ENV } from "../tools.ts";
 import type { Attachment, CniResult, Command, PluginConf, PluginRunner } from "./types.ts";
 
-const PLUGIN_LIMIT_MS = 60_000;
+const PLUGIN_TIMEOUT_MS = 60_000;
 
 export function findPlugin(type: string, binDirs: string[]): string | undefined {
   return binDirs.map((dir) => join(dir, type)).find(isExecutable);
 }
 
-/**
- * Runs a plug-in as a program. It gets its parameters in the environment and its configuration on stdin, and writes the result to
- * stdout.
- */
+/** Executes a plugin binary. It gets its parameters in the environment and its configuration on stdin, and writes the result to stdout. */
 export function executableRunner(path: string, binDirs: string[]): PluginRunner {
   return async (command: Command, conf: PluginConf, attachment: Attachment) => {
     const env = {
@@ -26,7 +23,7 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
         .join(";"),
       CNI_PATH: binDirs.join(":"),
     };
-    const output = await run([path], { env, input: JSON.stringify(conf), timeout_ms: PLUGIN_LIMIT_MS });
+    const output = await run([path], { env, input: JSON.stringify(conf), timeout_ms: PLUGIN_TIMEOUT_MS });
     if (output.code !== 0)
       throw new Error(`plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`);
     const text = output.stdout.toString().trim();

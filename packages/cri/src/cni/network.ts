@@ -6,13 +6,13 @@ import type { Attachment, BuiltinPlugin, CniResult, Command, NetworkList, Plugin
 export interface NetworkOptions {
   confDir: string;
   binDirs: string[];
-  /** Built-in plug-ins by type. They are preferred if they support the configuration, since each saves two or three processes. */
+  /** Built-in plugins by type. They are preferred if they support the configuration, since each saves two or three processes. */
   builtin: Record<string, BuiltinPlugin>;
 }
 
 export interface PodConnection {
   ips: string[]; // without prefix lengths
-  /** The machine's ends of the pod's links. The pod is connected as long as these interfaces exist. */
+  /** The node-side veth interfaces. The pod is connected as long as they exist. */
   hostInterfaces: string[];
 }
 
@@ -22,17 +22,17 @@ export interface PodNetwork {
    */
   problem(): Promise<string | undefined>;
   add(attachment: Attachment): Promise<PodConnection>;
-  /** Does the same as `add`, but resolves to the result of the last plug-in. */
+  /** Like `add`, but resolves to the result of the last plugin. */
   attach(attachment: Attachment): Promise<CniResult>;
-  /** Succeeds also if the pod was removed before or its namespace is gone. */
+  /** Idempotent, and succeeds if the network namespace no longer exists. */
   remove(attachment: Attachment): Promise<void>;
 }
 
-/** Creates the network that the configuration folder describes. Pods can be added to it and removed again. */
+/** Creates the pod network described by the CNI configuration directory. */
 export function createPodNetwork(options: NetworkOptions): PodNetwork {
   const runner = (plugin: PluginConf): PluginRunner | undefined => {
-    const own = options.builtin[plugin.type];
-    if (own?.supports(plugin)) return own.run;
+    const builtin = options.builtin[plugin.type];
+    if (builtin?.supports(plugin)) return builtin.run;
     const path = findPlugin(plugin.type, options.binDirs);
     return path ? executableRunner(path, options.binDirs) : undefined;
   };
@@ -56,7 +56,7 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     async add(attachment) {
       const { ips = [], interfaces = [] } = await attach(attachment);
       return {
-        ips: ips.map((ip) => ip.address.split("/")[0]!),
+        ips: ips.map((ip) => beforeFirst(ip.address, "/")),
         hostInterfaces: interfaces.filter((i) => !i.sandbox).map((i) => i.name),
       };
     },
@@ -75,7 +75,7 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     try {
       for (const plugin of list.plugins) result = await call("ADD", list, plugin, attachment, result);
     } catch (error) {
-      // CNI's specification asks for a DEL after a failed ADD. It often fails for the same reason, which is reported below.
+      // The CNI spec requires a DEL after a failed ADD. It often fails for the same reason, which is reported below.
       await removeAll(list, attachment).catch(() => {});
       throw criErrors.failed("failed to set up sandbox network", (error as Error).message);
     }
@@ -88,14 +88,14 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
 }
 
 /**
- * Returns the input of a plug-in: its own configuration, the list's name and version, the previous result, and those capability
- * arguments that the plug-in asks for.
+ * Returns a plugin's input: its configuration, the list's name and version, the previous result, and the capability arguments that it
+ * declares.
  */
 export function pluginInput(list: NetworkList, plugin: PluginConf, attachment: Attachment, previous: CniResult | undefined): PluginConf {
-  const { capabilities, ...own } = plugin;
+  const { capabilities, ...conf } = plugin;
   const wanted = Object.entries(attachment.capabilityArgs).filter(([name]) => capabilities?.[name]);
   return {
-    ...own,
+    ...conf,
     cniVersion: list.cniVersion,
     name: list.name,
     ...(wanted.length > 0 ? { runtimeConfig: Object.fromEntries(wanted) } : {}),

@@ -14,7 +14,7 @@ export interface PluginConf {
 export interface CniResult {
   cniVersion?: string;
   ips?: { address: string; gateway?: string }[];
-  /** Interfaces without `sandbox` belong to the machine, the others to the pod. */
+  /** Interfaces without `sandbox` belong to the node, the others to the pod. */
   interfaces?: { name: string; sandbox?: string }[];
   [key: string]: unknown;
 }
@@ -24,15 +24,15 @@ export interface Attachment {
   netns: string; // a path such as /proc/PID/ns/net
   ifName: string;
   args: Record<string, string>; // CNI_ARGS, such as K8S_POD_NAME
-  capabilityArgs: Record<string, unknown>; // becomes runtimeConfig for plug-ins that ask for it
+  capabilityArgs: Record<string, unknown>; // becomes runtimeConfig for plugins that declare the capability
 }
 
 export type Command = "ADD" | "DEL";
 
-/** Calls a plug-in once. Rejects with an Error that has the plug-in's own message. */
+/** Invokes a plugin once. Rejects with the plugin's error message. */
 export type PluginRunner = (command: Command, conf: PluginConf, attachment: Attachment) => Promise<CniResult | undefined>;
 
-/** A plug-in that runs inside of this process. `supports` tells whether it implements everything in a configuration. */
+/** An in-process plugin. `supports` returns whether it implements everything in a configuration. */
 export interface BuiltinPlugin {
   supports(conf: PluginConf): boolean;
   run: PluginRunner;

@@ -18,7 +18,7 @@ test("complete lines are written, and an unfinished line waits or is marked as p
   check("a\nb", true, [`${T} stdout F a`, `${T} stdout P b`], 3);
 });
 
-test("a long line is written in parts that add up to it", () => {
+test("a long line is split into partial lines that add up to it", () => {
   const long = "x".repeat(LINE_BYTES_MAX * 2 + 5);
   const { text, consumed } = toCriLines(Buffer.from(`${long}\n`), "stderr", NOW, false);
   const lines = text
@@ -34,7 +34,7 @@ test("a long line is written in parts that add up to it", () => {
   assert.equal(lines.map((l) => l.content).join(""), long);
 });
 
-test("a line is parsed into time, stream and tags, and anything else is refused", () => {
+test("a line is parsed into time, stream and tags, and anything else is rejected", () => {
   assert.deepEqual(parseCriLine(`${T} stderr P some text`), { time: T, stream: "stderr", partial: true, content: "some text" });
   assert.deepEqual(parseCriLine(`${T} stdout F `), { time: T, stream: "stdout", partial: false, content: "" });
   assert.equal(parseCriLine("nonsense"), undefined);

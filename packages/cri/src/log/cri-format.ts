@@ -45,10 +45,10 @@ export function toCriLines(raw: Buffer, stream: "stdout" | "stderr", now_ms: num
   return { text: Buffer.concat(parts), consumed: at };
 }
 
-/** Returns where the run of complete lines at the beginning ends that don't have to be split into parts. */
+/** Returns the end offset of the leading run of complete lines that needn't be split. */
 function endOfShortLines(raw: Buffer): number {
   let at = 0;
-  // This loop looks at each byte, because a call of indexOf for each short line takes ten times as long.
+  // Scans byte by byte, because calling indexOf for each short line is ten times slower.
   for (let i = 0; i < raw.length && i - at <= LINE_BYTES_MAX; i++) if (raw[i] === NEWLINE) at = i + 1;
   return at;
 }
@@ -62,8 +62,8 @@ export interface CriLine {
 
 /** Parses a line of a CRI log. Returns undefined if it isn't one, or if it isn't written completely yet. */
 export function parseCriLine(line: string): CriLine | undefined {
-  const match = /^(\S+) (stdout|stderr) (\S+) ?([\s\S]*)$/.exec(line);
+  const match = captures(/^(\S+) (stdout|stderr) (\S+) ?([\s\S]*)$/, line, 4);
   if (!match) return undefined;
-  const tags = match[3]!.split(":");
-  return { time: match[1]!, stream: match[2] as "stdout" | "stderr", partial: tags.includes("P"), content: match[4]! };
+  const [time, stream, tags, content] = match;
+  return { time, stream: stream as "stdout" | "stderr", partial: tags.split(":").includes("P"), content };
 }

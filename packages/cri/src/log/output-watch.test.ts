@@ -30,7 +30,7 @@ function follow() {
   return { seen, output, until };
 }
 
-test("the output of a silent container isn't read, and is followed again when the container writes", async () => {
+test("an idle container's output isn't polled until it writes again", async () => {
   const { seen, output, until } = follow();
   appendFileSync(join(dir, "stdout"), "a");
   await until("a");

@@ -1,21 +1,17 @@
 import { type FSWatcher, watch } from "node:fs";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** How often the output of a container that writes is copied. */
-const PERIOD_MS = 100;
+/** Poll interval for a container that is producing output. */
+const POLL_INTERVAL_MS = 100;
 
-/**
- * The output of a "busy" container is copied again after a moment. For a "silent" one nothing happens until the kernel reports a
- * write.
- */
+/** A "busy" container's output is polled. A "silent" one is left alone until inotify reports a write. */
 type State = { kind: "busy"; timer: Timer } | { kind: "silent"; watcher: FSWatcher };
 
 /**
- * Decides when the output of each container is copied, so that a silent container costs nothing.
+ * Schedules the copying of container output, so that an idle container costs nothing.
  *
- * While a container writes, its output is copied periodically and the kernel isn't asked to report writes (inotify), since it
- * would report thousands per second. If the kernel can't report writes, because all its watches are in use, the container stays
- * busy for ever.
+ * While a container writes, its output is polled and inotify is off, since it would deliver thousands of events per second. If the inotify
+ * watch limit is reached, the container is polled indefinitely.
  */
 export class OutputWatch {
   private readonly states = new Map<string, State>();
@@ -28,10 +24,10 @@ export class OutputWatch {
     this.copy = copy;
   }
 
-  /** @param folder the folder with the files that the container writes to */
-  add(id: string, folder: string): void {
+  /** @param dir the directory with the container's output files */
+  add(id: string, dir: string): void {
     this.remove(id);
-    const timer = this.clock.setTimeout(() => this.look(id, folder), PERIOD_MS);
+    const timer = this.clock.setTimeout(() => this.poll(id, dir), POLL_INTERVAL_MS);
     this.states.set(id, { kind: "busy", timer });
   }
 
@@ -46,22 +42,22 @@ export class OutputWatch {
     for (const id of [...this.states.keys()]) this.remove(id);
   }
 
-  private look(id: string, folder: string): void {
-    if (!this.copy(id)) this.listen(id, folder);
-    // Copies what was written before the kernel began to report writes.
+  private poll(id: string, dir: string): void {
+    if (!this.copy(id)) this.listen(id, dir);
+    // Copies what was written before the watch was established.
     if (this.states.get(id)?.kind === "silent" && !this.copy(id)) return;
-    // `copy` may have removed a container that has ended.
-    if (this.states.has(id)) this.add(id, folder);
+    // `copy` may have removed a container that has exited.
+    if (this.states.has(id)) this.add(id, dir);
   }
 
-  private listen(id: string, folder: string): void {
+  private listen(id: string, dir: string): void {
     if (!this.states.has(id)) return;
     try {
-      const watcher = watch(folder, { persistent: false }, () => this.add(id, folder));
-      watcher.on("error", () => this.add(id, folder));
+      const watcher = watch(dir, { persistent: false }, () => this.add(id, dir));
+      watcher.on("error", () => this.add(id, dir));
       this.states.set(id, { kind: "silent", watcher });
     } catch {
-      // The kernel has no watch left, so the state stays "busy".
+      // The inotify watch limit is reached, so the state stays "busy".
     }
   }
 }

@@ -84,7 +84,7 @@ test("after a rotation the next line is written to the new file", () => {
 test("a container that writes as fast as its output is read doesn't block the pump", () => {
   write("stdout", "0\n");
   let written = 1;
-  // The pump asks for the time once for each piece. The container writes again at that moment.
+  // The pump reads the clock once per chunk. The container writes again at that moment.
   const busy = {
     now: () => {
       write("stdout", `${written++}\n`);

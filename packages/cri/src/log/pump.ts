@@ -6,8 +6,8 @@ import { LINE_BYTES_MAX, toCriLines } from "./cri-format.ts";
 
 const CHUNK_BYTES = 256 * 1024;
 /**
- * The most pieces that one call copies. A container may write as fast as its output is copied, so a call without a limit might
- * never return, and the runtime could answer nobody. The next call copies the rest.
+ * The maximum number of chunks per call. A container may write as fast as its output is copied, so an unbounded call could block the event
+ * loop forever. The next call copies the rest.
  */
 const CHUNKS_MAX = 16;
 /**
@@ -17,7 +17,10 @@ const CHUNKS_MAX = 16;
 const BACKLOG_BYTES_MAX = 8 << 20;
 /** Disk space of copied output is freed in steps of this size. Until then the output is on the disk twice. */
 const COPIED_BYTES_MAX = 8 << 20;
-const STREAMS = ["stdout", "stderr"] as const;
+const STREAMS = [
+  [0, "stdout"],
+  [1, "stderr"],
+] as const;
 
 /**
  * Frees the disk space of a raw file's first bytes. The file keeps its length, because the container goes on writing at its end.
@@ -26,10 +29,10 @@ const STREAMS = ["stdout", "stderr"] as const;
 export type Release = (path: string, bytes: number) => Promise<void>;
 
 /**
- * Follows the files with a container's raw output and writes the CRI log.
+ * Tails a container's raw output files and writes the CRI log.
  *
- * The container appends to the raw files itself, so its output isn't lost while no adapter runs. The pump owns the log and the
- * file with the offsets. Invariants:
+ * The container appends to the raw files itself, so no output is lost while the runtime is down. The pump owns the log and the offsets
+ * file. Invariants:
  * 1. Every raw byte below the offset is in the log, or was skipped because it was too old.
  * 2. The offsets are saved after the log is written. A crash in between repeats lines, but loses none.
  * 3. Only disk space below the saved offsets is freed.
@@ -61,18 +64,18 @@ export class LogPump {
   }
 
   /**
-   * Copies new output to the log, and creates the log if it doesn't exist. Returns whether there was any new output.
-   * @param final whether the container has ended, so that an unfinished last line is written too
+   * Copies new output to the log, creating it if needed. Returns whether there was new output.
+   * @param final whether the container has exited, so that an unterminated last line is flushed too
    */
   pump(final = false): boolean {
     let moved = false;
     this.openLog();
-    for (const [index, stream] of STREAMS.entries()) {
-      const fd = this.open(index as 0 | 1, stream);
+    for (const [index, stream] of STREAMS) {
+      const fd = this.open(index, stream);
       const end = fd === undefined ? 0 : fstatSync(fd).size;
-      if (fd !== undefined && end - this.offsets[index]! > BACKLOG_BYTES_MAX) this.skipTo(index as 0 | 1, fd, end - BACKLOG_BYTES_MAX);
-      for (let chunks = 0; this.offsets[index]! < end && (final || chunks < CHUNKS_MAX); chunks++) {
-        if (!this.pumpOnce(index as 0 | 1, stream, final)) break;
+      if (fd !== undefined && end - this.offsets[index] > BACKLOG_BYTES_MAX) this.skipTo(index, fd, end - BACKLOG_BYTES_MAX);
+      for (let chunks = 0; this.offsets[index] < end && (final || chunks < CHUNKS_MAX); chunks++) {
+        if (!this.pumpOnce(index, stream, final)) break;
         moved = true;
       }
     }
@@ -86,9 +89,9 @@ export class LogPump {
   private async releaseCopied(): Promise<void> {
     if (this.releasing) return;
     this.releasing = true;
-    for (const [index, stream] of STREAMS.entries()) {
-      const copied = this.offsets[index]!;
-      if (copied - this.released[index]! < COPIED_BYTES_MAX) continue;
+    for (const [index, stream] of STREAMS) {
+      const copied = this.offsets[index];
+      if (copied - this.released[index] < COPIED_BYTES_MAX) continue;
       this.released[index] = copied;
       await this.release(`${this.rawDir}/${stream}`, copied);
     }
@@ -114,10 +117,7 @@ export class LogPump {
     return true;
   }
 
-  /**
-   * Appends the whole text or nothing. If the disk is full and only a part fits, that part is removed, and the whole text is
-   * tried again later.
-   */
+  /** Appends all or nothing. A partial write on a full disk is truncated away, and the text is retried later. */
   private append(text: Buffer): void {
     const log = this.openLog();
     const before_bytes = fstatSync(log).size;

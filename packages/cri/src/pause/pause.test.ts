@@ -8,7 +8,7 @@ import { pauseBinary } from "./pause.ts";
 
 const skip = process.getuid?.() !== 0 ? "needs root" : false;
 
-test("both processors get a small and well-formed ELF file", () => {
+test("both architectures get a small, well-formed ELF file", () => {
   for (const [machine, number] of [
     ["x64", 62],
     ["arm64", 183],
@@ -36,7 +36,7 @@ test("the arm64 instructions with addresses and jumps are encoded correctly", ()
   assert.equal(last | ~0x3ffffff, -7, "back by seven instructions, to the start of the wait");
 });
 
-test("the program sets the host name, brings lo up, reaps children and closes descriptor 3", { skip }, async () => {
+test("pause sets the hostname, brings lo up, reaps children and closes fd 3", { skip }, async () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pause-"));
   const path = join(dir, "pause");
   writeFileSync(path, pauseBinary(process.arch), { mode: 0o755 });

@@ -5,19 +5,18 @@ import { assembleArm64 } from "./arm64.ts";
 import { assembleX64 } from "./x64.ts";
 
 /**
- * Returns the program that holds a pod's namespaces, as machine code. It is built here because there may be no registry to pull
- * one from, and a Node process would take 40 MB for each pod. Its usage is:
+ * Returns the pause binary, which holds a pod's namespaces. It is assembled here because there may be no registry to pull it from, and a
+ * Node process would take 40 MB per pod. Usage:
  *
- *   pause [hostname [netns-path]]
+ * `pause [hostname [netns-path]]`
  *
- * It does these steps:
- * 1. It ignores SIGCHLD, so that the kernel reaps its children.
- * 2. It brings `lo` up.
- * 3. It sets the host name, if one is given.
- * 4. It joins the network namespace, if one is given, or exits with 1.
- * 5. It closes descriptor 3, which tells the adapter that everything is done, and waits for ever.
+ * 1. Ignores SIGCHLD, so that the kernel reaps its children.
+ * 2. Brings `lo` up.
+ * 3. Sets the hostname, if given.
+ * 4. Joins the network namespace, if given, or exits with 1.
+ * 5. Closes fd 3 to signal readiness, and sleeps forever.
  *
- * It has no signal handlers. Since it is process 1 of its namespace, only SIGKILL ends it.
+ * It has no signal handlers. As PID 1 of its namespace, it can only be terminated by SIGKILL.
  */
 export function pauseBinary(machine: string): Buffer {
   const programs: Record<string, () => Program> = {
@@ -25,11 +24,11 @@ export function pauseBinary(machine: string): Buffer {
     arm64: () => ({ machine: "arm64", code: assembleArm64() }),
   };
   const program = programs[machine];
-  if (!program) throw new Error(`no pause program for processor "${machine}"; known: ${Object.keys(programs).join(", ")}`);
+  if (!program) throw new Error(`no pause binary for architecture "${machine}"; known: ${Object.keys(programs).join(", ")}`);
   return elfFile(program());
 }
 
-/** Writes the program to `path` if it isn't there. It is renamed into place, so the file is never half written. */
+/** Writes the binary to `path` atomically, unless it exists. */
 export function installPause(path: string): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });

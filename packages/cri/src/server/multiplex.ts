@@ -3,8 +3,8 @@ import { criErrors } from "../errors.ts";
 import type { Runtime } from "./service.ts";
 
 /**
- * Serves several runtime handlers as one. Each handler knows its own sandboxes and containers, so nothing is stored here. Calls
- * that don't name a handler ask the default one first, then the others.
+ * Serves several runtime handlers as one. Each handler tracks its own sandboxes and containers, so this is stateless. Calls that don't name
+ * a handler try the default one first, then the others.
  */
 export function multiplex(backends: Backend[], defaultHandler: string): Runtime {
   const byName = new Map(backends.map((b) => [b.handler, b]));
@@ -18,21 +18,20 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
   const ordered = [main, ...backends.filter((b) => b !== main)];
 
   const lookups = [...ordered.filter((b) => !b.costlyLookup), ...ordered.filter((b) => b.costlyLookup)];
-  /** Returns the backend that owns something. The last backend isn't asked, since it answers "not found" itself if needed. */
+  /** Returns the owning backend. The last one isn't queried, since it returns "not found" itself if needed. */
   const find = async (owns: (b: Backend) => Promise<boolean>): Promise<Backend> => {
     for (const backend of lookups.slice(0, -1)) if (await owns(backend)) return backend;
-    return lookups.at(-1)!;
+    return lookups.at(-1) ?? main;
   };
   const ofSandbox = (id: string) => find((b) => b.ownsSandbox(id));
   const ofContainer = (id: string) => find((b) => b.ownsContainer(id));
   const each = async <T>(list: (b: Backend) => Promise<T[]>): Promise<T[]> => (await Promise.all(ordered.map(list))).flat();
 
   /**
-   * Finds an image that was registered by hand with a handler other than the default one. Kubelets before 1.29 don't say which
-   * handler they mean, and such an image can't be pulled from a registry. Pulled images don't count, because each handler pulls
-   * its own.
+   * Finds an image that was registered manually with a non-default handler. Kubelets before 1.29 don't specify the handler, and such an
+   * image can't be pulled from a registry. Pulled images don't count, because each handler pulls its own.
    */
-  const elsewhere = async (image: string) => {
+  const findInOtherHandlers = async (image: string) => {
     for (const backend of ordered.slice(1)) {
       const found = await backend.imageStatus(image);
       if (found?.pinned) return { backend, found };
@@ -83,11 +82,11 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
     listImages: (image) => each((b) => b.listImages(image)),
     imageStatus: async (image, handler) => {
       if (handler) return named(handler).imageStatus(image);
-      return (await main.imageStatus(image)) ?? (await elsewhere(image))?.found;
+      return (await main.imageStatus(image)) ?? (await findInOtherHandlers(image))?.found;
     },
     pullImage: async (image, auth, handler, signal) => {
       if (handler) return named(handler).pullImage(image, auth, signal);
-      return ((await elsewhere(image))?.backend ?? main).pullImage(image, auth, signal);
+      return ((await findInOtherHandlers(image))?.backend ?? main).pullImage(image, auth, signal);
     },
     removeImage: async (image) => {
       for (const backend of ordered) if (await backend.imageStatus(image)) await backend.removeImage(image);

@@ -24,7 +24,7 @@ import { nanos } from "../time.ts";
 import { mergeConditions, multiplex } from "./multiplex.ts";
 import { criServices } from "./service.ts";
 
-/** Creates a handler that answers with its own name, and that owns the ids beginning with it. */
+/** Creates a handler that responds with its own name and owns the IDs with that prefix. */
 function fake(handler: string, images: string[], costlyLookup = false): Backend & { asked: string[] } {
   const asked: string[] = [];
   const owns = async (id: string) => {
@@ -44,7 +44,7 @@ function fake(handler: string, images: string[], costlyLookup = false): Backend 
   return Object.assign(part as Backend, { asked });
 }
 
-test("a sandbox is run by the handler that it names, and an unknown handler is refused", async () => {
+test("a sandbox is run by the handler that it names, and an unknown handler is rejected", async () => {
   const runtime = multiplex([fake("docker", [], true), fake("process", [])], "docker");
   const config = PodSandboxConfig.create({});
   assert.equal(await runtime.runSandbox(config, ""), "docker-1");
@@ -53,7 +53,7 @@ test("a sandbox is run by the handler that it names, and an unknown handler is r
   assert.throws(() => multiplex([fake("process", [])], "docker"), /no runtime handler "docker"/);
 });
 
-test("a handler that has to call a daemon isn't asked whether it owns an id", async () => {
+test("a handler with costly lookups isn't queried for ownership of an ID", async () => {
   const [docker, process] = [fake("docker", [], true), fake("process", [])];
   const runtime = multiplex([docker, process], "docker");
   await runtime.stopContainer("docker-7", 1);
@@ -75,9 +75,9 @@ test("an image comes from the named handler, otherwise from the default one, unl
   assert.equal(await runtime.pullImage("new", undefined, "", signal), "docker");
 });
 
-test("a pull ends when its client cancels the call", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "cri-"));
-  const address = `unix://${folder}/cri.sock`;
+test("a pull is aborted when the client cancels the call", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "cri-"));
+  const address = `unix://${dir}/cri.sock`;
   const [started, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const pullImage: Backend["pullImage"] = (_image, _auth, signal) => {
     signal.addEventListener("abort", () => ended.resolve());
@@ -97,7 +97,7 @@ test("a pull ends when its client cancels the call", async () => {
   await ended.promise;
   channel.close();
   await server.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 test("a condition is true only if it is true for every handler", () => {
@@ -135,7 +135,7 @@ test("an exit code becomes the Status that kubectl expects", () => {
   assert.deepEqual((exitStatus(3) as any).details, { causes: [{ reason: "ExitCode", message: "3" }] });
 });
 
-test("times are written in whole nanoseconds, and a missing time is zero", () => {
+test("timestamps are integer nanoseconds, and a missing one is zero", () => {
   assert.equal(nanos(1_700_000_000_123), "1700000000123000000");
   assert.equal(nanos(0), "0");
   assert.equal(nanos(Date.parse("0001-01-01T00:00:00Z")), "0");

@@ -3,11 +3,11 @@ import { readStat } from "@flotilla/process/proc.ts";
 import { bind, Code, type Handlers, type ServiceBinding, type UnaryCall } from "@flotilla/rpc";
 import { ImageServiceService, type RuntimeHandler, RuntimeServiceService } from "@flotilla/rpc/cri";
 import type { Backend } from "../backend.ts";
-import { CDI_FOLDERS, withCdiDevices } from "../cdi/inject.ts";
+import { CDI_SPEC_DIRS, withCdiDevices } from "../cdi/inject.ts";
 import { CriError, criErrors } from "../errors.ts";
 import type { StreamingServer } from "../streaming/server.ts";
 import { streamEvents } from "./events.ts";
-import { JoinedCalls } from "./joined-calls.ts";
+import { SingleFlight } from "./single-flight.ts";
 
 /** The CRI version that every runtime with the API runtime.v1 reports. */
 const CRI_VERSION = "0.1.0";
@@ -15,7 +15,7 @@ const API_VERSION = "v1";
 
 /** A Backend whose calls also name the runtime handler that they are meant for. "" is the default handler. */
 export interface Runtime extends Omit<Backend, "runSandbox" | "pullImage" | "imageStatus" | "handlerFeatures"> {
-  /** What each handler can do. The default one is listed a second time with the name "". */
+  /** The features of each handler. The default one is listed a second time with the name "". */
   readonly handlers: RuntimeHandler[];
   runSandbox: (config: Parameters<Backend["runSandbox"]>[0], handler: string) => Promise<string>;
   imageStatus: (image: string, handler: string) => ReturnType<Backend["imageStatus"]>;
@@ -23,12 +23,12 @@ export interface Runtime extends Omit<Backend, "runSandbox" | "pullImage" | "ima
 }
 
 /** Returns the two services of CRI: one for pods and containers, one for images. */
-export const criServices = (runtime: Runtime, streaming: StreamingServer, ports: { clock: Clock; log: Logger }): ServiceBinding[] => [
+export const criServices = (runtime: Runtime, streaming: StreamingServer, deps: { clock: Clock; log: Logger }): ServiceBinding[] => [
   bind(RuntimeServiceService, {
-    ...runtimeService(runtime, streaming, ports.log),
-    getContainerEvents: (_, replies) => streamEvents(runtime, ports.clock, replies),
+    ...runtimeService(runtime, streaming, deps.log),
+    getContainerEvents: (_, replies) => streamEvents(runtime, deps.clock, replies),
   }),
-  bind(ImageServiceService, imageService(runtime, ports.log)),
+  bind(ImageServiceService, imageService(runtime, deps.log)),
 ];
 
 type Handle<Req, Res> = (request: Req, call: UnaryCall) => Promise<Res>;
@@ -45,12 +45,12 @@ function unary<Req, Res>(name: string, log: Logger, handle: Handle<Req, Res>): H
 
 const empty = (done: Promise<unknown>): Promise<Record<string, never>> => done.then(() => ({}));
 
-function need<T>(value: T | undefined | "", field: string): T {
+function required<T>(value: T | undefined | "", field: string): T {
   if (value === undefined || value === "") throw criErrors.missing(field);
   return value;
 }
 
-/** Names the runtime's own process, so that the kubelet can report which resources it uses. */
+/** Identifies the runtime's process, so that the kubelet can report its resource usage. */
 function processInfo(): Record<string, string> {
   const stat = readStat("self");
   return stat ? { process: JSON.stringify({ pid: stat.pid, start_ticks: stat.start_ticks }) } : {};
@@ -58,7 +58,7 @@ function processInfo(): Record<string, string> {
 
 function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logger): Handlers<typeof RuntimeServiceService> {
   const on = <Req, Res>(name: string, handle: (request: Req) => Promise<Res>) => unary(name, log, handle);
-  const starts = new JoinedCalls();
+  const inFlight = new SingleFlight();
   return {
     version: on("Version", async () => {
       const { name, version } = await runtime.version();
@@ -73,59 +73,59 @@ function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logge
     updateRuntimeConfig: on("UpdateRuntimeConfig", async () => ({})),
 
     runPodSandbox: on("RunPodSandbox", async (r) => {
-      const config = need(r.config, "config");
+      const config = required(r.config, "config");
       const key = ["RunPodSandbox", r.runtimeHandler, config.metadata];
-      return { podSandboxId: await starts.join(key, () => runtime.runSandbox(config, r.runtimeHandler)) };
+      return { podSandboxId: await inFlight.join(key, () => runtime.runSandbox(config, r.runtimeHandler)) };
     }),
-    stopPodSandbox: on("StopPodSandbox", (r) => empty(runtime.stopSandbox(need(r.podSandboxId, "pod_sandbox_id")))),
-    removePodSandbox: on("RemovePodSandbox", (r) => empty(runtime.removeSandbox(need(r.podSandboxId, "pod_sandbox_id")))),
+    stopPodSandbox: on("StopPodSandbox", (r) => empty(runtime.stopSandbox(required(r.podSandboxId, "pod_sandbox_id")))),
+    removePodSandbox: on("RemovePodSandbox", (r) => empty(runtime.removeSandbox(required(r.podSandboxId, "pod_sandbox_id")))),
     updatePodSandboxResources: on("UpdatePodSandboxResources", (r) =>
-      empty(runtime.updateSandboxResources(need(r.podSandboxId, "pod_sandbox_id"), need(r.resources, "resources"))),
+      empty(runtime.updateSandboxResources(required(r.podSandboxId, "pod_sandbox_id"), required(r.resources, "resources"))),
     ),
-    podSandboxStatus: on("PodSandboxStatus", (r) => runtime.sandboxStatus(need(r.podSandboxId, "pod_sandbox_id"), r.verbose)),
+    podSandboxStatus: on("PodSandboxStatus", (r) => runtime.sandboxStatus(required(r.podSandboxId, "pod_sandbox_id"), r.verbose)),
     listPodSandbox: on("ListPodSandbox", async (r) => ({ items: await runtime.listSandboxes(r.filter) })),
 
     createContainer: on("CreateContainer", async (r) => {
-      const id = need(r.podSandboxId, "pod_sandbox_id");
-      const config = need(r.config, "config");
+      const id = required(r.podSandboxId, "pod_sandbox_id");
+      const config = required(r.config, "config");
       const create = async () =>
-        runtime.createContainer(id, await withCdiDevices(config, CDI_FOLDERS), need(r.sandboxConfig, "sandbox_config"));
-      return { containerId: await starts.join(["CreateContainer", id, config.metadata], create) };
+        runtime.createContainer(id, await withCdiDevices(config, CDI_SPEC_DIRS), required(r.sandboxConfig, "sandbox_config"));
+      return { containerId: await inFlight.join(["CreateContainer", id, config.metadata], create) };
     }),
     startContainer: on("StartContainer", (r) => {
-      const id = need(r.containerId, "container_id");
-      return empty(starts.join(["StartContainer", id], () => runtime.startContainer(id)));
+      const id = required(r.containerId, "container_id");
+      return empty(inFlight.join(["StartContainer", id], () => runtime.startContainer(id)));
     }),
-    stopContainer: on("StopContainer", (r) => empty(runtime.stopContainer(need(r.containerId, "container_id"), r.timeout))),
-    removeContainer: on("RemoveContainer", (r) => empty(runtime.removeContainer(need(r.containerId, "container_id")))),
+    stopContainer: on("StopContainer", (r) => empty(runtime.stopContainer(required(r.containerId, "container_id"), r.timeout))),
+    removeContainer: on("RemoveContainer", (r) => empty(runtime.removeContainer(required(r.containerId, "container_id")))),
     listContainers: on("ListContainers", async (r) => ({ containers: await runtime.listContainers(r.filter) })),
-    containerStatus: on("ContainerStatus", (r) => runtime.containerStatus(need(r.containerId, "container_id"), r.verbose)),
+    containerStatus: on("ContainerStatus", (r) => runtime.containerStatus(required(r.containerId, "container_id"), r.verbose)),
     updateContainerResources: on("UpdateContainerResources", async (r) => {
-      await runtime.updateResources(need(r.containerId, "container_id"), need(r.linux, "linux"));
+      await runtime.updateResources(required(r.containerId, "container_id"), required(r.linux, "linux"));
       return {};
     }),
-    reopenContainerLog: on("ReopenContainerLog", (r) => empty(runtime.reopenLog(need(r.containerId, "container_id")))),
-    containerStats: on("ContainerStats", async (r) => ({ stats: await runtime.containerStats(need(r.containerId, "container_id")) })),
+    reopenContainerLog: on("ReopenContainerLog", (r) => empty(runtime.reopenLog(required(r.containerId, "container_id")))),
+    containerStats: on("ContainerStats", async (r) => ({ stats: await runtime.containerStats(required(r.containerId, "container_id")) })),
     listContainerStats: on("ListContainerStats", async (r) => ({ stats: await runtime.listContainerStats(r.filter) })),
 
-    execSync: on("ExecSync", (r) => runtime.execSync(need(r.containerId, "container_id"), needCommand(r.cmd), r.timeout)),
+    execSync: on("ExecSync", (r) => runtime.execSync(required(r.containerId, "container_id"), requireCommand(r.cmd), r.timeout)),
     exec: on("Exec", async (r) => {
-      const id = need(r.containerId, "container_id");
-      const command = needCommand(r.cmd);
+      const id = required(r.containerId, "container_id");
+      const command = requireCommand(r.cmd);
       return { url: streaming.offer({ kind: "exec", streams: streams(r), open: () => runtime.exec(id, { ...streams(r), command }) }) };
     }),
     attach: on("Attach", async (r) => {
-      const id = need(r.containerId, "container_id");
+      const id = required(r.containerId, "container_id");
       return { url: streaming.offer({ kind: "attach", streams: streams(r), open: () => runtime.attach(id, streams(r)) }) };
     }),
     portForward: on("PortForward", async (r) => {
-      const id = need(r.podSandboxId, "pod_sandbox_id");
+      const id = required(r.podSandboxId, "pod_sandbox_id");
       return { url: streaming.offer({ kind: "portforward", target: { pod: id, ports: r.port, dial: (port) => runtime.dial(id, port) } }) };
     }),
   };
 }
 
-function needCommand(command: string[]): string[] {
+function requireCommand(command: string[]): string[] {
   if (command.length === 0) throw criErrors.missing("cmd");
   return command;
 }
@@ -141,16 +141,16 @@ function imageService(runtime: Runtime, log: Logger): Handlers<typeof ImageServi
   return {
     listImages: on("ListImages", async (r) => ({ images: await runtime.listImages(r.filter?.image?.image ?? "") })),
     imageStatus: on("ImageStatus", async (r) => {
-      const spec = need(r.image, "image");
-      return { image: await runtime.imageStatus(need(spec.image, "image"), spec.runtimeHandler), info: {} };
+      const spec = required(r.image, "image");
+      return { image: await runtime.imageStatus(required(spec.image, "image"), spec.runtimeHandler), info: {} };
     }),
     pullImage: on("PullImage", async (r, call) => {
-      const spec = need(r.image, "image");
-      const over = new AbortController();
-      call.onClose(() => over.abort());
-      return { imageRef: await runtime.pullImage(need(spec.image, "image"), r.auth, spec.runtimeHandler, over.signal) };
+      const spec = required(r.image, "image");
+      const abort = new AbortController();
+      call.onClose(() => abort.abort());
+      return { imageRef: await runtime.pullImage(required(spec.image, "image"), r.auth, spec.runtimeHandler, abort.signal) };
     }),
-    removeImage: on("RemoveImage", (r) => empty(runtime.removeImage(need(r.image?.image, "image")))),
+    removeImage: on("RemoveImage", (r) => empty(runtime.removeImage(required(r.image?.image, "image")))),
     imageFsInfo: on("ImageFsInfo", async () => ({ imageFilesystems: await runtime.imageFsInfo() })),
   };
 }

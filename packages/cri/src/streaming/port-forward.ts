@@ -3,22 +3,22 @@ import type { Duplex } from "node:stream";
 import { type Channels, CLOSE, channelServer, UpgradeError } from "@flotilla/streaming";
 import { forwardSpdyPorts } from "./spdy-port-forward.ts";
 
-/** A pod whose ports can be connected to. */
-export interface PodPorts {
+/** The target of a port-forward. */
+export interface PortForwardTarget {
   pod: string;
   /** The ports that were named in the CRI call. Connections by WebSocket use these, since they can't name any themselves. */
   ports: number[];
   dial(port: number): Promise<Duplex>;
 }
 
-export const forwardingError = ({ pod }: PodPorts, port: number, reason: string): string =>
+export const forwardingError = ({ pod }: PortForwardTarget, port: number, reason: string): string =>
   `error forwarding port ${port} to pod ${pod}: ${reason}`;
 
 const V5 = "v5.channel.k8s.io";
 const accept = channelServer([V5, "v4.channel.k8s.io", "v4.base64.channel.k8s.io"]);
 
-/** Serves connections to a pod's ports, by SPDY or WebSocket. @throws UpgradeError if the client asks for neither */
-export async function servePortForward(request: IncomingMessage, socket: Duplex, head: Buffer, target: PodPorts): Promise<void> {
+/** Serves port-forward over SPDY or WebSocket. @throws UpgradeError if the client requests neither */
+export async function servePortForward(request: IncomingMessage, socket: Duplex, head: Buffer, target: PortForwardTarget): Promise<void> {
   const upgrade = (request.headers.upgrade ?? "").toLowerCase();
   if (upgrade === "spdy/3.1") return forwardSpdyPorts(request, socket, head, target);
   if (upgrade !== "websocket") throw new UpgradeError(400, `unable to upgrade: ${upgrade || "no protocol"} is not supported`);
@@ -33,11 +33,11 @@ export async function servePortForward(request: IncomingMessage, socket: Duplex,
  *   channel 0: data of 80     channel 1: errors of 80
  *   channel 2: data of 443    channel 3: errors of 443
  */
-async function forwardByChannels(channels: Channels, target: PodPorts): Promise<void> {
+async function forwardByChannels(channels: Channels, target: PortForwardTarget): Promise<void> {
   const connections = new Map<number, Duplex>();
-  let gone = false;
+  let closed = false;
   channels.onClose(() => {
-    gone = true;
+    closed = true;
     for (const connection of connections.values()) connection.destroy();
   });
   const open = async (port: number, index: number): Promise<void> => {
@@ -47,12 +47,13 @@ async function forwardByChannels(channels: Channels, target: PodPorts): Promise<
     });
     if (!connection) return;
     connection.on("error", () => {});
-    if (gone) return void connection.destroy();
+    if (closed) return void connection.destroy();
     connections.set(2 * index, connection);
   };
   await Promise.all(target.ports.map(open));
   channels.onMessage((first, data) => {
-    const connection = connections.get(first === CLOSE ? data[0]! : first);
+    const channel = first === CLOSE ? data[0] : first;
+    const connection = channel === undefined ? undefined : connections.get(channel);
     if (!connection || connection.writableEnded || connection.destroyed) return;
     if (first === CLOSE) connection.end();
     else if (!connection.write(data)) {

@@ -3,17 +3,17 @@ import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import type { Session } from "../backend.ts";
 
 /**
- * How long an attached client still gets output after its own input has ended, if the container's input stays open for other clients.
- * Then the client is detached. The delay lets `echo question | kubectl attach -i` show the answer.
+ * How long an attached client still gets output after closing its stdin, if the container's stdin stays open for other clients. It is then
+ * detached. The delay lets `echo input | kubectl attach -i` show the response.
  */
 export const LAST_OUTPUT_MS = 5_000;
 
 /** Runs one exec or attach. The client gets the exit status last, after all output. */
 export async function serveSession(client: CommandClient, open: () => Promise<Session>): Promise<void> {
-  let gone = false;
+  let closed = false;
   let session: Session | undefined;
   client.onClose(() => {
-    gone = true;
+    closed = true;
     session?.abandon();
   });
   try {
@@ -22,11 +22,11 @@ export async function serveSession(client: CommandClient, open: () => Promise<Se
     client.finish(internalError((error as Error).message));
     return;
   }
-  if (gone) return session.abandon();
+  if (closed) return session.abandon();
   const { stdin, stdout, stderr, resize, done } = session;
   const output = Promise.all([pump(stdout, client, (data) => client.stdout(data)), pump(stderr, client, (data) => client.stderr(data))]);
   if (stdin) {
-    client.onStdin((data) => writeHeldBack(client, stdin, data));
+    client.onStdin((data) => writeWithBackpressure(client, stdin, data));
     client.onStdinEnd(() => stdin.end());
   }
   client.onResize(({ width, height }) => resize(width, height));
@@ -49,8 +49,8 @@ function pump(source: Readable | undefined, client: CommandClient, send: (data: 
   });
 }
 
-/** Writes input to the command. If the command doesn't read fast enough, the client is paused until it does. */
-function writeHeldBack(client: CommandClient, sink: Writable, data: Buffer): void {
+/** Writes to the command's stdin, with backpressure on the client. */
+function writeWithBackpressure(client: CommandClient, sink: Writable, data: Buffer): void {
   if (sink.writableEnded || sink.destroyed || sink.write(data)) return;
   client.pause();
   const resume = () => {

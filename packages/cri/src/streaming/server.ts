@@ -4,42 +4,42 @@ import type { Duplex } from "node:stream";
 import { type Clock, ConnectionLimiter, type Logger, type Random } from "@flotilla/base";
 import { acceptCommand, UpgradeError } from "@flotilla/streaming";
 import type { Session, StreamOptions } from "../backend.ts";
-import { type PodPorts, servePortForward } from "./port-forward.ts";
+import { type PortForwardTarget, servePortForward } from "./port-forward.ts";
 import { serveSession } from "./remote-command.ts";
 
-/** The session that a one-time URL leads to. */
-export type Offer =
+/** The cached request behind a one-time URL. */
+export type StreamRequest =
   | { kind: "exec" | "attach"; streams: StreamOptions; open: () => Promise<Session> }
-  | { kind: "portforward"; target: PodPorts };
+  | { kind: "portforward"; target: PortForwardTarget };
 
 export interface StreamingServer {
-  /** Returns a URL that works only once and only within a minute. */
-  offer(offer: Offer): string;
+  /** Returns a single-use URL that expires after a minute. */
+  offer(offer: StreamRequest): string;
   close(): void;
 }
 
-export interface StreamingPorts {
+export interface StreamingDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
 /** The limits of Kubernetes' own library for CRI streaming. */
-const TOKEN_LIFE_MS = 60_000;
+const TOKEN_TTL_MS = 60_000;
 const TOKENS_MAX = 1000;
 const TOKEN_BYTES = 16;
 /**
  * Starts the server for exec, attach and port-forward, by SPDY or WebSocket. If `address` has no port, the system chooses one.
  */
-export async function createStreamingServer(ports: StreamingPorts, address: string): Promise<StreamingServer> {
-  const offers = new Map<string, { offer: Offer; expires_ms: number }>();
+export async function createStreamingServer(deps: StreamingDeps, address: string): Promise<StreamingServer> {
+  const offers = new Map<string, { offer: StreamRequest; expires_ms: number }>();
   const sockets = new Set<Duplex>();
   const http = createServer((_request, response) => response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"));
-  const take = (request: IncomingMessage): Offer | undefined => {
+  const take = (request: IncomingMessage): StreamRequest | undefined => {
     const token = request.url?.split("?")[0]?.split("/").at(-1) ?? "";
     const entry = offers.get(token);
     offers.delete(token);
-    return entry && entry.expires_ms > ports.clock.monotonic() ? entry.offer : undefined;
+    return entry && entry.expires_ms > deps.clock.monotonic() ? entry.offer : undefined;
   };
   const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
@@ -53,9 +53,9 @@ export async function createStreamingServer(ports: StreamingPorts, address: stri
     connections.markAuthenticated(request.socket);
     sockets.add(socket);
     socket.on("close", () => sockets.delete(socket));
-    serve(ports.clock, offer, request, socket, head).catch((error: Error) => {
-      if (error instanceof UpgradeError) return refuse(socket, error);
-      ports.log.warn("a stream failed", { kind: offer.kind, error });
+    serve(deps.clock, offer, request, socket, head).catch((error: Error) => {
+      if (error instanceof UpgradeError) return rejectUpgrade(socket, error);
+      deps.log.warn("a stream failed", { kind: offer.kind, error });
       socket.destroy();
     });
   });
@@ -64,10 +64,10 @@ export async function createStreamingServer(ports: StreamingPorts, address: stri
   const { port: bound } = http.address() as AddressInfo;
   return {
     offer(offer) {
-      const now = ports.clock.monotonic();
+      const now = deps.clock.monotonic();
       for (const [token, entry] of offers) if (entry.expires_ms <= now || offers.size >= TOKENS_MAX) offers.delete(token);
-      const token = Buffer.from(ports.random.bytes(TOKEN_BYTES)).toString("hex");
-      offers.set(token, { offer, expires_ms: now + TOKEN_LIFE_MS });
+      const token = Buffer.from(deps.random.bytes(TOKEN_BYTES)).toString("hex");
+      offers.set(token, { offer, expires_ms: now + TOKEN_TTL_MS });
       return `http://${host}:${bound}/${offer.kind}/${token}`;
     },
     close() {
@@ -77,12 +77,12 @@ export async function createStreamingServer(ports: StreamingPorts, address: stri
   };
 }
 
-async function serve(clock: Clock, offer: Offer, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+async function serve(clock: Clock, offer: StreamRequest, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
   if (offer.kind === "portforward") return servePortForward(request, socket, head, offer.target);
   await serveSession(await acceptCommand(clock, request, socket, head, offer.streams), offer.open);
 }
 
-function refuse(socket: Duplex, { code, message }: UpgradeError): void {
+function rejectUpgrade(socket: Duplex, { code, message }: UpgradeError): void {
   const length = Buffer.byteLength(message);
   socket.end(
     `HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\nContent-Type: text/plain\r\nContent-Length: ${length}\r\n\r\n${message}`,
@@ -90,6 +90,6 @@ function refuse(socket: Duplex, { code, message }: UpgradeError): void {
 }
 
 function splitAddress(address: string): [string, number] {
-  const match = /^(.*?)(?::(\d+))?$/.exec(address)!;
-  return [match[1] || "127.0.0.1", Number(match[2] ?? 0)];
+  const match = /^(.*?)(?::(\d+))?$/.exec(address);
+  return [match?.[1] || "127.0.0.1", Number(match?.[2] ?? 0)];
 }

@@ -1,18 +1,17 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { agreeOn, SpdyConnection, type SpdyStream, switchToSpdy } from "@flotilla/streaming";
-import { forwardingError, type PodPorts } from "./port-forward.ts";
+import { forwardingError, type PortForwardTarget } from "./port-forward.ts";
 
 const PROTOCOL = "portforward.k8s.io";
 
 /** Forwards ports over SPDY. Each pair of an error stream and a data stream is one connection to the pod. @throws UpgradeError */
-export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head: Buffer, target: PodPorts): void {
+export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head: Buffer, target: PortForwardTarget): void {
   switchToSpdy(socket, agreeOn(request, [PROTOCOL], PROTOCOL));
   const errors = new Map<string, SpdyStream>();
   const connection: SpdyConnection = new SpdyConnection(socket, head, (stream) => {
     const isError = stream.headers.get("streamtype") === "error";
-    // The oldest clients send no request id. They open an error stream right before its data stream, so the stream ids differ by
-    // 2.
+    // The oldest clients send no request ID. They open an error stream right before its data stream, so the stream IDs are two apart.
     const id = stream.headers.get("requestid") ?? `#${isError ? stream.id : stream.id - 2}`;
     if (isError) {
       stream.onData(() => {});
@@ -29,7 +28,7 @@ export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head:
   });
 }
 
-async function forward(connection: SpdyConnection, target: PodPorts, stream: SpdyStream, error: SpdyStream): Promise<void> {
+async function forward(connection: SpdyConnection, target: PortForwardTarget, stream: SpdyStream, error: SpdyStream): Promise<void> {
   const finish = (text: string) => {
     if (text !== "") error.write(Buffer.from(text));
     for (const each of [stream, error]) {
@@ -45,8 +44,7 @@ async function forward(connection: SpdyConnection, target: PodPorts, stream: Spd
   } catch (reason) {
     return finish(forwardingError(target, port, (reason as Error).message));
   }
-  // If kubectl were told about one broken connection, it would end all of them. So a broken one is closed as if it had ended
-  // normally.
+  // kubectl closes all connections if an error is reported for one, so a broken connection is closed as if it had finished normally.
   pod.on("error", () => {});
   pod.on("data", (data: Buffer) => {
     if (stream.write(data)) return;

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { answerPings } from "@flotilla/base";
+import { replyToPings } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 
 /** Channel of v5 for closing others: the message `[255, n]` means that no more data comes on channel n. */
@@ -56,7 +56,7 @@ class WebSocketChannels implements Channels {
   constructor(socket: WebSocket) {
     this.socket = socket;
     this.base64 = socket.protocol.includes("base64");
-    answerPings(socket);
+    replyToPings(socket);
     socket.on("error", () => {});
   }
 

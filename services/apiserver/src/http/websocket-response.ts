@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Writable } from "node:stream";
-import { answerPings } from "@flotilla/base";
+import { replyToPings } from "@flotilla/base";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { StreamResponse } from "../request/reply.ts";
 
@@ -67,7 +67,7 @@ class WebSocketResponse extends Writable implements StreamResponse {
     super();
     this.socket = socket;
     this.framing = framing;
-    answerPings(socket);
+    replyToPings(socket);
     socket.on("error", () => {});
     socket.on("close", () => void this.destroy());
   }

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { encodeProtobuf, type KubeObject, resourceType } from "@flotilla/api";
-import { readJson, silentLogger, wholeNumber } from "@flotilla/base";
+import { normalizeInt64, readJson, silentLogger } from "@flotilla/base";
 import { type ApiClient, createClient } from "@flotilla/client";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually, freePort } from "@flotilla/testing";
@@ -95,7 +95,12 @@ const meter = (name: string, count: bigint): any => ({
   apiVersion: `${GROUP}/v1`,
   kind: "Meter",
   metadata: { name },
-  spec: { count: wholeNumber(count), text: String(count), free: { deep: [{ id: wholeNumber(count) }] }, tags: [wholeNumber(count)] },
+  spec: {
+    count: normalizeInt64(count),
+    text: String(count),
+    free: { deep: [{ id: normalizeInt64(count) }] },
+    tags: [normalizeInt64(count)],
+  },
 });
 const asked = async (path: string, method: string, type: string, body: unknown): Promise<any> => {
   const text = typeof body === "string" ? body : JSON.stringify(body);
@@ -137,7 +142,7 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
   for (const [route, write] of Object.entries(ROUTES)) {
     const property = fc.asyncProperty(int64, async (count) => {
       await write(count);
-      const number = wholeNumber(count);
+      const number = normalizeInt64(count);
       for (const { spec } of [await live(), readJson<any>((await admin.ask(meters("/m", "v2"))).text)]) {
         const { hooked, free, tags, limit } = spec;
         assert.deepEqual([spec.count, hooked, free.deep[0].id, tags.at(-1), limit], [number, number, number, number, MOST], route);
@@ -169,7 +174,7 @@ test("every way to read shows all digits", async () => {
 });
 
 test("items of lists belong to the manager that applied exactly their number", async () => {
-  const item = (id: bigint, note: string) => ({ id: wholeNumber(id), note });
+  const item = (id: bigint, note: string) => ({ id: normalizeInt64(id), note });
   const apply = (manager: string, items: object[]) =>
     admin.ask(meters(`/owned?fieldManager=${manager}`), {
       method: "PATCH",

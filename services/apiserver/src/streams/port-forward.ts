@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { apiError, type ResourceDefinition } from "@flotilla/api";
-import { answerPings } from "@flotilla/base";
+import { replyToPings } from "@flotilla/base";
 import { askForSpdy, join } from "@flotilla/streaming";
 import { createWebSocketStream, type WebSocket, WebSocketServer } from "ws";
 import type { Operation } from "../registry/dispatch.ts";
@@ -57,6 +57,6 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
 async function acceptTunnel(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<Duplex> {
   delete request.headers["sec-websocket-protocol"];
   const connection = await new Promise<WebSocket>((resolve) => tunnels.handleUpgrade(request, socket, head, resolve));
-  answerPings(connection);
+  replyToPings(connection);
   return createWebSocketStream(connection, {});
 }

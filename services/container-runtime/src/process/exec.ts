@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { type Clock, shellQuote } from "@flotilla/base";
-import { criErrors, exitCode, type Session, type StreamOptions, TOOL_ENV, tool, treeOf } from "@flotilla/cri";
+import { criErrors, exitCode, rootfsLayersOf, type Session, type StreamOptions, TOOL_ENV, tool } from "@flotilla/cri";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { execute } from "@flotilla/linux/launcher/execute.ts";
 import { buildProgram, type Step } from "@flotilla/linux/launcher/program.ts";
@@ -54,7 +54,7 @@ function entry(context: ProcessContext, containers: Containers, record: Containe
   const workdir = config.workingDir || image.workdir || "/";
   checkExecutable(
     // The program may have been installed after the container's start.
-    [...["layer/upper", "root"].map((folder) => context.containerFolder.path(record.id, folder)), ...treeOf(image)],
+    [...["layer/upper", "root"].map((folder) => context.containerFolder.path(record.id, folder)), ...rootfsLayersOf(image)],
     command[0]!,
     env,
     workdir,

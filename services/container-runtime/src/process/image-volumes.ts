@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { criErrors, type StoredImage, treeOf } from "@flotilla/cri";
+import { criErrors, rootfsLayersOf, type StoredImage } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import type { Mount } from "@flotilla/rpc/cri";
 import type { ProcessContext } from "./context.ts";
@@ -38,7 +38,7 @@ export async function useImages(
       const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
       throw criErrors.failed(`image "${name}"`, why);
     }
-    return treeOf(image);
+    return rootfsLayersOf(image);
   };
   use(id, own.name, own);
   const trees: Record<string, readonly string[]> = {};

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
 import { beforeFirst, unlessErrorCode } from "@flotilla/base";
-import { criErrors, isMachine, treeOf } from "@flotilla/cri";
+import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
@@ -70,7 +70,7 @@ export function isIdentity(mounts: Mount[]): boolean {
 
 /** Whether a container runs in the machine's own file system and network, as the cluster's components do. */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
-  return hostNetwork && isMachine(treeOf(image)) && isIdentity(config.mounts) && !config.linux?.securityContext?.readonlyRootfs;
+  return hostNetwork && isNodeRootfs(rootfsLayersOf(image)) && isIdentity(config.mounts) && !config.linux?.securityContext?.readonlyRootfs;
 }
 
 /**
@@ -89,7 +89,7 @@ export function planRoot(input: RootInput): RootPlan {
   for (const [name, mounts] of [["volume", plan.volumes], ["proc", plan.procFiles]] as const) {
     for (const [i, { isFile }] of mounts.entries()) makeStage(stageOf(dir, name, i), isFile);
   } // biome-ignore format: a table
-  const isBuilt = !input.overlay && isMachine(tree);
+  const isBuilt = !input.overlay && isNodeRootfs(tree);
   return {
     ...plan,
     lower: input.overlay ? tree : [],
@@ -99,11 +99,11 @@ export function planRoot(input: RootInput): RootPlan {
           volumes.map(({ at }) => at),
         )
       : [],
-    upper: isMachine(tree) ? "tmpfs" : "disk",
+    upper: isNodeRootfs(tree) ? "tmpfs" : "disk",
     upper_bytes_max: input.upper_bytes_max,
     readonly: input.readonly && !isBuilt,
     nodev,
-    folders: isMachine(tree) ? [] : [resolveIn(tree, input.workdir)],
+    folders: isNodeRootfs(tree) ? [] : [resolveIn(tree, input.workdir)],
     overlays: input.overlays,
     kernel: [...sysMounts(input), ...deviceMounts(input, nodev)],
     proc: input.ownProc

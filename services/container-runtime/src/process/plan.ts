@@ -1,6 +1,6 @@
 // What is decided about a container before its first process starts. `start.ts` does it.
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { criErrors, tool, treeOf } from "@flotilla/cri";
+import { criErrors, rootfsLayersOf, tool } from "@flotilla/cri";
 import { execute } from "@flotilla/linux/launcher/execute.ts";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
@@ -55,7 +55,7 @@ export function planContainer(context: ProcessContext, input: PlanInput): Contai
   const mounts = plain ? [] : mountsOf(context, config, sandbox);
   const launch = planLaunch(context, input, plain);
   const paths = mounts.map(({ containerPath }) => containerPath);
-  checkExecutable(treeOf(image), argv[0]!, env, launch.workdir, paths);
+  checkExecutable(rootfsLayersOf(image), argv[0]!, env, launch.workdir, paths);
   if (!plain) refuseUnsupported(config);
   const become = plain
     ? plainUser(user, config.linux?.securityContext?.noNewPrivs ?? false)
@@ -103,7 +103,7 @@ function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan,
   const root = planRoot({
     ...withPodOwners(planImageVolumes(dir, withChecks, record.volumeImages ?? {}), ids && files),
     ...{ dir, workdir, overlay, ids },
-    tree: treeOf(record.image),
+    tree: rootfsLayersOf(record.image),
     readonly: security?.readonlyRootfs ?? false,
     ownProc: ownPidNamespace || isInMachine || joins("pid"),
     upper_bytes_max: UPPER_BYTES_MAX,

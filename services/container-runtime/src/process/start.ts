@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { getSystemErrorMessage } from "node:util";
 import { sleep } from "@flotilla/base";
-import { criErrors, isMachine, TOOL_ENV, treeOf } from "@flotilla/cri";
+import { criErrors, isNodeRootfs, rootfsLayersOf, TOOL_ENV } from "@flotilla/cri";
 import { buildProgram, type Step } from "@flotilla/linux/launcher/program.ts";
 import { copyStack } from "@flotilla/oci";
 import { commandLine, hasOtherUsers, inUserNamespace, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
@@ -38,9 +38,9 @@ export async function startProcesses(context: ProcessContext, record: ContainerR
   for (const folder of ["root", "layer/upper", "layer/work"]) {
     mkdirSync(context.containerFolder.path(record.id, folder), { recursive: true });
   }
-  const tree = treeOf(record.image);
-  const overlay = isMachine(tree) ? !inUserNamespace() : await context.canOverlay();
-  if (!overlay && !isMachine(tree)) await copyStack(tree, context.containerFolder.path(record.id, "root"));
+  const tree = rootfsLayersOf(record.image);
+  const overlay = isNodeRootfs(tree) ? !inUserNamespace() : await context.canOverlay();
+  if (!overlay && !isNodeRootfs(tree)) await copyStack(tree, context.containerFolder.path(record.id, "root"));
   const ids = idRangeOf(sandbox.config);
   if (ids && !overlay) throw criErrors.unsupported("pods with their own user namespace need overlayfs, which doesn't work here");
   const user = containerUser(record.image, record.config.linux?.securityContext);

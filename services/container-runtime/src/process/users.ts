@@ -1,4 +1,4 @@
-import { criErrors, isMachine, type ProcessImage, treeOf } from "@flotilla/cri";
+import { criErrors, isNodeRootfs, type ProcessImage, rootfsLayersOf } from "@flotilla/cri";
 import { readTextIn } from "@flotilla/oci/stack.ts";
 import { hasOtherUsers } from "@flotilla/process/proc.ts";
 import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/cri";
@@ -48,8 +48,8 @@ export function resolveUser(tree: readonly string[], imageUser: string, context:
  * the machine's own files, whose /etc/group isn't meant for them, and user namespaces without other users.
  */
 export function containerUser(image: ProcessImage, context: LinuxContainerSecurityContext | undefined): User {
-  const user = resolveUser(treeOf(image), image.user, context);
-  if (isMachine(treeOf(image)) || !hasOtherUsers()) return { ...user, groups: context?.supplementalGroups ?? [] };
+  const user = resolveUser(rootfsLayersOf(image), image.user, context);
+  if (isNodeRootfs(rootfsLayersOf(image)) || !hasOtherUsers()) return { ...user, groups: context?.supplementalGroups ?? [] };
   // The primary group is also a supplementary group, as in Docker. A program that changes its primary group keeps the old one
   // this way (CVE-2023-25173).
   return { ...user, groups: [...new Set([user.gid, ...user.groups])] };

@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { answerPings } from "@flotilla/base";
+import { replyToPings } from "@flotilla/base";
 import type { Headers, HttpHandlers, Router, Session } from "@flotilla/rpc/transport";
 import { type WebSocket, WebSocketServer } from "ws";
 import { CORS, send } from "../http.ts";
@@ -48,7 +48,7 @@ export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions
     if (!method) return void socket.end("HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
       const call = new GatewayCall(method, metadata(request), sessionOf(request), webSocketSink(webSocket), chars_max);
-      answerPings(webSocket);
+      replyToPings(webSocket);
       webSocket.on("close", () => call.close());
       webSocket.on("error", () => call.close());
       socket.on("drain", () => call.onDrain());

@@ -12,24 +12,21 @@ const ready = new Set<string>();
 const KNOWN = ["type", "cniVersion", "name", "bridge", "isGateway", "isDefaultGateway", "ipMasq", "hairpinMode", "ipam", "capabilities"];
 const KNOWN_IPAM = ["type", "dataDir", "subnet", "ranges", "routes"];
 
-/** Whether this plug-in implements everything in the configuration: one range for each IP family, without NAT and VLANs. */
+/** Whether the built-in plugin supports the whole configuration: one range per IP family, no NAT and no VLANs. */
 export function bridgeSupports(conf: PluginConf): boolean {
   const ipam = (conf["ipam"] ?? {}) as { type?: string; subnet?: string; ranges?: { subnet: string }[][]; routes?: { dst: string }[] };
   const sets = ipam.ranges ?? [[{ subnet: ipam.subnet ?? "" }]];
   const families = sets.map((set) => familyOf(set[0]?.subnet ?? ""));
   const plain = Object.keys(conf).every((key) => KNOWN.includes(key)) && Object.keys(ipam).every((key) => KNOWN_IPAM.includes(key));
-  const ranges = sets.every((set) => set.length === 1 && Object.keys(set[0]!).every((key) => key === "subnet" || key === "gateway"));
+  const ranges = sets.every((set) => hasLength(set, 1) && Object.keys(set[0]).every((key) => key === "subnet" || key === "gateway"));
   const routes = (ipam.routes ?? []).every((route) => Object.keys(route).every((key) => key === "dst"));
   return plain && ranges && routes && !conf["ipMasq"] && ipam.type === "host-local" && new Set(families).size === sets.length;
 }
 
-/**
- * Does what the `bridge` plug-in of the containernetworking project does: a veth pair connects the pod to a bridge of the
- * machine.
- */
+/** Equivalent of containernetworking's `bridge` plugin: connects the pod to a bridge on the node with a veth pair. */
 export const bridgePlugin: PluginRunner = async (command, conf, attachment) => {
   if (command === "DEL") {
-    await ip([`link del ${vethOf(attachment)}`]).catch(() => {}); // usually the interface has gone with the pod's namespace
+    await ip([`link del ${vethOf(attachment)}`]).catch(() => {}); // usually the veth was deleted with the pod's namespace
     release(conf, attachment);
     return undefined;
   }
@@ -45,7 +42,7 @@ export const bridgePlugin: PluginRunner = async (command, conf, attachment) => {
 
 async function connect(conf: PluginConf, attachment: Attachment, leases: readonly Lease[]): Promise<void> {
   const bridge = String(conf["bridge"] ?? "cni0");
-  // `ip` takes a namespace as the number of a process in it, or as the path of a file on which it is mounted.
+  // `ip` identifies a namespace by the PID of a process in it, or by the path where it is mounted.
   const namespace = /^\/proc\/(\d+)\/ns\/net$/.exec(attachment.netns)?.[1] ?? attachment.netns;
   const veth = vethOf(attachment);
   const addPair = async () => {
@@ -75,12 +72,12 @@ async function connect(conf: PluginConf, attachment: Attachment, leases: readonl
   );
 }
 
-/** IPv4 addresses need one for broadcasts. IPv6 addresses could first be used a second later, after a search for duplicates. */
+/** IPv4 addresses need a broadcast address. For IPv6, duplicate address detection would delay use by a second. */
 const optionsOf = (address: string): string => (familyOf(address) === "IPv6" ? "nodad" : "broadcast +");
 
 async function setUpBridge(conf: PluginConf, bridge: string, leases: readonly Lease[]): Promise<void> {
-  // The bridge gets a fixed MAC address. Otherwise it takes the lowest one of its ports, which changes as pods come and go, and
-  // the neighbours' ARP caches would be wrong.
+  // Pin the bridge's MAC address. Otherwise it takes the lowest one among its ports, which changes as pods come and go and leaves stale
+  // entries in the neighbors' ARP caches.
   await ip([`link add name ${bridge} address ${macOf(bridge, leases[0]!)} type bridge`]).catch((error: Error) => {
     if (!/File exists/.test(error.message)) throw error;
   });
@@ -100,7 +97,7 @@ function enableForwarding(family: IpFamily): void {
   try {
     writeFileSync(file, "1");
   } catch (error) {
-    throw new Error(`could not enable forwarding: ${(error as Error).message}; start the machine with sysctl ${FORWARDING[family]}=1`, {
+    throw new Error(`could not enable forwarding: ${(error as Error).message}; start the node with sysctl ${FORWARDING[family]}=1`, {
       cause: error,
     });
   }
@@ -110,8 +107,8 @@ const DEFAULT_ROUTE: Record<IpFamily, string> = { IPv4: "0.0.0.0/0", IPv6: "::/0
 
 function routesOf(conf: PluginConf, family: IpFamily): string[] {
   const routes = ((conf["ipam"] as { routes?: { dst: string }[] })?.routes ?? []).map(({ dst }) => dst);
-  const own = routes.filter((dst) => familyOf(dst) === family);
-  return conf["isDefaultGateway"] ? [...new Set([...own, DEFAULT_ROUTE[family]])] : own;
+  const familyRoutes = routes.filter((dst) => familyOf(dst) === family);
+  return conf["isDefaultGateway"] ? [...new Set([...familyRoutes, DEFAULT_ROUTE[family]])] : familyRoutes;
 }
 
 function result(conf: PluginConf, attachment: Attachment, leases: readonly Lease[]): CniResult {
@@ -135,7 +132,7 @@ function vethOf(attachment: Attachment): string {
 /** Returns a locally administered MAC address that depends only on the bridge's name and address. */
 function macOf(bridge: string, lease: Lease): string {
   const digest = createHash("sha1").update(`${bridge} ${lease.gateway}`).digest("hex");
-  return `0a:58:${digest.slice(0, 8).match(/../g)!.join(":")}`;
+  return `0a:58:${[0, 2, 4, 6].map((at) => digest.slice(at, at + 2)).join(":")}`;
 }
 
 /**
@@ -151,5 +148,5 @@ async function ip(commands: string[], { netns, ipv6 }: { netns?: string; ipv6?: 
 
 async function runIp(argv: string[], options?: RunOptions): Promise<void> {
   const output = await run(argv, options);
-  if (output.code !== 0) throw new Error(output.stderr.toString().trim().replaceAll("\n", "; ") || `ip ended with ${output.code}`);
+  if (output.code !== 0) throw new Error(output.stderr.toString().trim().replaceAll("\n", "; ") || `ip exited with code ${output.code}`);
 }

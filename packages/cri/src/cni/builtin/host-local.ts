@@ -23,24 +23,23 @@ interface IpamConf {
   ranges?: Range[][];
 }
 
-/** Returns the first range of each set. The built-in plug-in is only used for sets with one range. */
+/** Returns the first range of each set. The built-in plugin is only used for sets with one range. */
 export function rangesOf(conf: PluginConf): Range[] {
   const { ranges, subnet } = (conf["ipam"] ?? {}) as IpamConf;
   return ranges ? ranges.flatMap((set) => set.slice(0, 1)) : subnet ? [{ subnet }] : [];
 }
 
-const folderOf = (conf: PluginConf): string => join((conf["ipam"] as IpamConf | undefined)?.dataDir ?? DEFAULT_DIR, String(conf["name"]));
+const dataDirOf = (conf: PluginConf): string => join((conf["ipam"] as IpamConf | undefined)?.dataDir ?? DEFAULT_DIR, String(conf["name"]));
 
 /**
- * Reserves the addresses of a container: one from each range. The files have the layout of the host-local plug-in, so either of the
- * two can continue the other's work: each address is a file that holds the container's id and interface. Creating that file reserves
- * the address.
+ * Allocates one address from each range to a container. The on-disk layout matches the host-local plugin, so the two are interchangeable:
+ * each address is a file that holds the container ID and interface name. Creating that file reserves the address.
  */
 export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
   const ranges = rangesOf(conf);
   if (ranges.length === 0) throw new Error("ipam: no range of addresses is configured");
   try {
-    return ranges.map((range, index) => reserveFrom(range, index, folderOf(conf), attachment));
+    return ranges.map((range, index) => reserveFrom(range, index, dataDirOf(conf), attachment));
   } catch (error) {
     release(conf, attachment);
     throw error;
@@ -52,7 +51,7 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
   const gateway = range.gateway || gatewayOf(subnet);
   const last = join(dir, `last_reserved_ip.${index}`);
   mkdirSync(dir, { recursive: true });
-  for (const address of candidates(subnet, parseIp(readQuietly(last).trim())?.value)) {
+  for (const address of candidates(subnet, parseIp(readOrEmpty(last).trim())?.value)) {
     if (address === gateway) continue;
     try {
       writeFileSync(join(dir, address), `${attachment.containerId}\r\n${attachment.ifName}`, { flag: "wx" });
@@ -68,14 +67,14 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
 
 /** Frees the container's addresses. Does nothing if it has none. */
 export function release(conf: PluginConf, attachment: Attachment): void {
-  const dir = folderOf(conf);
+  const dir = dataDirOf(conf);
   for (const name of unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(dir)) ?? []) {
     if (!parseIp(name)) continue;
-    const [id, ifName] = readQuietly(join(dir, name)).split(/\r?\n/);
+    const [id, ifName] = readOrEmpty(join(dir, name)).split(/\r?\n/);
     if (id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName)) rmSync(join(dir, name), { force: true });
   }
 }
 
-function readQuietly(path: string): string {
+function readOrEmpty(path: string): string {
   return unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")) ?? "";
 }

@@ -21,7 +21,7 @@ const KNOWN = ["type", "cniVersion", "name", "capabilities", "runtimeConfig", "p
 
 export const portmapSupports = (conf: PluginConf): boolean => Object.keys(conf).every((key) => KNOWN.includes(key));
 
-/** The `portmap` plug-in, which forwards ports of the host to the pod. A pod without host ports doesn't need iptables. */
+/** The `portmap` plugin, which forwards host ports to the pod. A pod without host ports doesn't need iptables. */
 export const portmapPlugin: PluginRunner = async (command, conf, attachment) => {
   if (command === "DEL") {
     for (const nat of Object.values(TABLES)) await remove(nat, attachment);
@@ -51,10 +51,7 @@ async function forward(
   await nat("-A", HOST_PORTS, "-j", chain);
 }
 
-/**
- * Returns the arguments of one iptables rule for each port that is open at addresses of the pod's IP family. `pod` is the pod's
- * address.
- */
+/** Returns the iptables arguments of one DNAT rule per port mapping in the pod's IP family. `pod` is the pod IP. */
 export function portRules(mappings: readonly PortMapping[], pod: string): string[][] {
   return mappings
     .filter(({ hostIP }) => !hostIP || familyOf(hostIP) === familyOf(pod))
@@ -68,23 +65,23 @@ export function portRules(mappings: readonly PortMapping[], pod: string): string
 const ALL_ADDRESSES = ["0.0.0.0", "::"];
 
 /**
- * Sets up the rules that all pods with host ports share. They lead connections from outside and from this machine to the pods'
- * chains, and masquerade those from the pod's own subnet and from localhost, so that the answers find their way back.
+ * Sets up the rules shared by all pods with host ports. They send external and node-local traffic to the per-pod chains, and masquerade
+ * traffic from the pod's subnet and from localhost, so that replies are routed back.
  */
 async function prepare(nat: Nat, address: string, bridge: string | undefined): Promise<void> {
   await nat("-N", HOST_PORTS).catch(() => {}); // the chain exists already, or else the next commands fail
   const local = ["-m", "addrtype", "--dst-type", "LOCAL", "-j", HOST_PORTS];
-  const answers = ["-m", "conntrack", "--ctstate", "DNAT", "-d", address, "-j", "MASQUERADE"];
+  const masquerade = ["-m", "conntrack", "--ctstate", "DNAT", "-d", address, "-j", "MASQUERADE"];
   await ensure(nat, "PREROUTING", local);
   await ensure(nat, "OUTPUT", local);
-  await ensure(nat, "POSTROUTING", ["-s", address, ...answers]);
+  await ensure(nat, "POSTROUTING", ["-s", address, ...masquerade]);
   if (familyOf(address) === "IPv6") return; // the kernel never sends packets from ::1 to another interface
-  await ensure(nat, "POSTROUTING", ["-s", "127.0.0.0/8", ...answers]);
+  await ensure(nat, "POSTROUTING", ["-s", "127.0.0.0/8", ...masquerade]);
   try {
     // Without this setting the kernel drops packets from 127.0.0.1 that go to another interface.
     if (bridge) writeFileSync(`/proc/sys/net/ipv4/conf/${bridge}/route_localnet`, "1");
   } catch {
-    // In a container this file is read-only. The ports are open on the machine's other addresses then.
+    // In a container this file is read-only. The ports are still reachable on the node's other addresses.
   }
 }
 
@@ -106,13 +103,13 @@ async function remove(nat: Nat, attachment: Attachment): Promise<void> {
 
 const chainOf = ({ containerId }: Attachment): string => `FLOTILLA-${createHash("sha1").update(containerId).digest("hex").slice(0, 16)}`;
 
-/** Changes the table `nat` of iptables or ip6tables. */
+/** Runs iptables or ip6tables on the `nat` table. */
 type Nat = (...args: string[]) => Promise<void>;
 
 const natOf =
-  (program: "iptables" | "ip6tables"): Nat =>
+  (binary: "iptables" | "ip6tables"): Nat =>
   async (...args) => {
-    const output = await run([tool(program), "-w", "-t", "nat", ...args]);
-    if (output.code !== 0) throw new Error(`${program} ${args.join(" ")}: ${output.stderr.toString().trim()}`);
+    const output = await run([tool(binary), "-w", "-t", "nat", ...args]);
+    if (output.code !== 0) throw new Error(`${binary} ${args.join(" ")}: ${output.stderr.toString().trim()}`);
   };
 const TABLES: Record<IpFamily, Nat> = { IPv4: natOf("iptables"), IPv6: natOf("ip6tables") };

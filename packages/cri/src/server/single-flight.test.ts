@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { JoinedCalls } from "./joined-calls.ts";
+import { SingleFlight } from "./single-flight.ts";
 
-test("a repeated call gets the result of the first one while that runs, and begins anew afterwards", async () => {
-  const calls = new JoinedCalls();
+test("a duplicate call shares the in-flight call's result, and runs again once that has completed", async () => {
+  const calls = new SingleFlight();
   const slow = Promise.withResolvers<void>();
   let begun = 0;
   const create = (name: string) =>
