@@ -14,7 +14,7 @@ import { timelineCommand } from "./commands/timeline.ts";
 import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
 import { groupCommands } from "./help.ts";
-import { spellHints } from "./hints.ts";
+import { rewriteHints } from "./hints.ts";
 import { createProgram, runCommands } from "./run-commands.ts";
 import { DEFAULT_NAME } from "./select-cluster.ts";
 import { withApi } from "./why/with-api.ts";
@@ -40,11 +40,11 @@ function addCommands(program: Command, context: Context): void {
   groupCommands(program);
 }
 
-type BaseContext = Omit<Context, "spell" | "meant" | "withCluster">;
+type BaseContext = Omit<Context, "rewriteHints" | "selected" | "withCluster">;
 
 function createContext(given: BaseContext): Context {
-  const meant = { cluster: DEFAULT_NAME };
-  const spell = (text: string) => spellHints(text, given.around.command, meant.cluster);
+  const selected = { cluster: DEFAULT_NAME };
+  const rewrite = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
   const context: Context = {
     ...{ ...given, selected, rewriteHints: rewrite },
     printErr: (text) => given.printErr(rewrite(text)),

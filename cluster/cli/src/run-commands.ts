@@ -8,7 +8,7 @@ import { UsageError } from "./errors.ts";
 const EXIT = { ok: 0, failed: 1, usage: 2 } as const;
 
 export function createProgram(context: CommandContext, add: (program: Command) => void): Command {
-  const program = new Command(context.around.command)
+  const program = new Command(context.hostEnv.command)
     .description("Run a multi-node Kubernetes cluster of small, real processes on this host.")
     .version(FLOTILLA_VERSION)
     .enablePositionalOptions()

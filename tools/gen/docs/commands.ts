@@ -48,7 +48,7 @@ function bootstrapProgram(): Command {
     throw new Error("no command runs while the reference is generated");
   };
   const base = { clock: systemClock, random: systemRandom, log: createLogger("docs", -1) };
-  const terminal = { say: unused, warn: unused, ask: unused };
+  const terminal = { print: unused, warn: unused, prompt: unused };
   return hostCommands({ ...base, terminal, dist: "", path: "", program: "flotilla", connect: unused }, unused);
 }
 
@@ -56,8 +56,8 @@ function bootstrapProgram(): Command {
 export function commandSections(): string {
   // No command runs, so the environment only needs to be the same on every host.
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
-  const around = { home: "~", proxies, path: "", dist: "", isTerminal: false, command: "flotilla" };
-  const program = commandTree({ around, clock: systemClock, print: console.log, tell: console.error });
+  const hostEnv = { home: "~", proxies, path: "", dist: "", isTerminal: false, command: "flotilla" };
+  const program = commandTree({ hostEnv, clock: systemClock, print: console.log, printErr: console.error });
   const groups = program.createHelp().groupItems([...program.commands], subcommandsOf(program), (command) => command.helpGroup());
   const link = (command: Command) => `[${command.name()}](#${pathOf(command).replaceAll(" ", "-")})`;
   const overview = [...groups]

@@ -41,9 +41,13 @@ function experimentCommands(chaos: Command, context: Context): void {
   const withRunOptions = (command: Command) =>
     common(command)
       .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
-      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", wholeNumber)
+      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
       .option("--report <dir>", "directory for reports (default: .reports next to the cluster directories)");
-  const conduct = async (settings: Settings, files: readonly string[], options: { report?: string; runs?: number; seed?: number }) => {
+  const runExperiments = async (
+    settings: Settings,
+    files: readonly string[],
+    options: { report?: string; runs?: number; seed?: number },
+  ) => {
     const reports = reportsOf(settings, options.report);
     const code = await runChaos(context.hostEnv.dist, [
       ...files.map((file) => `--file=${experimentFile(file, examplesOf(context))}`),

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { beforeFirst } from "@flotilla/base";
 
 /** Returns the interface names in this process's network namespace, which is the node's (proc(5): /proc/PID/net/dev). */
 function localInterfaces(): Set<string> {

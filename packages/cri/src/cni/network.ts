@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import { criErrors } from "../errors.ts";
 import { loadNetwork } from "./conflist.ts";
 import { executableRunner, findPlugin } from "./invoke.ts";

@@ -1,3 +1,4 @@
+import { captures } from "@flotilla/base";
 import { logTime } from "../time.ts";
 
 /**

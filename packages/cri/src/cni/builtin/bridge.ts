@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { familyOf, type IpFamily } from "@flotilla/base";
+import { familyOf, hasLength, type IpFamily } from "@flotilla/base";
 import { type RunOptions, run } from "../../exec.ts";
 import { tool } from "../../tools.ts";
 import type { Attachment, CniResult, PluginConf, PluginRunner } from "../types.ts";
