@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { applyFrame, entriesOf, type Frame } from "./index.ts";
+import { applyFrame, entriesOf, type Frame, type Table } from "./index.ts";
 
 const member = { role: "leader", id: "a1", term: 2, last: 9, committed: 9, applied: 9, revision: 4, dbBytes: 100 } as const;
 const first: Frame = {
@@ -17,6 +17,7 @@ test("a frame changes only the entries that it names", () => {
   assert.equal(before.size, 2, "the table of the frame before is still there");
 });
 test("a full frame replaces the whole table", () => {
-  const table = applyFrame(new Map([["machine/cp9", { role: "worker", address: "", state: "running" }]]), first);
+  const stale: Table = new Map([["machine/cp9", { role: "worker", address: "", state: "running" }]]);
+  const table = applyFrame(stale, first);
   assert.deepEqual([...table.keys()], ["member/cp1", "member/cp2"]);
 });

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { parseCsr, validateKeyPair } from "@flotilla/pki";
 import type { Component, MainPorts } from "@flotilla/process";
 import type { Config } from "./config.ts";
-import { type CorePorts, createCore } from "./core.ts";
+import { type CoreDeps, createCore } from "./core.ts";
 import { startGrpc } from "./grpc/server.ts";
 import { startHttp } from "./http/server.ts";
 import { Certificates } from "./tls/certificates.ts";
@@ -15,26 +15,26 @@ export interface ApiServer extends Component {
 }
 
 /** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
-export async function createApiServer(ports: MainPorts & Pick<CorePorts, "onEtcdRestored">, config: Config): Promise<ApiServer> {
-  const certificates = new Certificates(ports, config.tls.files, config.tls.texts);
+export async function createApiServer(deps: MainPorts & Pick<CoreDeps, "onEtcdRestored">, config: Config): Promise<ApiServer> {
+  const certificates = new Certificates(deps, config.tls.files, config.tls.texts);
   const cryptography = {
     parseRequest: parseCsr,
     parseCertificate: (pem: string) => new X509Certificate(pem),
     keyPairProblem: validateKeyPair,
   };
-  const core = createCore({ ...ports, certificates, cryptography }, config);
+  const core = createCore({ ...deps, certificates, cryptography }, config);
   const { handle } = core;
-  const front = { ...ports, metrics: core.metrics };
+  const listenerDeps = { ...deps, metrics: core.metrics };
   const { bindAddress: host, securePort, requestTimeout_ms, goawayChance } = config;
   const http = await startHttp(
-    front,
+    listenerDeps,
     { host, port: securePort, requestTimeout_ms, goawayChance, requestHeader: config.aggregation.requestHeader },
     certificates,
     handle,
   );
-  const grpc = config.grpcPort < 0 ? undefined : await startGrpc(front, `${host}:${config.grpcPort}`, certificates, core);
+  const grpc = config.grpcPort < 0 ? undefined : await startGrpc(listenerDeps, `${host}:${config.grpcPort}`, certificates, core);
   certificates.start();
-  ports.log.info("listening", { port: http.port, grpcPort: grpc?.port });
+  deps.log.info("listening", { port: http.port, grpcPort: grpc?.port });
   return {
     port: http.port,
     grpcPort: grpc?.port ?? 0,

@@ -13,7 +13,7 @@ import type { Call } from "./request/call.ts";
 import { accessDenied } from "./request/errors.ts";
 import type { Reply } from "./request/reply.ts";
 
-export interface ChainParts {
+export interface ChainDeps {
   readiness: Readiness;
   authenticator: Authenticator;
   authorizer: Authorizer;
@@ -27,15 +27,16 @@ export interface ChainParts {
 }
 
 type Next = (call: Call) => Promise<Reply>;
-type Step = (parts: ChainParts, call: Call, next: Next) => Promise<Reply>;
+type Filter = (deps: ChainDeps, call: Call, next: Next) => Promise<Reply>;
 
-const waitForStart: Step = (parts, call, next) => (parts.readiness.ready ? next(call) : parts.readiness.admit(call).then(() => next(call)));
+const waitUntilReady: Filter = (deps, call, next) =>
+  deps.readiness.ready ? next(call) : deps.readiness.admit(call).then(() => next(call));
 
-const authenticate: Step = async (parts, call, next) => {
+const authenticate: Filter = async (deps, call, next) => {
   try {
-    call.user = await parts.authenticator.authenticate(call);
+    call.user = await deps.authenticator.authenticate(call);
   } catch (error) {
-    await parts.audit?.refused(call, error);
+    await deps.audit?.recordAuthenticationFailure(call, error);
     throw error;
   }
   if (call.user !== ANONYMOUS) call.onAuthenticated?.();
@@ -43,23 +44,23 @@ const authenticate: Step = async (parts, call, next) => {
 };
 
 /** Audit comes before impersonation, so that its events name both the caller and the user that the caller impersonates. */
-const record: Step = (parts, call, next) => (parts.audit ? parts.audit.run(call, next) : next(call));
+const withAudit: Filter = (deps, call, next) => (deps.audit ? deps.audit.run(call, next) : next(call));
 
-const actAs: Step = (parts, call, next) => {
+const withImpersonation: Filter = (deps, call, next) => {
   if (call.credentials.impersonate) {
     const request = attributesOf(call.user, call.info, call.query);
-    const { user, constraint } = impersonate(parts.authorizer, request, call.credentials.impersonate);
+    const { user, constraint } = impersonate(deps.authorizer, request, call.credentials.impersonate);
     call.user = user;
     call.impersonationConstraint = constraint;
   }
   return next(call);
 };
 
-const limit: Step = (parts, call, next) => parts.limits.run(call, () => next(call));
+const limit: Filter = (deps, call, next) => deps.limits.run(call, () => next(call));
 
-const authorize: Step = (parts, call, next) => {
+const authorize: Filter = (deps, call, next) => {
   const attributes = attributesOf(call.user, call.info, call.query);
-  const decision = parts.authorizer.authorize(attributes);
+  const decision = deps.authorizer.authorize(attributes);
   call.annotations["authorization.k8s.io/decision"] = decision.allowed ? "allow" : "forbid";
   call.annotations["authorization.k8s.io/reason"] = decision.reason;
   if (decision.allowed) return next(call);
@@ -69,22 +70,22 @@ const authorize: Step = (parts, call, next) => {
 };
 
 /** Requests for an API group of an extension server are passed on to that server. */
-const aggregate: Step = (parts, call, next) => {
-  const reply = parts.aggregator.route(call);
+const aggregate: Filter = (deps, call, next) => {
+  const reply = deps.aggregator.route(call);
   return reply ? Promise.resolve(reply) : next(call);
 };
 
-const serve: Step = async (parts, call) => {
-  if (!call.info.isResource) return parts.limits.page?.(call) ?? parts.documents.serve(call);
-  return dispatch(parts.kernel, parts.special, call);
+const serve: Filter = async (deps, call) => {
+  if (!call.info.isResource) return deps.limits.page?.(call) ?? deps.documents.serve(call);
+  return dispatch(deps.kernel, deps.special, call);
 };
 
 /** The steps of every request, over HTTP or gRPC, in their order. Admission is not among them: it belongs to the writes in registry/. */
-const CHAIN: readonly Step[] = [waitForStart, authenticate, record, actAs, limit, authorize, aggregate, serve];
+const CHAIN: readonly Filter[] = [waitUntilReady, authenticate, withAudit, withImpersonation, limit, authorize, aggregate, serve];
 
-export function createChain(parts: ChainParts): Next {
+export function createChain(deps: ChainDeps): Next {
   return CHAIN.reduceRight<Next>(
-    (next, step) => (call) => step(parts, call, next),
-    () => Promise.reject(new Error("the last step answers")),
+    (next, filter) => (call) => filter(deps, call, next),
+    () => Promise.reject(new Error("the last filter must not call next")),
   );
 }

@@ -3,9 +3,9 @@ import { startAuthenticationConfig } from "./aggregation/authentication-config.t
 import { KubernetesService } from "./bootstrap/kubernetes-service.ts";
 import { startLegacyTokenTracking } from "./bootstrap/legacy-tokens.ts";
 import { ensureNamespaces, ensurePriorityClasses, keepNamespaces } from "./bootstrap/namespaces.ts";
+import { AGGREGATOR_HOOKS, type PostStartHooks } from "./bootstrap/post-start-hooks.ts";
 import { ensureRbac } from "./bootstrap/rbac.ts";
-import { AGGREGATOR_HOOKS, type StartHooks } from "./bootstrap/start-hooks.ts";
-import { untilDone } from "./bootstrap/until-done.ts";
+import { retryUntilSuccess } from "./bootstrap/retry.ts";
 import { upgradeStored } from "./bootstrap/upgrade.ts";
 import type { Config } from "./config.ts";
 import { startCustomResources } from "./extensions/custom-resources.ts";
@@ -16,25 +16,25 @@ import type { ServiceNetwork } from "./network/service-hook.ts";
 import { fillCaches, type Kernel } from "./registry/kernel.ts";
 import type { Certificates } from "./tls/certificates.ts";
 
-export interface ControlledParts {
+export interface ControllersDeps {
   kernel: Kernel;
   network: ServiceNetwork;
   aggregator: Aggregator;
   certificates: Pick<Certificates, "current" | "onRenewed">;
-  hooks: StartHooks;
+  hooks: PostStartHooks;
 }
 
 type Settings = Pick<Config, "advertiseAddress" | "securePort" | "serviceCidrs" | "aggregation">;
 
 /** The work that the server does by itself, without requests. */
 export class Controllers {
-  private readonly parts: ControlledParts;
+  private readonly deps: ControllersDeps;
   private readonly settings: Settings;
   private readonly stopping = new AbortController();
   private service: KubernetesService | undefined;
 
-  constructor(parts: ControlledParts, settings: Settings) {
-    this.parts = parts;
+  constructor(deps: ControllersDeps, settings: Settings) {
+    this.deps = deps;
     this.settings = settings;
   }
 
@@ -44,10 +44,10 @@ export class Controllers {
    * @throws Error if `stop` is called before that
    */
   async start(): Promise<void> {
-    const { network, aggregator, certificates, hooks } = this.parts;
+    const { network, aggregator, certificates, hooks } = this.deps;
     const { signal } = this.stopping;
-    const retried = (work: () => Promise<void>) => untilDone(this.parts.kernel, signal, work);
-    const kernel = await fillCaches(this.parts.kernel);
+    const retried = (work: () => Promise<void>) => retryUntilSuccess(this.deps.kernel, signal, work);
+    const kernel = await fillCaches(this.deps.kernel);
     // Admission plug-ins read what they need from the caches.
     hooks.finish("generic-apiserver-start-informers", "storage-readiness", "start-apiserver-admission-initializer");
 

@@ -9,8 +9,8 @@ import { createAuthentication } from "./authn/create.ts";
 import { createAuthorizer } from "./authz/modes.ts";
 import { eventHook } from "./bootstrap/event-lease.ts";
 import { LegacyTokenUse } from "./bootstrap/legacy-tokens.ts";
+import { PostStartHooks } from "./bootstrap/post-start-hooks.ts";
 import { Readiness } from "./bootstrap/readiness.ts";
-import { StartHooks } from "./bootstrap/start-hooks.ts";
 import { createChain } from "./chain.ts";
 import type { Config } from "./config.ts";
 import { Controllers } from "./controllers.ts";
@@ -34,7 +34,7 @@ import type { Certificates } from "./tls/certificates.ts";
 import { UsageCollector } from "./usage/collector.ts";
 import type { Cryptography } from "./validation/certificate-checks.ts";
 
-export interface CorePorts extends MainPorts {
+export interface CoreDeps extends MainPorts {
   /** Opens connections to the store. By default they use real sockets. */
   dial?: Dial;
   /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */
@@ -66,22 +66,22 @@ export interface Core {
  * Creates all layers of the API server, from the lowest to the highest. Each gets the parts that it needs as arguments, so the compiler
  * refuses a wrong order. Only a function that uses a part from further down would escape it, so there is none.
  */
-export function createCore(ports: CorePorts, config: Config): Core {
-  const { clock, random, log, certificates } = ports;
+export function createCore(deps: CoreDeps, config: Config): Core {
+  const { clock, random, log, certificates } = deps;
 
   // What the server stores, who may do what, and which kinds there are.
-  const storage = createStorage(ports, config);
+  const storage = createStorage(deps, config);
   const { store } = storage;
   const authorizer = createAuthorizer(store, config.authorizationModes);
-  const definitions = checkedDefinitions(config, { store, authorizer, cryptography: ports.cryptography });
+  const definitions = checkedDefinitions(config, { store, authorizer, cryptography: deps.cryptography });
   const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
   const metrics = requestMetrics.registry;
   registerProcessMetrics(metrics);
   registerStorageMetrics(metrics, store);
 
   // How objects are read and written.
-  const admission = buildAdmission(ports, config, { store, definitions, authorizer, metrics });
-  const network = createServiceNetwork(ports, config, store);
+  const admission = buildAdmission(deps, config, { store, definitions, authorizer, metrics });
+  const network = createServiceNetwork(deps, config, store);
   const hooks = new Map([
     ["services", serviceHook(network)],
     ["events", eventHook(store, clock, config.eventTtl_seconds, log)],
@@ -91,30 +91,30 @@ export function createCore(ports: CorePorts, config: Config): Core {
 
   // What else a request passes through, or who answers it.
   const legacyTokens = new LegacyTokenUse(kernel);
-  const authentication = createAuthentication(ports, config, { store, metrics, legacyTokens });
+  const authentication = createAuthentication(deps, config, { store, metrics, legacyTokens });
   const { authenticator, tokens } = authentication;
   const limits = createLimits(clock, definitions, store, metrics, config);
-  const audit = createAudit(ports, config.audit, { definitions, metrics });
+  const audit = createAudit(deps, config.audit, { definitions, metrics });
   const aggregator = new Aggregator(kernel, config.aggregation.proxy);
-  const kubelets = ports.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
+  const kubelets = deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
   const special = specialOperations({
     authorizer,
     authenticator,
     tokens,
     kubelets,
     usage: new UsageCollector(clock, log, kubelets),
-    components: controlPlane(clock, { ...config.etcd, dial: ports.dial }),
+    components: controlPlane(clock, { ...config.etcd, dial: deps.dial }),
     tokenLifetimes: config.tokenLifetimes,
   });
   const readiness = new Readiness(clock);
-  const startHooks = new StartHooks(clock, config.livezGracePeriod_ms);
+  const startHooks = new PostStartHooks(clock, config.livezGracePeriod_ms);
   const serverAddress = joinHostPort(config.advertiseAddress, config.securePort);
   const documents = new Documents({
     definitions,
     aggregator,
     metrics,
     checks: healthChecks(store, readiness, startHooks),
-    zPages: ports.zPages,
+    zPages: deps.zPages,
     serverAddress,
     issuer: tokens.discovery(`https://${serverAddress}`),
   });

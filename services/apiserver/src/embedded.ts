@@ -1,7 +1,7 @@
 // The API server without its listeners, for programs that run it in their own process and bring their own transport.
 export { createCore } from "./core.ts";
 export { grpcApi } from "./grpc/server.ts";
-export { Front } from "./http/front.ts";
+export { HttpHandler } from "./http/handler.ts";
 export { RequestMetrics } from "./http/metrics.ts";
 export type { Call } from "./request/call.ts";
 export type { Reply } from "./request/reply.ts";

@@ -10,12 +10,12 @@ await runMain(
   "kube-apiserver",
   "Serves the Kubernetes API over REST and gRPC; the only component that talks to the store.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts a new process, which has none.
     const onEtcdRestored = (reason: string) => {
-      ports.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
-      ports.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
+      deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
+      deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     };
-    return createApiServer({ ...ports, onEtcdRestored }, await readConfig(flags, ports.clock));
+    return createApiServer({ ...deps, onEtcdRestored }, await readConfig(flags, deps.clock));
   },
 );

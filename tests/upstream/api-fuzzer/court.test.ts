@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ALLOWED, UNSTEADY } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import { ALLOWED, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import { Court } from "./court.ts";
 
@@ -24,7 +24,7 @@ async function outcomeOf(court: Court) {
 }
 
 test("a difference is allowed if upstream gives our answer when the case is repeated", async () => {
-  assert.equal(await outcomeOf(new Court(server(2, 1), server(1))), UNSTEADY);
+  assert.equal(await outcomeOf(new Court(server(2, 1), server(1))), NONDETERMINISTIC);
 });
 
 test("a wrong answer that our server gives only once stays a difference", async () => {
@@ -32,6 +32,6 @@ test("a wrong answer that our server gives only once stays a difference", async 
 });
 
 test("a strict referee doesn't repeat cases", async () => {
-  const strict = ALLOWED.filter(({ name }) => name !== UNSTEADY);
+  const strict = ALLOWED.filter(({ name }) => name !== NONDETERMINISTIC);
   assert.equal(await outcomeOf(new Court(server(2, 1), server(1), strict)), "stored or shown differently");
 });

@@ -1,6 +1,6 @@
 // Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the answers.
 import { setTimeout as sleep } from "node:timers/promises";
-import { ALLOWED, CRASHES, UNSTEADY } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import { ALLOWED, CRASHES, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { type Case, judge, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { Dialogue } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
@@ -79,7 +79,7 @@ export class Court {
   async tryPatiently(tried: Case, resource: Resource): Promise<Verdict[]> {
     const name = `x${this.names++}`;
     const verdicts = await this.try(tried, resource, name);
-    if (!this.upstream || !this.allowances.some((allowed) => allowed.name === UNSTEADY)) return verdicts;
+    if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC)) return verdicts;
     for (const pause_ms of PAUSES_MS) {
       const steps = stepsOf(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
       if (steps.length === 0) break;
@@ -88,7 +88,7 @@ export class Court {
         await sleep(pause_ms);
         const verdict = judge(await upstream.ask(step), verdicts[index]!.flotilla, this.allowances);
         const isExplained = verdicts[index]!.kind !== undefined && verdict.kind === undefined && !verdict.allowed.includes(CRASHES);
-        if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, UNSTEADY] };
+        if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, NONDETERMINISTIC] };
         // If the object can't be created again, for example because a finalizer has kept the first one, this is another case.
         if (index === 0 && verdict.upstream.status === 409) break;
       }

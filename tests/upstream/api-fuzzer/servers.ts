@@ -22,7 +22,7 @@ export class Servers {
   async startUpstream(program: string, objects: ReturnType<typeof objectsOf>): Promise<Client> {
     this.reference = new Reference();
     await this.reference.start(program);
-    const upstream = new Client(this.reference.folder, this.reference.port);
+    const upstream = new Client(this.reference.dir, this.reference.port);
     await upstream.ready();
     await aggregateRoles(upstream);
     return ready(upstream, objects);
@@ -30,7 +30,7 @@ export class Servers {
 
   async startFlotilla(objects: ReturnType<typeof objectsOf>): Promise<Client> {
     await this.harness.start(1);
-    return ready(new Client(this.harness.folder, this.harness.port(0)), objects);
+    return ready(new Client(this.harness.dir, this.harness.port(0)), objects);
   }
 
   stop(): void {

@@ -1,9 +1,9 @@
 // Counts how many answers are the same, differ in an allowed way, or differ otherwise.
-import { ALLOWED, DESCRIPTIONS, UNSTEADY } from "../../../services/apiserver/src/integration/differential/allowed.ts";
+import { ALLOWED, DESCRIPTIONS, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 
 const SAME = "the same to the last letter";
-const onlyIn = (name: string) => (name === UNSTEADY ? `${name} (allowed)` : `only ${name} differ (allowed)`);
+const onlyIn = (name: string) => (name === NONDETERMINISTIC ? `${name} (allowed)` : `only ${name} differ (allowed)`);
 /** An answer with several allowed differences counts for the last of them in this list. */
 const OUTCOMES = [SAME, ...ALLOWED.map(({ name }) => onlyIn(name)), ...[...KINDS].reverse()];
 

@@ -1,5 +1,5 @@
 import { createServer, type Server } from "node:http";
-import { Front } from "@flotilla/apiserver/embedded";
+import { HttpHandler } from "@flotilla/apiserver/embedded";
 import { flushAllMicrotasks, SimMember, SimNetwork, Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
 import {
   apiServer,
@@ -42,7 +42,7 @@ export class MemoryCluster {
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const ports = { clock, random: simulator.random, log: silent, metrics };
-        const front = new Front(ports, { requestTimeout_ms: 60_000, goawayChance: 0 }, handle);
+        const front = new HttpHandler(ports, { requestTimeout_ms: 60_000, goawayChance: 0 }, handle);
         this.http.on("request", (request, response) => void front.request(request, response));
         this.http.on("upgrade", (request, socket, head) => void front.upgrade(request, socket, head));
       },

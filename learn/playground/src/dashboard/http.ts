@@ -2,7 +2,7 @@
 // pretended halves of an HTTP exchange here.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { Front } from "@flotilla/apiserver/embedded";
+import { HttpHandler } from "@flotilla/apiserver/embedded";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { Channel, Connection } from "@flotilla/kubectl";
 import type { RunningServer } from "../components/api-server.ts";
@@ -13,10 +13,10 @@ const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
 
 /** @param server returns the API server that gets the next request, or undefined if none runs */
 export function httpPort(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
-  const fronts = new WeakMap<RunningServer, Front>();
-  const frontOf = (one: RunningServer): Front => {
+  const fronts = new WeakMap<RunningServer, HttpHandler>();
+  const frontOf = (one: RunningServer): HttpHandler => {
     const { clock, random, log } = one.process;
-    const front = fronts.get(one) ?? new Front({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
+    const front = fronts.get(one) ?? new HttpHandler({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
     fronts.set(one, front);
     return front;
   };

@@ -1,13 +1,13 @@
 import type { Call } from "../request/call.ts";
 import type { AdmissionAttributes } from "./plugin.ts";
 
-type Asked = Pick<AdmissionAttributes, "operation" | "definition" | "namespace" | "name" | "dryRun" | "reservation"> &
+type RequestDetails = Pick<AdmissionAttributes, "operation" | "definition" | "namespace" | "name" | "dryRun" | "reservation"> &
   Partial<Pick<AdmissionAttributes, "requestedName" | "subresource">>;
 
 /** Returns what plug-ins get to know about a request, in the same form for every operation. */
 export function admissionAttributes(
   { user, query, warnings, annotations }: Pick<Call, "user" | "warnings" | "annotations"> & Partial<Pick<Call, "query">>,
-  { operation, definition, namespace, name, requestedName = "", subresource = "", dryRun, reservation }: Asked,
+  { operation, definition, namespace, name, requestedName = "", subresource = "", dryRun, reservation }: RequestDetails,
 ): AdmissionAttributes {
   return { operation, definition, namespace, name, requestedName, subresource, query, user, dryRun, warnings, reservation, annotations };
 }

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions } from "@flotilla/api";
 import { alwaysAllow } from "../authz/authorizer.ts";
-import { chosenPlugins } from "./choose.ts";
-import type { AdmissionPorts } from "./plugins/index.ts";
+import { enabledPlugins } from "./choose.ts";
+import type { AdmissionDeps } from "./plugins/index.ts";
 import { MemoryStore } from "./testing/rig.ts";
 
 const ports = {
@@ -11,9 +11,9 @@ const ports = {
   authorizer: alwaysAllow,
   definitions: builtinDefinitions(),
   tolerations: {},
-} as unknown as AdmissionPorts;
+} as unknown as AdmissionDeps;
 const chosen = (enable: string[], disable: string[] = []) =>
-  chosenPlugins(ports, enable, disable)
+  enabledPlugins(ports, enable, disable)
     .map(({ name }) => name)
     .filter((name) => name !== "RBACEscalation");
 

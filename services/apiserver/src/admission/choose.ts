@@ -1,7 +1,7 @@
 import { FlagError } from "@flotilla/process";
 import { aggregate } from "../request/errors.ts";
 import type { AdmissionPlugin } from "./plugin.ts";
-import { type AdmissionPorts, PLUGINS } from "./plugins/index.ts";
+import { type AdmissionDeps, PLUGINS } from "./plugins/index.ts";
 
 /** Upstream does this outside of admission, so users can neither name it nor turn it off. */
 const ALWAYS = new Set(["RBACEscalation"]);
@@ -17,8 +17,8 @@ const MISSING = ["EventRateLimit", "ImagePolicyWebhook", "NamespaceAutoProvision
  * Returns the plug-ins that run by default or are turned on, without those that are turned off.
  * @throws FlagError with upstream's message for a name that no plug-in has, or that is both turned on and off.
  */
-export function chosenPlugins(ports: AdmissionPorts, enable: readonly string[], disable: readonly string[]): AdmissionPlugin[] {
-  const all = PLUGINS.map(({ create, byDefault }) => ({ plugin: create(ports), byDefault }));
+export function enabledPlugins(deps: AdmissionDeps, enable: readonly string[], disable: readonly string[]): AdmissionPlugin[] {
+  const all = PLUGINS.map(({ create, byDefault }) => ({ plugin: create(deps), byDefault }));
   const names = new Set([...all.map(({ plugin }) => plugin.name), NOTHING_TO_DO].filter((name) => !ALWAYS.has(name)));
   const missing = new Set(MISSING.filter((name) => !names.has(name)));
   const known = new Set([...names, ...missing]);

@@ -8,8 +8,8 @@ import { readPluginSettings } from "./config-file.ts";
 import { podSecurity } from "./pod-security/pod-security.ts";
 import { admit, MemoryStore } from "./testing/rig.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "admission-"));
-after(() => removeTree(folder));
+const dir = mkdtempSync(join(tmpdir(), "admission-"));
+after(() => removeTree(dir));
 
 /** The file of the Kubernetes tutorial "Apply Pod Security Standards at the Cluster Level". */
 const FILE = (configuration: string) => `
@@ -24,13 +24,13 @@ const CONFIGURATION = `{
     exemptions: {usernames: [root], runtimeClasses: [sandboxed], namespaces: [kube-system]}}`;
 
 const settings = (text: string) => {
-  const path = join(folder, "admission.yaml");
+  const path = join(dir, "admission.yaml");
   writeFileSync(path, text);
   return readPluginSettings(path);
 };
 
 test("PodSecurity gets its defaults and exemptions from the file, or from one that it names", async () => {
-  writeFileSync(join(folder, "own.yaml"), CONFIGURATION);
+  writeFileSync(join(dir, "own.yaml"), CONFIGURATION);
   const own = await settings(FILE("path: own.yaml"));
   assert.deepEqual(await settings(FILE(`configuration: ${CONFIGURATION}`)), own);
   assert.deepEqual(own.podSecurity.defaults.audit, { level: "restricted", minor: "latest" });

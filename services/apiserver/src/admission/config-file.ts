@@ -54,7 +54,7 @@ interface AdmissionDocument {
 }
 
 interface PodSecurityDocument {
-  defaults: Record<string, string>;
+  defaults: Record<keyof Policy | `${keyof Policy}-version`, string>;
   exemptions: PodSecuritySettings["exemptions"];
 }
 
@@ -65,11 +65,11 @@ interface PodSecurityDocument {
 export async function readPluginSettings(path: string): Promise<PluginSettings> {
   const { plugins } = readConfigFile<AdmissionDocument>(await readFile(path, "utf8"), FILE, `the admission configuration ${path}`);
   const plugin = plugins.find(({ name }) => name === "PodSecurity");
-  if (!plugin?.configuration && !plugin?.path) return { podSecurity: NO_SETTINGS };
-  const content = plugin.configuration
-    ? JSON.stringify(plugin.configuration)
-    : await readFile(resolve(dirname(path), plugin.path!), "utf8");
+  let content: string;
+  if (plugin?.configuration) content = JSON.stringify(plugin.configuration);
+  else if (plugin?.path) content = await readFile(resolve(dirname(path), plugin.path), "utf8");
+  else return { podSecurity: NO_SETTINGS };
   const { defaults, exemptions } = readConfigFile<PodSecurityDocument>(content, POD_SECURITY, "the configuration of PodSecurity");
-  const of = (mode: keyof Policy) => levelVersionOf(defaults[mode]!, defaults[`${mode}-version`]!);
+  const of = (mode: keyof Policy) => levelVersionOf(defaults[mode], defaults[`${mode}-version`]);
   return { podSecurity: { defaults: { enforce: of("enforce"), audit: of("audit"), warn: of("warn") }, exemptions } };
 }

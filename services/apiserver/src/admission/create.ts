@@ -5,12 +5,12 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { type Admission, createAdmission } from "./admission.ts";
-import { chosenPlugins } from "./choose.ts";
+import { enabledPlugins } from "./choose.ts";
 import type { PluginSettings } from "./config-file.ts";
-import type { AdmissionPorts } from "./plugins/index.ts";
+import type { AdmissionDeps } from "./plugins/index.ts";
 import { WebhookMetrics } from "./webhooks/metrics.ts";
 
-export interface AdmissionParts {
+export interface AdmissionComponents {
   store: EtcdStore;
   definitions: Definitions;
   authorizer: Authorizer;
@@ -18,7 +18,7 @@ export interface AdmissionParts {
 }
 
 /** The settings of admission that come from flags. */
-export interface AdmissionConfig extends Pick<AdmissionPorts, "tolerations"> {
+export interface AdmissionConfig extends Pick<AdmissionDeps, "tolerations"> {
   /** From the file of --admission-control-config-file. */
   pluginSettings: PluginSettings | undefined;
   enableAdmission: readonly string[];
@@ -27,15 +27,15 @@ export interface AdmissionConfig extends Pick<AdmissionPorts, "tolerations"> {
 
 /** Creates the admission chain with the plug-ins that the flags choose. `close` ends its connections to webhooks. */
 export function buildAdmission(
-  ports: BasePorts,
+  deps: BasePorts,
   config: AdmissionConfig,
-  { metrics, ...parts }: AdmissionParts,
+  { metrics, ...components }: AdmissionComponents,
 ): Admission & { close(): void } {
-  const webhooks = new WebhookClient(parts.store, ports.clock, ports.random);
-  const plugins = chosenPlugins(
+  const webhooks = new WebhookClient(components.store, deps.clock, deps.random);
+  const plugins = enabledPlugins(
     {
-      ...ports,
-      ...parts,
+      ...deps,
+      ...components,
       webhooks,
       webhookMetrics: new WebhookMetrics(metrics),
       tolerations: config.tolerations,

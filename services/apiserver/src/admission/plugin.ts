@@ -46,7 +46,7 @@ export interface AdmissionPlugin {
 }
 
 /** Returns the error with which a plug-in refuses an object. A generated name isn't known during mutation, so its prefix stands for it. */
-export const refusalOf = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
+export const forbiddenError = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
   forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
 
 /** Whether the request is a review of a token or of access. These two groups have no other resources. */

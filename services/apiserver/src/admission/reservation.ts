@@ -21,7 +21,7 @@ export class Reservation {
   }
 
   /** If the store can't be reached, the controllers for quota and for the records of Services correct it later. */
-  async giveBack(): Promise<void> {
+  async release(): Promise<void> {
     await Promise.allSettled(this.undo.splice(0).map((undo) => undo()));
   }
 }
@@ -32,6 +32,6 @@ export async function reserving<T>(write: (reservation: Reservation) => Promise<
   try {
     return await write(reservation);
   } finally {
-    if (reservation.isOpen) await reservation.giveBack();
+    if (reservation.isOpen) await reservation.release();
   }
 }

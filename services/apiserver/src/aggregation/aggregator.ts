@@ -17,11 +17,11 @@ import type { Reply } from "../request/reply.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import { cachedChanges, cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { forward, forwardUpgrade } from "../streams/forward.ts";
-import { AVAILABLE, discoveryFailed, type Verdict, withoutAsking } from "./availability.ts";
+import { startLocalServices } from "./autoregister.ts";
+import { AVAILABLE, checkServiceEndpoints, discoveryFailed, type Verdict } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
-import { startLocalServices } from "./local-services.ts";
 import type { LegacyResource, Priorities, RemoteVersion } from "./merge.ts";
-import { builtinPriority, CUSTOM_PRIORITY, OWN_GROUP } from "./priorities.ts";
+import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 import { type ProxyClient, RemoteClient, RemoteError } from "./remote-client.ts";
 
 /** Time until an extension server that answers is probed again. One that doesn't answer is probed again after RETRY_MS. */
@@ -61,8 +61,8 @@ export class Aggregator {
     const { store } = kernel;
     const services = cachedEvents(store, "apiservices");
     services.subscribe({
-      add: (api) => this.changed(api),
-      update: (api) => this.changed(api),
+      add: (api) => this.changed(api.metadata.name, api),
+      update: (api) => this.changed(api.metadata.name, api),
       delete: ({ metadata }) => this.forget(metadata.name),
     });
     const availability = new Reconciler(kernel, {
@@ -72,9 +72,9 @@ export class Aggregator {
     });
     // Only a changed spec leads to a new probe. This loop itself changes the status with the result of each probe.
     availability.watch(services, ownKey, { changed: ({ spec }, old) => !jsonEqual(spec, old.spec) });
-    availability.watch(cachedChanges(store, "services"), ({ metadata }) => this.behind(metadata.namespace, metadata.name));
+    availability.watch(cachedChanges(store, "services"), ({ metadata }) => this.apiServicesUsing(metadata.namespace, metadata.name));
     availability.watch(cachedChanges(store, "endpointslices"), ({ metadata }) =>
-      this.behind(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),
+      this.apiServicesUsing(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),
     );
     availability.start(signal);
     startLocalServices(kernel, signal);
@@ -116,44 +116,43 @@ export class Aggregator {
     const groups = new Map<string, number>();
     const versions = new Map<string, number>();
     for (const { spec } of cachedObjects(this.kernel.store, "apiservices")) {
-      const { group = "", version = "", groupPriorityMinimum, versionPriority } = spec!;
+      if (!spec) continue;
+      const { group = "", version = "", groupPriorityMinimum, versionPriority } = spec;
       groups.set(group, Math.max(groups.get(group) ?? 0, groupPriorityMinimum));
       versions.set(`${group}/${version}`, versionPriority);
     }
     return {
-      group: (group) => (group === OWN_GROUP ? Infinity : (groups.get(group) ?? builtinPriority(group, "v1").group)),
+      group: (group) => (group === AGGREGATOR_GROUP ? Infinity : (groups.get(group) ?? builtinPriority(group, "v1").group)),
       version: (group, version) => versions.get(`${group}/${version}`) ?? CUSTOM_PRIORITY.version,
     };
   }
 
   /** Fetches the document with this path from all available extension servers. Those that don't return one are left out. */
   async documents(path: string): Promise<{ group: string; version: string; json: unknown; hash: string }[]> {
-    const asked = [...this.byName.values()].filter(({ available }) => available);
-    const answers = await Promise.allSettled(asked.map(({ api }) => this.client.getJson(api, path)));
-    return answers.flatMap((answer, index) => {
-      if (answer.status === "rejected") return [];
-      const { group, version } = asked[index]!;
-      const hash = createHash("sha256").update(JSON.stringify(answer.value.json)).digest("hex").toUpperCase();
-      return [{ group, version, json: answer.value.json, hash }];
+    const reachable = [...this.byName.values()].filter(({ available }) => available);
+    const results = await Promise.allSettled(reachable.map(({ api }) => this.client.getJson(api, path)));
+    return zip(reachable, results).flatMap(([{ group, version }, result]) => {
+      if (result.status === "rejected") return [];
+      const hash = createHash("sha256").update(JSON.stringify(result.value.json)).digest("hex").toUpperCase();
+      return [{ group, version, json: result.value.json, hash }];
     });
   }
 
-  private changed(api: APIService): void {
-    const name = api.metadata.name!;
+  private changed(name: string, api: APIService): void {
     const known = this.byName.get(name);
     // The spec contains priorities, so discovery documents must be built again if it has changed.
     if (!known || !jsonEqual(known.api.spec, api.spec)) this.revision++;
     if (!api.spec?.service) return this.forget(name);
     if (known && jsonEqual(known.api.spec, api.spec)) {
       known.api = api;
-      if (known.resources === undefined && !known.available && saidAvailable(api)) {
+      if (known.resources === undefined && !known.available && hasAvailableCondition(api)) {
         known.available = true;
         this.revision++;
       }
       return;
     }
     const { group = "", version = "" } = api.spec;
-    this.byName.set(name, { group, version, available: saidAvailable(api), resources: undefined, api });
+    this.byName.set(name, { group, version, available: hasAvailableCondition(api), resources: undefined, api });
   }
 
   private forget(name: string): void {
@@ -161,7 +160,7 @@ export class Aggregator {
   }
 
   /** Returns the names of the APIServices that use this Service. */
-  private behind(namespace: string | undefined, name: string | undefined): string[] {
+  private apiServicesUsing(namespace: string | undefined, name: string | undefined): string[] {
     const names = [...this.byName].filter(([, { api }]) => api.spec?.service?.namespace === namespace && api.spec?.service?.name === name);
     return names.map(([apiService]) => apiService);
   }
@@ -170,7 +169,7 @@ export class Aggregator {
   private async probe(name: string): Promise<Result> {
     const remote = this.byName.get(name);
     if (!remote) return undefined;
-    const verdict = await this.ask(remote);
+    const verdict = await this.checkAvailability(remote);
     // The APIService may have got another extension server during the probe. That one gets a probe of its own.
     if (this.byName.get(name) !== remote) return undefined;
     const available = verdict.status === "True";
@@ -180,14 +179,14 @@ export class Aggregator {
     return { requeueAfter_ms: available ? PROBE_MS : RETRY_MS };
   }
 
-  private async ask(remote: Remote): Promise<Verdict> {
+  private async checkAvailability(remote: Remote): Promise<Verdict> {
     const { namespace = "", name = "" } = remote.api.spec!.service!;
     const { store } = this.kernel;
     const service = cachedObject(store, "services", namespace, name);
     const slices = cachedObjects(store, "endpointslices", namespace).filter(
       ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name,
     );
-    const known = withoutAsking(remote.api, service, slices);
+    const known = checkServiceEndpoints(remote.api, service, slices);
     if (known) return known;
     try {
       const { json } = await this.client.getJson(remote.api, `/apis/${remote.group}/${remote.version}`);
@@ -202,7 +201,7 @@ export class Aggregator {
   }
 
   private get definition(): ResourceDefinition {
-    return this.kernel.definitions.get(OWN_GROUP, "v1", "apiservices");
+    return this.kernel.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
   }
 
   private async writeCondition(name: string, verdict: Verdict): Promise<void> {
@@ -222,6 +221,6 @@ export class Aggregator {
  * Whether the APIService's status says that it is available. That may come from another API server, and counts until this one has
  * finished its first probe.
  */
-function saidAvailable({ status }: APIService): boolean {
+function hasAvailableCondition({ status }: APIService): boolean {
   return isConditionTrue(status?.conditions, "Available");
 }

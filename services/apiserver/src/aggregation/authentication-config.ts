@@ -7,14 +7,14 @@ import { ensure } from "../registry/ensure.ts";
 import type { LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cachedChanges } from "../storage/cached.ts";
-import { certificatesOf } from "../tls/authorities.ts";
+import { certificatesOf } from "../tls/ca-bundle.ts";
 import type { Certificates } from "../tls/certificates.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "extension-apiserver-authentication";
 const KEY = `${NAMESPACE}/${NAME}`;
 /** Time to wait after a change, so that several changes in a row are handled together. */
-const SETTLE_MS = 100;
+const DEBOUNCE_MS = 100;
 
 type Data = Record<string, string>;
 
@@ -36,7 +36,7 @@ export async function startAuthenticationConfig(
   const controller = new Reconciler(kernel, {
     name: "authentication-config",
     reconcile: async () => {
-      const own = ownData(certificates.current.ca, header);
+      const own = trustData(certificates.current.ca, header);
       await ensure(kernel, definition, NAMESPACE, {
         kind: "ConfigMap",
         apiVersion: "v1",
@@ -52,7 +52,7 @@ export async function startAuthenticationConfig(
     },
   });
   const changes = cachedChanges(store, "configmaps", { namespace: NAMESPACE, name: NAME });
-  controller.watch(changes, () => KEY, { settle_ms: SETTLE_MS });
+  controller.watch(changes, () => KEY, { settle_ms: DEBOUNCE_MS });
   certificates.onRenewed(() => controller.queue.add(KEY));
   controller.queue.add(KEY);
   controller.start(signal);
@@ -60,7 +60,7 @@ export async function startAuthenticationConfig(
 }
 
 /** Returns what this server trusts, in the form of the ConfigMap's data. */
-export function ownData(clientCa: string | undefined, header: RequestHeaderConfig): Data {
+export function trustData(clientCa: string | undefined, header: RequestHeaderConfig): Data {
   const list = (values: readonly string[]) => JSON.stringify(values);
   return {
     ...(clientCa ? { "client-ca-file": clientCa } : {}),

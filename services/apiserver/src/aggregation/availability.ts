@@ -15,7 +15,11 @@ export const AVAILABLE: Verdict = { status: "True", reason: "Passed", message: "
 const unavailable = (reason: string, message: string): Verdict => ({ status: "False", reason, message });
 
 /** Checks the server's Service and EndpointSlices. Returns undefined if the server itself must be asked. */
-export function withoutAsking(api: APIService, service: Service | undefined, slices: readonly EndpointSlice[]): Verdict | undefined {
+export function checkServiceEndpoints(
+  api: APIService,
+  service: Service | undefined,
+  slices: readonly EndpointSlice[],
+): Verdict | undefined {
   const { namespace, name, port = 443 } = api.spec!.service!;
   const shown = `service/${name} in ${JSON.stringify(namespace)}`;
   if (!service) return unavailable("ServiceNotFound", `${shown} is not present`);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { AVAILABLE, discoveryFailed, withoutAsking } from "./availability.ts";
+import { AVAILABLE, checkServiceEndpoints, discoveryFailed } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
 import { mergeAggregated, mergeGroup, mergeGroupList, mergeSwagger, type Priorities } from "./merge.ts";
 
@@ -79,7 +79,7 @@ test("availability has upstream's order of checks, and its messages", () => {
     [service, [slice(true)], "ask"],
     [{ spec: { type: "ExternalName" } } as never, [], "ask"],
   ] as const) {
-    const verdict = withoutAsking(api, found, slices);
+    const verdict = checkServiceEndpoints(api, found, slices);
     assert.equal(verdict ? `${verdict.reason}: ${verdict.message}` : "ask", wanted);
   }
   assert.equal(AVAILABLE.status, "True");

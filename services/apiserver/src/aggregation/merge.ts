@@ -41,7 +41,7 @@ export function mergeGroupList(local: Json, remotes: readonly RemoteVersion[], p
   }
   return {
     ...local,
-    groups: sortedGroups([...names.keys()], priorities).map((group) => groupDocument(group, names.get(group)!, priorities)),
+    groups: sortedGroups(names, priorities).map(([group, versions]) => groupDocument(group, versions, priorities)),
   };
 }
 
@@ -63,8 +63,8 @@ function groupDocument(group: string, versions: readonly string[], priorities: P
   return { name: group, versions: named, preferredVersion: named[0] };
 }
 
-function sortedGroups(groups: string[], priorities: Priorities): string[] {
-  return groups.sort((a, b) => priorities.group(b) - priorities.group(a) || (a < b ? -1 : 1));
+function sortedGroups<T>(groups: ReadonlyMap<string, T>, priorities: Priorities): [string, T][] {
+  return [...groups].sort(([a], [b]) => priorities.group(b) - priorities.group(a) || (a < b ? -1 : 1));
 }
 
 function sortedVersions(group: string, versions: readonly string[], priorities: Priorities): string[] {
@@ -86,8 +86,7 @@ export function mergeAggregated(local: Json, remotes: readonly RemoteVersion[], 
     const freshness = available && resources ? "Current" : "Stale";
     item["versions"].push({ version, freshness, resources: aggregatedResources(group, version, resources ?? []) });
   }
-  const items = sortedGroups([...groups.keys()], priorities).map((group) => {
-    const item = groups.get(group)!;
+  const items = sortedGroups(groups, priorities).map(([group, item]) => {
     const order = sortedVersions(
       group,
       item["versions"].map((v: Json) => v["version"]),

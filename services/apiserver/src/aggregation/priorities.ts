@@ -39,7 +39,7 @@ const VERSIONS: Record<string, number> = {
 const VERSION_DEFAULT = 15;
 
 /** The aggregator's own group. It comes first in discovery, and has no APIService. */
-export const OWN_GROUP = "apiregistration.k8s.io";
+export const AGGREGATOR_GROUP = "apiregistration.k8s.io";
 /** Priority of the groups and versions of CustomResourceDefinitions. */
 export const CUSTOM_PRIORITY: Priority = { group: 1_000, version: 100 };
 

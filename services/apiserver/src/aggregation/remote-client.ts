@@ -3,7 +3,7 @@ import { gunzipSync } from "node:zlib";
 import { type APIService, apiError } from "@flotilla/api";
 import { type Random, readJson } from "@flotilla/base";
 import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
-import type { ResourceCache } from "../storage/resource-cache.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
 import type { Destination } from "../streams/forward.ts";
 
 /** The client certificate by which extension servers recognize this server as their front proxy. */
@@ -12,16 +12,16 @@ export interface ProxyClient {
   key?: string;
 }
 
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 const TIMEOUT_MS = 5_000;
 
 /** Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them. */
 export class RemoteClient {
-  private readonly store: { cache(resource: string): ResourceCache };
+  private readonly store: { cache(resource: string): WatchCache };
   private readonly random: Random;
   private readonly client: ProxyClient;
 
-  constructor(store: { cache(resource: string): ResourceCache }, random: Random, client: ProxyClient) {
+  constructor(store: { cache(resource: string): WatchCache }, random: Random, client: ProxyClient) {
     this.store = store;
     this.random = random;
     this.client = client;
@@ -71,12 +71,12 @@ export class RemoteClient {
     const url = `https://${host.includes(":") ? `[${host}]` : host}:${port}${path}`;
     return new Promise((resolve, reject) => {
       const fail = (why: string) => reject(new RemoteError(url, why));
-      const asking = request({ host, port, path, headers, ...tls, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
+      const outgoing = request({ host, port, path, headers, ...tls, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
         const chunks: Buffer[] = [];
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > ANSWER_BYTES_MAX) asking.destroy(new Error("the answer is too long"));
+          if (size > RESPONSE_BYTES_MAX) outgoing.destroy(new Error("the response is too large"));
           else chunks.push(chunk);
         });
         response.on("error", (error) => fail(error.message));
@@ -85,15 +85,18 @@ export class RemoteClient {
           if (statusCode < 200 || statusCode > 299) return fail(`bad status from ${url}: ${statusCode}`);
           try {
             const bytes = Buffer.concat(chunks);
-            const text = response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: ANSWER_BYTES_MAX }) : bytes;
+            const text =
+              response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: RESPONSE_BYTES_MAX }) : bytes;
             resolve({ url, json: readJson(text.toString()) });
           } catch (error) {
-            fail(error instanceof SyntaxError ? "the answer is no JSON" : `failed to read the response: ${(error as Error).message}`);
+            fail(
+              error instanceof SyntaxError ? "the response is not valid JSON" : `failed to read the response: ${(error as Error).message}`,
+            );
           }
         });
       });
-      asking.on("error", (error) => fail(`Get "${url}": ${error.name === "TimeoutError" ? "context deadline exceeded" : error.message}`));
-      asking.end();
+      outgoing.on("error", (error) => fail(`Get "${url}": ${error.name === "TimeoutError" ? "context deadline exceeded" : error.message}`));
+      outgoing.end();
     });
   }
 }

@@ -136,8 +136,8 @@ test("ResponseComplete is recorded even if the client disconnects before a long-
 
 test("a request doesn't run if a strict backend loses its event", async () => {
   const backend: AuditBackend = { record: async () => false, close: () => Promise.resolve() };
-  const ports = portsOf();
-  const audit = new Audit(ports, policyOf([{ level: "Metadata" }]), [backend]);
+  const deps = portsOf();
+  const audit = new Audit(deps, policyOf([{ level: "Metadata" }]), [backend]);
   await assert.rejects(
     audit.run(callOf("GET", "/api/v1/pods"), () => assert.fail("it must not run")),
     { message: "Internal error occurred: failed to store audit event" },

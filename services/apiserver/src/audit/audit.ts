@@ -3,12 +3,12 @@ import type { Clock } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { AuditBackend } from "./backend.ts";
-import { noteBody, shownBody } from "./body.ts";
-import { eventOf, type Outcome, type Recorded } from "./event.ts";
+import { captureBody, decodeRequestBody } from "./body.ts";
+import { type AuditContext, eventOf, type Outcome } from "./event.ts";
 import type { AuditMetrics } from "./metrics.ts";
 import type { AuditPolicy, Stage } from "./policy.ts";
 
-export interface AuditPorts {
+export interface AuditDeps {
   clock: Clock;
   metrics: AuditMetrics;
   /** Needed to decode bodies in Protobuf. */
@@ -19,12 +19,12 @@ export interface AuditPorts {
  * Records what the policy asks for: that a request arrives, that a long-running answer begins, and that the answer is complete.
  */
 export class Audit {
-  private readonly ports: AuditPorts;
+  private readonly deps: AuditDeps;
   private readonly policy: AuditPolicy;
   private readonly backends: readonly AuditBackend[];
 
-  constructor(ports: AuditPorts, policy: AuditPolicy, backends: readonly AuditBackend[]) {
-    this.ports = ports;
+  constructor(deps: AuditDeps, policy: AuditPolicy, backends: readonly AuditBackend[]) {
+    this.deps = deps;
     this.policy = policy;
     this.backends = backends;
   }
@@ -37,7 +37,7 @@ export class Audit {
     const recorded = this.begin(call);
     if (!recorded) return next(call);
     if (!(await this.emit(recorded, "RequestReceived"))) {
-      this.ports.metrics.rejected();
+      this.deps.metrics.rejected();
       throw apiError("InternalError", "Internal error occurred: failed to store audit event");
     }
     let reply: Reply;
@@ -47,12 +47,12 @@ export class Audit {
       await this.failed(recorded, error);
       throw error;
     }
-    await this.answered(recorded, reply);
+    await this.recordResponse(recorded, reply);
     return reply;
   }
 
   /** Records a request whose caller couldn't be authenticated. Such a request never gets to `run`. */
-  async refused(call: Call, error: unknown): Promise<void> {
+  async recordAuthenticationFailure(call: Call, error: unknown): Promise<void> {
     const recorded = this.begin(call);
     if (recorded) await this.failed(recorded, error);
   }
@@ -61,15 +61,15 @@ export class Audit {
     await Promise.all(this.backends.map((backend) => backend.close()));
   }
 
-  private begin(call: Call): Recorded | undefined {
+  private begin(call: Call): AuditContext | undefined {
     const decision = this.policy.decide(call.user, call.info);
-    this.ports.metrics.decided(decision.level);
+    this.deps.metrics.decided(decision.level);
     if (decision.level === "None") return undefined;
-    const body = decision.level === "Metadata" ? () => undefined : noteBody(call);
+    const body = decision.level === "Metadata" ? () => undefined : captureBody(call);
     return { call, asked: call.user, decision, received_ms: call.now_ms, body };
   }
 
-  private async failed(recorded: Recorded, error: unknown): Promise<void> {
+  private async failed(recorded: AuditContext, error: unknown): Promise<void> {
     const status = isApiError(error) ? error.status : undefined;
     await this.emit(recorded, "ResponseComplete", {
       code: status?.code ?? 500,
@@ -78,7 +78,7 @@ export class Audit {
     });
   }
 
-  private async answered(recorded: Recorded, reply: Reply): Promise<void> {
+  private async recordResponse(recorded: AuditContext, reply: Reply): Promise<void> {
     const outcome: Outcome = { code: "code" in reply ? reply.code : 200, reply, annotations: recorded.call.annotations };
     if (["watch", "stream", "proxy", "upgrade"].includes(reply.type)) {
       if (reply.type === "upgrade") outcome.code = 101;
@@ -94,12 +94,12 @@ export class Audit {
   }
 
   /** Resolves to false if the event is lost and a backend is strict, so that the request must not run. */
-  private async emit(recorded: Recorded, stage: Stage, outcome?: Outcome): Promise<boolean> {
+  private async emit(recorded: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
     const { decision, call, body } = recorded;
     if (decision.omitStages.has(stage)) return true;
-    if (outcome && decision.level !== "Metadata") outcome.body ??= shownBody(this.ports.definitions, call, body());
-    const event = eventOf(recorded, stage, this.ports.clock.now(), outcome);
-    this.ports.metrics.sent();
+    if (outcome && decision.level !== "Metadata") outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
+    const event = eventOf(recorded, stage, this.deps.clock.now(), outcome);
+    this.deps.metrics.sent();
     const kept = await Promise.all(this.backends.map((backend) => backend.record(event)));
     return !kept.includes(false);
   }

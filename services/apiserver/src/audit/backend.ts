@@ -1,5 +1,5 @@
 import type { AuditEvent } from "./event.ts";
-import type { Lost } from "./losses.ts";
+import type { ReportLoss } from "./losses.ts";
 
 /** Writes events to their destination, which is a log file or a webhook. */
 export interface Sink {
@@ -21,7 +21,7 @@ export interface AuditBackend {
 }
 
 /** Writes each event before its request goes on. With `strict`, a request doesn't run if its event is lost. */
-export function blockingBackend(sink: Sink, strict: boolean, lost: Lost): AuditBackend {
+export function blockingBackend(sink: Sink, strict: boolean, lost: ReportLoss): AuditBackend {
   return {
     async record(event) {
       try {

@@ -10,16 +10,16 @@ const PROTOBUF = "application/vnd.kubernetes.protobuf";
  * Remembers the body when the request's own operation reads it. Auditing never reads a body itself: that of a refused request may
  * never arrive, and that of a proxied request must go to the other server.
  */
-export function noteBody(call: Call): () => Uint8Array | undefined {
+export function captureBody(call: Call): () => Uint8Array | undefined {
   if (!call.info.isResource || !isMutating(call.info)) return () => undefined;
-  let noted: Uint8Array | undefined;
+  let captured: Uint8Array | undefined;
   const read = call.body.bind(call);
-  call.body = async () => (noted = await read());
-  return () => noted;
+  call.body = async () => (captured = await read());
+  return () => captured;
 }
 
 /** Returns the body for the event, with YAML and Protobuf turned into JSON, or undefined if it is empty or can't be decoded. */
-export function shownBody(definitions: Pick<Definitions, "find">, call: Call, bytes: Uint8Array | undefined): unknown {
+export function decodeRequestBody(definitions: Pick<Definitions, "find">, call: Call, bytes: Uint8Array | undefined): unknown {
   if (!bytes || bytes.length === 0) return undefined;
   const mediaType = beforeFirst(call.contentType ?? "", ";")
     .trim()
@@ -36,6 +36,6 @@ export function shownBody(definitions: Pick<Definitions, "find">, call: Call, by
 
 function decoded(definitions: Pick<Definitions, "find">, { info, contentType }: Call, bytes: Uint8Array): unknown {
   const definition = definitions.find(info.group, info.version, info.resource);
-  if (!definition || info.subresource !== "") return undefined;
-  return decodeAs(definition, bytes, { contentType: contentType!, fieldValidation: "Ignore" }).object;
+  if (!definition || !contentType || info.subresource !== "") return undefined;
+  return decodeAs(definition, bytes, { contentType, fieldValidation: "Ignore" }).object;
 }

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "@flotilla/base";
 import type { AuditBackend, Sink } from "./backend.ts";
 import type { AuditEvent } from "./event.ts";
-import type { Lost } from "./losses.ts";
+import type { ReportLoss } from "./losses.ts";
 import { Throttle } from "./throttle.ts";
 
 export interface BatchOptions {
@@ -25,7 +25,7 @@ export class BufferedBackend implements AuditBackend {
   private readonly clock: Clock;
   private readonly sink: Sink;
   private readonly options: BatchOptions;
-  private readonly lost: Lost;
+  private readonly lost: ReportLoss;
   private readonly throttle: Throttle | undefined;
   private readonly closing = new AbortController();
   private buffer: AuditEvent[] = [];
@@ -35,7 +35,7 @@ export class BufferedBackend implements AuditBackend {
   private pumping: Promise<void> | undefined;
   private readonly sending = new Set<Promise<void>>();
 
-  constructor(clock: Clock, sink: Sink, options: BatchOptions, lost: Lost) {
+  constructor(clock: Clock, sink: Sink, options: BatchOptions, lost: ReportLoss) {
     this.clock = clock;
     this.sink = sink;
     this.options = options;

@@ -6,7 +6,7 @@ import { type AuditBackend, blockingBackend, type Sink } from "./backend.ts";
 import { type BatchOptions, BufferedBackend } from "./buffered.ts";
 import { LogFile, type LogFileOptions } from "./log-file.ts";
 import { logSink } from "./log-sink.ts";
-import { type Lost, reportLosses } from "./losses.ts";
+import { type ReportLoss, reportLosses } from "./losses.ts";
 import { AuditMetrics } from "./metrics.ts";
 import { parseAuditPolicy } from "./policy.ts";
 import { type TruncateOptions, truncating } from "./truncate.ts";
@@ -35,22 +35,22 @@ export interface AuditConfig {
  * @throws Error if the policy is invalid, or if the log file can't be opened.
  */
 export function createAudit(
-  ports: BasePorts,
+  deps: BasePorts,
   { policy, log, webhook }: AuditConfig,
   { definitions, metrics }: { definitions: Definitions; metrics: Registry },
 ): Audit | undefined {
   if (policy === undefined || !(log || webhook)) return undefined;
   const auditMetrics = new AuditMetrics(metrics);
-  const lost = reportLosses(ports.clock, ports.log, auditMetrics);
+  const lost = reportLosses(deps.clock, deps.log, auditMetrics);
   const parsed = parseAuditPolicy(policy);
   const backends = [
-    ...(log ? [backendOf(ports, logSink(new LogFile(ports.clock, log, ports.log)), log, lost)] : []),
-    ...(webhook ? [backendOf(ports, new WebhookSink(ports, webhook.target, webhook), webhook, lost)] : []),
+    ...(log ? [backendOf(deps, logSink(new LogFile(deps.clock, log, deps.log)), log, lost)] : []),
+    ...(webhook ? [backendOf(deps, new WebhookSink(deps, webhook.target, webhook), webhook, lost)] : []),
   ];
-  return new Audit({ clock: ports.clock, metrics: auditMetrics, definitions }, parsed, backends);
+  return new Audit({ clock: deps.clock, metrics: auditMetrics, definitions }, parsed, backends);
 }
 
-function backendOf({ clock }: BasePorts, sink: Sink, { mode, batch, truncate }: Delivery, lost: Lost): AuditBackend {
+function backendOf({ clock }: BasePorts, sink: Sink, { mode, batch, truncate }: Delivery, lost: ReportLoss): AuditBackend {
   const to = truncate ? truncating(sink, truncate, lost) : sink;
   return mode === "batch" ? new BufferedBackend(clock, to, batch, lost) : blockingBackend(to, mode === "blocking-strict", lost);
 }

@@ -27,7 +27,7 @@ export interface AuditEvent {
   annotations?: Record<string, string>;
 }
 
-export interface Recorded {
+export interface AuditContext {
   call: Call;
   /** The user who sent the request, before any impersonation. */
   asked: User;
@@ -47,7 +47,7 @@ export interface Outcome {
 }
 
 export function eventOf(
-  { call, asked, decision, received_ms }: Omit<Recorded, "body">,
+  { call, asked, decision, received_ms }: Omit<AuditContext, "body">,
   stage: Stage,
   now_ms: number,
   outcome?: Outcome,

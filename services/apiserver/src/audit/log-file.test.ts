@@ -10,33 +10,33 @@ import { LogFile, type LogFileOptions } from "./log-file.ts";
 
 const LINE = (i: number) => `line ${i} ${"x".repeat(10)}\n`;
 
-async function inFolder(run: (folder: string, open: (more: Partial<LogFileOptions>) => LogFile, clock: FakeClock) => Promise<void>) {
-  const folder = mkdtempSync(join(tmpdir(), "audit-"));
+async function inTempDir(run: (dir: string, open: (more: Partial<LogFileOptions>) => LogFile, clock: FakeClock) => Promise<void>) {
+  const dir = mkdtempSync(join(tmpdir(), "audit-"));
   const clock = new FakeClock();
-  const defaults = { path: join(folder, "audit.log"), maxSize_bytes: 20, maxBackups: 0, maxAge_ms: 0, compress: false };
+  const defaults = { path: join(dir, "audit.log"), maxSize_bytes: 20, maxBackups: 0, maxAge_ms: 0, compress: false };
   try {
-    await run(folder, (more) => new LogFile(clock, { ...defaults, ...more }), clock);
+    await run(dir, (more) => new LogFile(clock, { ...defaults, ...more }), clock);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 
 test("a full file is rotated, and only `maxBackups` old files are kept", () =>
-  inFolder(async (folder, open, clock) => {
+  inTempDir(async (dir, open, clock) => {
     const file = open({ maxBackups: 2 });
     for (let i = 0; i < 5; i++) {
       await file.write(LINE(i));
       clock.advance(1000);
     }
     await file.close();
-    const names = readdirSync(folder).sort();
+    const names = readdirSync(dir).sort();
     assert.deepEqual(names, ["audit-2025-01-01T00-00-03.000.log", "audit-2025-01-01T00-00-04.000.log", "audit.log"]);
-    assert.equal(readFileSync(join(folder, "audit.log"), "utf8"), LINE(4));
+    assert.equal(readFileSync(join(dir, "audit.log"), "utf8"), LINE(4));
   }));
 
 test("rotated files are deleted by age; other files in the folder stay", () =>
-  inFolder(async (folder, open, clock) => {
-    const other = open({ path: join(folder, "audit-other.log") });
+  inTempDir(async (dir, open, clock) => {
+    const other = open({ path: join(dir, "audit-other.log") });
     await other.write(LINE(0));
     const file = open({ maxAge_ms: 5_000 });
     for (let i = 0; i < 4; i++) {
@@ -44,7 +44,7 @@ test("rotated files are deleted by age; other files in the folder stay", () =>
       clock.advance(3_000);
     }
     await Promise.all([file.close(), other.close()]);
-    assert.deepEqual(readdirSync(folder).sort(), [
+    assert.deepEqual(readdirSync(dir).sort(), [
       "audit-2025-01-01T00-00-06.000.log",
       "audit-2025-01-01T00-00-09.000.log",
       "audit-other.log",
@@ -54,15 +54,15 @@ test("rotated files are deleted by age; other files in the folder stay", () =>
 
 test("several rotations within a millisecond overwrite nothing, compressed or not", async () => {
   for (const compress of [false, true]) {
-    await inFolder(async (folder, open) => {
+    await inTempDir(async (dir, open) => {
       const file = open({ compress });
       await Promise.all(Array.from({ length: 20 }, (_, i) => file.write(LINE(i))));
       await file.close();
-      const names = readdirSync(folder).sort();
+      const names = readdirSync(dir).sort();
       assert.equal(names.length, 20);
       assert.equal(names.filter((name) => name.endsWith(".gz")).length, compress ? 19 : 0);
       const text = (name: string) => {
-        const bytes = readFileSync(join(folder, name));
+        const bytes = readFileSync(join(dir, name));
         return (name.endsWith(".gz") ? gunzipSync(bytes) : bytes).toString();
       };
       assert.deepEqual(
@@ -81,8 +81,8 @@ test("a write to a full disk fails without ending the process", { skip: !existsS
 });
 
 test("no part of a line stays in the file if the disk has no room for the rest", () =>
-  inFolder(async (folder) => {
-    const path = join(folder, "audit.log");
+  inTempDir(async (dir) => {
+    const path = join(dir, "audit.log");
     const program = `
       import { LogFile } from "${new URL("./log-file.ts", import.meta.url)}";
       const file = new LogFile({}, { path: "${path}", maxSize_bytes: 0, maxBackups: 0, maxAge_ms: 0, compress: false });
@@ -97,6 +97,6 @@ test("no part of a line stays in the file if the disk has no room for the rest",
   }));
 
 test("a file that can't be opened is reported at once", () =>
-  inFolder(async (folder, open) => {
-    assert.throws(() => open({ path: folder }), /EISDIR/);
+  inTempDir(async (dir, open) => {
+    assert.throws(() => open({ path: dir }), /EISDIR/);
   }));

@@ -2,19 +2,19 @@ import type { Clock, Logger } from "@flotilla/base";
 import type { AuditMetrics } from "./metrics.ts";
 
 /** Reports that a plug-in has lost events, and why. */
-export type Lost = (plugin: string, count: number, error: Error) => void;
+export type ReportLoss = (plugin: string, count: number, error: Error) => void;
 
 /** Shortest time between two log lines about the same plug-in, since thousands of events are lost while a receiver is away. */
 const QUIET_MS = 1_000;
 
 /** Counts lost events, and logs their number at most once a second. */
-export function reportLosses(clock: Clock, log: Logger, metrics: AuditMetrics): Lost {
-  const unsaid = new Map<string, { count: number; last_ms: number }>();
+export function reportLosses(clock: Clock, log: Logger, metrics: AuditMetrics): ReportLoss {
+  const unlogged = new Map<string, { count: number; last_ms: number }>();
   return (plugin, count, error) => {
     metrics.lost(plugin, count);
     const now = clock.monotonic();
-    const state = unsaid.get(plugin) ?? { count: 0, last_ms: Number.NEGATIVE_INFINITY };
-    unsaid.set(plugin, state);
+    const state = unlogged.get(plugin) ?? { count: 0, last_ms: Number.NEGATIVE_INFINITY };
+    unlogged.set(plugin, state);
     state.count += count;
     if (now - state.last_ms < QUIET_MS) return;
     log.error("audit events were lost", { plugin, events: state.count, error: error.message });

@@ -45,7 +45,7 @@ export class AuditPolicy {
   }
 
   decide(user: User, info: RequestInfo): Decision {
-    for (const { rule, decision } of this.rules) if (holds(rule, user, info)) return decision;
+    for (const { rule, decision } of this.rules) if (ruleMatches(rule, user, info)) return decision;
     return NOTHING;
   }
 }
@@ -119,16 +119,16 @@ function listOf(field: string, value: unknown): unknown[] {
 const stringsOf = (field: string, value: unknown): string[] => listOf(field, value).map(String);
 const quoted = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(", ");
 
-function holds(rule: Rule, user: User, info: RequestInfo): boolean {
+function ruleMatches(rule: Rule, user: User, info: RequestInfo): boolean {
   if (rule.users.length > 0 && !rule.users.includes(user.name)) return false;
   if (rule.userGroups.length > 0 && !rule.userGroups.some((group) => user.groups.includes(group))) return false;
   if (rule.verbs.length > 0 && !rule.verbs.includes(info.verb)) return false;
-  if (rule.namespaces.length > 0 || rule.resources.length > 0) return info.isResource && holdsForResource(rule, info);
+  if (rule.namespaces.length > 0 || rule.resources.length > 0) return info.isResource && ruleMatchesResource(rule, info);
   if (rule.nonResourceURLs.length > 0) return !info.isResource && rule.nonResourceURLs.some((pattern) => pathMatches(pattern, info.path));
   return true;
 }
 
-function holdsForResource(rule: Rule, info: RequestInfo): boolean {
+function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(info.namespace)) return false;
   if (rule.resources.length === 0) return true;
   const asked = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;

@@ -1,6 +1,6 @@
 import type { Sink } from "./backend.ts";
 import type { AuditEvent } from "./event.ts";
-import type { Lost } from "./losses.ts";
+import type { ReportLoss } from "./losses.ts";
 
 export interface TruncateOptions {
   eventMax_bytes: number;
@@ -32,19 +32,21 @@ export function fit(
       tooLong++;
       continue;
     }
-    if (batches.length === 0 || size_bytes + bytes > batchMax_bytes) {
-      batches.push([]);
+    let batch = batches.at(-1);
+    if (!batch || size_bytes + bytes > batchMax_bytes) {
+      batch = [];
+      batches.push(batch);
       size_bytes = 0;
     }
     size_bytes += bytes;
-    batches.at(-1)!.push(fitting);
+    batch.push(fitting);
   }
   return { batches, tooLong };
 }
 
 const lengthOf = (event: AuditEvent): number => Buffer.byteLength(JSON.stringify(event));
 
-export function truncating(sink: Sink, options: TruncateOptions, lost: Lost): Sink {
+export function truncating(sink: Sink, options: TruncateOptions, lost: ReportLoss): Sink {
   return {
     name: sink.name,
     async write(events) {

@@ -31,16 +31,16 @@ export class WebhookSink implements Sink {
   private readonly posting = new Set<Promise<void>>();
   private http: Promise<HttpTransport> | undefined;
 
-  constructor(ports: { clock: Clock; random: Random }, target: WebhookTarget, options: WebhookOptions) {
-    this.clock = ports.clock;
-    this.random = ports.random;
+  constructor(deps: { clock: Clock; random: Random }, target: WebhookTarget, options: WebhookOptions) {
+    this.clock = deps.clock;
+    this.random = deps.random;
     this.target = target;
     this.options = options;
   }
 
   async write(events: readonly AuditEvent[]): Promise<void> {
     const body = Buffer.from(JSON.stringify({ kind: "EventList", apiVersion: "audit.k8s.io/v1", metadata: {}, items: events }));
-    const posted = this.insist(body).finally(() => this.posting.delete(posted));
+    const posted = this.postWithRetry(body).finally(() => this.posting.delete(posted));
     this.posting.add(posted);
     return posted;
   }
@@ -52,7 +52,7 @@ export class WebhookSink implements Sink {
     (await this.http)?.close();
   }
 
-  private async insist(body: Buffer): Promise<void> {
+  private async postWithRetry(body: Buffer): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       const last = attempt >= ATTEMPTS_MAX || this.closing.signal.aborted;
       try {

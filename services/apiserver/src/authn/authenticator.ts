@@ -12,10 +12,14 @@ export interface TokenUser {
 }
 
 /** The parts of a call that take what an authenticator has to say about a token: to the audit log, and to the client. */
-export type Remarks = Pick<Call, "annotations" | "warnings">;
+export type AuthenticationOutput = Pick<Call, "annotations" | "warnings">;
 
 /** Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the next authenticator is asked. */
-export type TokenAuthenticator = (token: string, audiences: readonly string[], remarks: Remarks) => Promise<TokenUser | undefined>;
+export type TokenAuthenticator = (
+  token: string,
+  audiences: readonly string[],
+  output: AuthenticationOutput,
+) => Promise<TokenUser | undefined>;
 
 /** Adapts an authenticator for tokens that name no audience. They are valid for the API's own audiences. */
 export function forAudiences(authenticate: (token: string) => Promise<User | undefined>, own: readonly string[]): TokenAuthenticator {
@@ -28,12 +32,12 @@ export function forAudiences(authenticate: (token: string) => Promise<User | und
 
 export interface Authenticator {
   /** Authenticates the sender of a request. Some paths may need no credentials. @throws ApiError Unauthorized */
-  authenticate(call: Pick<Call, "credentials" | "info"> & Remarks): Promise<User>;
+  authenticate(call: Pick<Call, "credentials" | "info"> & AuthenticationOutput): Promise<User>;
   /**
    * Authenticates a single token, as for a TokenReview. The default for `audiences` are the API's own. Returns undefined if no
    * authenticator accepts the token.
    */
-  token(token: string, remarks: Remarks, audiences?: readonly string[]): Promise<TokenUser | undefined>;
+  token(token: string, output: AuthenticationOutput, audiences?: readonly string[]): Promise<TokenUser | undefined>;
 }
 
 interface AuthenticatorSettings {
@@ -51,9 +55,9 @@ export function createAuthenticator(
   tokens: readonly TokenAuthenticator[],
   { allowsAnonymous, audiences: own, frontProxies }: AuthenticatorSettings,
 ): Authenticator {
-  const token: Authenticator["token"] = async (text, remarks, audiences = own) => {
+  const token: Authenticator["token"] = async (text, output, audiences = own) => {
     for (const authenticator of tokens) {
-      const found = await authenticator(text, audiences, remarks);
+      const found = await authenticator(text, audiences, output);
       if (found) return { ...found, user: { ...found.user, groups: [...found.user.groups, AUTHENTICATED] } };
     }
     return undefined;
@@ -62,7 +66,8 @@ export function createAuthenticator(
     token,
     async authenticate(call) {
       const { certificate, bearerToken, frontProxy, badCertificate } = call.credentials;
-      if (frontProxy && (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName))) return believed(frontProxy.user);
+      if (frontProxy && (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName)))
+        return withAuthenticatedGroup(frontProxy.user);
       if (certificate) return userOf(certificate);
       if (bearerToken !== undefined) {
         const found = await token(bearerToken, call);
@@ -75,7 +80,7 @@ export function createAuthenticator(
 }
 
 /** The user that a front proxy names. All but the anonymous user also get the group of authenticated users. */
-function believed(user: User): User {
+function withAuthenticatedGroup(user: User): User {
   if (user.groups.includes(AUTHENTICATED) || user.groups.includes(UNAUTHENTICATED) || user.name === ANONYMOUS.name) return user;
   return { ...user, groups: [...user.groups, AUTHENTICATED] };
 }

@@ -4,7 +4,7 @@ import type { Registry } from "prom-client";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { type Authenticator, createAuthenticator, forAudiences } from "./authenticator.ts";
 import { bootstrapTokenAuthenticator } from "./bootstrap-token.ts";
-import { type AuthenticationSettings, IssuedTokens } from "./jwt/create.ts";
+import { type AuthenticationSettings, JwtAuthenticator } from "./jwt/create.ts";
 import type { RequestHeaderConfig } from "./request-header.ts";
 import { TokenMetrics } from "./service-account/metrics.ts";
 import { type ServiceAccountKeys, ServiceAccountTokens } from "./service-account/tokens.ts";
@@ -33,27 +33,27 @@ export interface Authentication {
  * @param legacyTokens is told whenever a client uses a token that is kept in a Secret
  */
 export function createAuthentication(
-  ports: BasePorts,
+  deps: BasePorts,
   config: AuthenticationConfig,
   { store, metrics, legacyTokens }: { store: EtcdStore; metrics: Registry; legacyTokens: { note(secret: Secret): void } },
 ): Authentication {
-  const { clock, random } = ports;
+  const { clock, random } = deps;
   const { audiences, issuers } = config.serviceAccounts;
   const used = (secret: Secret) => legacyTokens.note(secret);
   const tokens = new ServiceAccountTokens({ store, clock, random, metrics: new TokenMetrics(metrics), used }, config.serviceAccounts);
-  const issuedTokens = new IssuedTokens(ports, config.authentication, issuers);
+  const jwtAuthenticator = new JwtAuthenticator(deps, config.authentication, issuers);
   const authenticator = createAuthenticator(
     [
       ...(config.tokenFile === undefined ? [] : [forAudiences(tokenFileAuthenticator(config.tokenFile), audiences)]),
       tokens.authenticate,
       ...(config.bootstrapTokens ? [forAudiences(bootstrapTokenAuthenticator(store, clock), audiences)] : []),
-      forAudiences(issuedTokens.authenticate, audiences),
+      forAudiences(jwtAuthenticator.authenticate, audiences),
     ],
     {
-      allowsAnonymous: (path) => issuedTokens.allowsAnonymous(path),
+      allowsAnonymous: (path) => jwtAuthenticator.allowsAnonymous(path),
       audiences,
       frontProxies: config.aggregation.requestHeader.allowedNames,
     },
   );
-  return { authenticator, tokens, start: () => issuedTokens.start(), stop: () => issuedTokens.stop() };
+  return { authenticator, tokens, start: () => jwtAuthenticator.start(), stop: () => jwtAuthenticator.stop() };
 }

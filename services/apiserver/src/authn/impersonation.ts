@@ -15,7 +15,7 @@ import { type ApiError, apiError } from "@flotilla/api";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
 import { ANONYMOUS, AUTHENTICATED, UNAUTHENTICATED } from "./authenticator.ts";
-import { accountOf, demand, demandParts, nodeOf, type Wanted } from "./impersonated-parts.ts";
+import { accountOf, authorizeIdentity, nodeOf, requireAllowed, type Wanted } from "./impersonated-identity.ts";
 
 export interface Impersonated {
   user: User;
@@ -25,14 +25,14 @@ export interface Impersonated {
 
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
-const isNameAlone = ({ uid, groups, extra }: Wanted): boolean => !uid && groups.length === 0 && Object.keys(extra).length === 0;
+const hasOnlyName = ({ uid, groups, extra }: Wanted): boolean => !uid && groups.length === 0 && Object.keys(extra).length === 0;
 
 /** The constrained modes. Each function tells whether its mode applies to the user that the caller wants to act as. */
 const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
   "associated-node": (wanted, { name, extra }) =>
-    isNameAlone(wanted) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(wanted.user) ?? null),
-  "arbitrary-node": (wanted) => isNameAlone(wanted) && nodeOf(wanted.user) !== undefined,
-  serviceaccount: (wanted) => isNameAlone(wanted) && accountOf(wanted.user) !== undefined,
+    hasOnlyName(wanted) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(wanted.user) ?? null),
+  "arbitrary-node": (wanted) => hasOnlyName(wanted) && nodeOf(wanted.user) !== undefined,
+  serviceaccount: (wanted) => hasOnlyName(wanted) && accountOf(wanted.user) !== undefined,
   "user-info": ({ user }) => nodeOf(user) === undefined && accountOf(user) === undefined,
 };
 
@@ -42,22 +42,22 @@ const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
  * @throws ApiError BadRequest if the headers name no user.
  */
 export function impersonate(authorizer: Authorizer, request: Attributes, wanted: Wanted): Impersonated {
-  if (wanted.user === "") throw nobody(wanted);
+  if (wanted.user === "") throw missingUserError(wanted);
   const { user: caller } = request;
   let refusal: unknown;
   for (const [mode, isFor] of Object.entries(CONSTRAINED)) {
     if (!isFor(wanted, caller)) continue;
     const verb = `impersonate:${mode}`;
     try {
-      demand(authorizer, { ...request, verb: `impersonate-on:${mode}:${request.verb}` });
-      demandParts(authorizer, caller, verb, wanted);
+      requireAllowed(authorizer, { ...request, verb: `impersonate-on:${mode}:${request.verb}` });
+      authorizeIdentity(authorizer, caller, verb, wanted);
       return { user: userOf(wanted, true), constraint: verb };
     } catch (error) {
       refusal ??= error;
     }
   }
   try {
-    demandParts(authorizer, caller, "impersonate", wanted);
+    authorizeIdentity(authorizer, caller, "impersonate", wanted);
   } catch (error) {
     throw refusal ?? error;
   }
@@ -78,7 +78,7 @@ function userOf(wanted: Wanted, constrained: boolean): User {
 }
 
 /** The error for headers that ask to impersonate groups, a UID or extra fields without a user; upstream prints Go's value. */
-function nobody({ groups, uid = "", extra }: Wanted): ApiError {
+function missingUserError({ groups, uid = "", extra }: Wanted): ApiError {
   const list = (values: readonly string[]) => `[]string{${values.map((value) => JSON.stringify(value)).join(", ")}}`;
   const entries = Object.entries(extra).map(([key, values]) => `${JSON.stringify(key)}:${list(values)}`);
   const parts = [

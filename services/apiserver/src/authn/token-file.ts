@@ -28,7 +28,8 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
 function splitCsv(line: string): string[] {
   const fields: string[] = [];
   for (const match of line.matchAll(/\s*(?:"((?:[^"]|"")*)"|([^,]*))(?:,|$)/g)) {
-    fields.push(match[1] === undefined ? match[2]!.trim() : match[1].replaceAll('""', '"'));
+    const [, quoted, bare = ""] = match;
+    fields.push(quoted === undefined ? bare.trim() : quoted.replaceAll('""', '"'));
     if (match.index + match[0].length >= line.length) break;
   }
   return fields;

@@ -1,8 +1,8 @@
 import { configMapNamesOf, isMirrorPod, type PersistentVolume, type Pod, secretNamesOf } from "@flotilla/api";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
-import { folderPrefix } from "../storage/keys.ts";
-import type { Change } from "../storage/resource-cache.ts";
+import { resourcePrefix } from "../storage/keys.ts";
+import type { Change } from "../storage/watch-cache.ts";
 
 /** Kinds whose objects can be related to a node. */
 export type Kind =
@@ -35,7 +35,7 @@ export class NodeRelations {
         return (
           this.index()
             .get(node)
-            ?.has(folderPrefix("pods", namespace) + name) === true
+            ?.has(resourcePrefix("pods", namespace) + name) === true
         );
       case "persistentvolumes":
         return this.mounts(node, name);
@@ -90,7 +90,7 @@ export class NodeRelations {
       if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node);
     };
     const cache = this.store.cache("pods");
-    for (const entry of cache.readable(folderPrefix("pods"))) add(entry.key, nodeNameOf(entry.object));
+    for (const entry of cache.readable(resourcePrefix("pods"))) add(entry.key, nodeNameOf(entry.object));
     cache.subscribe(cache.lastRevision, ({ type, entry, previous }: Change) => {
       drop(entry.key, previous && nodeNameOf(previous.object));
       if (type !== "DELETED") add(entry.key, nodeNameOf(entry.object));

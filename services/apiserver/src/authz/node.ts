@@ -11,9 +11,9 @@ const LEASES = "kube-node-lease";
 /** Tells a node that a list of its permissions is not complete. */
 export const NO_LIST = "node authorizer does not support user rule resolution";
 const ALLOWED: Decision = { allowed: true, reason: "" };
-const no = (reason: string): Decision => ({ allowed: false, denied: false, reason });
+const noOpinion = (reason: string): Decision => ({ allowed: false, denied: false, reason });
 
-type Judge = (node: string, a: Attributes, relations: NodeRelations) => Decision;
+type ResourceCheck = (node: string, a: Attributes, relations: NodeRelations) => Decision;
 
 /**
  * Lets a kubelet access its own node, the pods that are bound to it, and what those pods refer to, but nothing of other nodes
@@ -28,10 +28,10 @@ export class NodeAuthorizer implements Authorizer {
 
   authorize(a: Attributes): Decision {
     const node = nodeOf(a.user);
-    if (node === "") return no(`unknown node for user ${JSON.stringify(a.user.name)}`);
+    if (node === "") return noOpinion(`unknown node for user ${JSON.stringify(a.user.name)}`);
     if (node === undefined || !a.isResource) return NO_OPINION;
-    const judge = JUDGES.get(`${a.group}/${a.resource}`);
-    if (judge) return judge(node, a, this.relations);
+    const check = RESOURCE_CHECKS.get(`${a.group}/${a.resource}`);
+    if (check) return check(node, a, this.relations);
     return NODE_RULES.some((rule) => ruleAllows(rule, a)) ? ALLOWED : NO_OPINION;
   }
 
@@ -46,7 +46,7 @@ export class NodeAuthorizer implements Authorizer {
 }
 
 /** Kinds for which fixed rules would allow too much. Here the decision depends on the kubelet's own node and pods. */
-const JUDGES = new Map<string, Judge>([
+const RESOURCE_CHECKS = new Map<string, ResourceCheck>([
   ["/secrets", readNamed("secrets")],
   ["/configmaps", readNamed("configmaps")],
   ["/persistentvolumeclaims", claim],
@@ -62,23 +62,25 @@ const JUDGES = new Map<string, Judge>([
 ]);
 
 function related(kind: Kind, node: string, a: Attributes, relations: NodeRelations): Decision {
-  if (a.name === "") return no("No Object name found");
-  return relations.has(node, kind, a.namespace, a.name) ? ALLOWED : no(`no relationship found between node '${node}' and this object`);
+  if (a.name === "") return noOpinion("No Object name found");
+  return relations.has(node, kind, a.namespace, a.name)
+    ? ALLOWED
+    : noOpinion(`no relationship found between node '${node}' and this object`);
 }
 
-function readNamed(kind: Kind): Judge {
+function readNamed(kind: Kind): ResourceCheck {
   return (node, a, relations) => {
-    if (!READ.has(a.verb)) return no("can only read resources of this type");
-    if (a.subresource !== "") return no("cannot read subresource");
-    if (a.namespace === "") return no("can only read namespaced object of this type");
+    if (!READ.has(a.verb)) return noOpinion("can only read resources of this type");
+    if (a.subresource !== "") return noOpinion("cannot read subresource");
+    if (a.namespace === "") return noOpinion("can only read namespaced object of this type");
     return related(kind, node, a, relations);
   };
 }
 
-function getNamed(kind: Kind): Judge {
+function getNamed(kind: Kind): ResourceCheck {
   return (node, a, relations) => {
-    if (a.verb !== "get") return no("can only get individual resources of this type");
-    if (a.subresource !== "") return no("cannot get subresource");
+    if (a.verb !== "get") return noOpinion("can only get individual resources of this type");
+    if (a.subresource !== "") return noOpinion("cannot get subresource");
     return related(kind, node, a, relations);
   };
 }
@@ -86,15 +88,15 @@ function getNamed(kind: Kind): Judge {
 /** A kubelet may read the claims of its pods, and write their status after it has expanded their volumes. */
 function claim(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "status") return getNamed("persistentvolumeclaims")(node, a, relations);
-  if (a.verb !== "update" && a.verb !== "patch") return no("can only get/update/patch this type");
+  if (a.verb !== "update" && a.verb !== "patch") return noOpinion("can only get/update/patch this type");
   return related("persistentvolumeclaims", node, a, relations);
 }
 
 /** A kubelet may request tokens for the service accounts of its pods, and read these accounts for credential providers. */
 function account(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.verb === "get" && a.subresource === "") return readNamed("serviceaccounts")(node, a, relations);
-  if (a.verb !== "create" || a.name === "") return no("can only create tokens for individual service accounts");
-  if (a.subresource !== "token") return no("can only create token subresource of serviceaccount");
+  if (a.verb !== "create" || a.name === "") return noOpinion("can only create tokens for individual service accounts");
+  if (a.subresource !== "token") return noOpinion("can only create token subresource of serviceaccount");
   return related("serviceaccounts", node, a, relations);
 }
 
@@ -103,16 +105,16 @@ const SINGLE = new Set(["get", "create", "update", "patch", "delete"]);
 
 /** A request to create a lease has no name in its path. So admission checks the name, in the object itself. */
 function lease(node: string, { verb, namespace, name }: Attributes): Decision {
-  if (!SINGLE.has(verb)) return no("can only get, create, update, patch, or delete a node lease");
-  if (namespace !== LEASES) return no(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
-  if (verb !== "create" && name !== node) return no("can only access node lease with the same name as the requesting node");
+  if (!SINGLE.has(verb)) return noOpinion("can only get, create, update, patch, or delete a node lease");
+  if (namespace !== LEASES) return noOpinion(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
+  if (verb !== "create" && name !== node) return noOpinion("can only access node lease with the same name as the requesting node");
   return ALLOWED;
 }
 
 function csiNode(node: string, { verb, subresource, name }: Attributes): Decision {
-  if (!SINGLE.has(verb)) return no("can only get, create, update, patch, or delete a CSINode");
-  if (subresource !== "") return no("cannot authorize CSINode subresources");
-  if (verb !== "create" && name !== node) return no("can only access CSINode with the same name as the requesting node");
+  if (!SINGLE.has(verb)) return noOpinion("can only get, create, update, patch, or delete a CSINode");
+  if (subresource !== "") return noOpinion("cannot authorize CSINode subresources");
+  if (verb !== "create" && name !== node) return noOpinion("can only access CSINode with the same name as the requesting node");
   return ALLOWED;
 }
 
@@ -123,7 +125,7 @@ function ownNode(node: string, { verb, subresource, name }: Attributes): Decisio
   if (verb === "create" || verb === "update" || verb === "patch") return ALLOWED;
   if (!READ.has(verb)) return NO_OPINION;
   if (name === node) return ALLOWED;
-  return no(`node '${node}' cannot read ${name === "" ? "all nodes" : `'${name}'`}, only its own Node object`);
+  return noOpinion(`node '${node}' cannot read ${name === "" ? "all nodes" : `'${name}'`}, only its own Node object`);
 }
 
 function ownPods(node: string, a: Attributes, relations: NodeRelations): Decision {
@@ -136,19 +138,19 @@ function ownPods(node: string, a: Attributes, relations: NodeRelations): Decisio
   if (verb !== "list" && verb !== "watch") return NO_OPINION;
   if (selects(a, node)) return ALLOWED;
   if (a.name !== "") return related("pods", node, a, relations);
-  return no("can only list/watch pods with spec.nodeName field selector");
+  return noOpinion("can only list/watch pods with spec.nodeName field selector");
 }
 
 /** A kubelet publishes the devices of its node in ResourceSlices. Admission checks the slices that it creates. */
 function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decision {
-  if (a.subresource !== "") return no("cannot authorize ResourceSlice subresources");
+  if (a.subresource !== "") return noOpinion("cannot authorize ResourceSlice subresources");
   if (a.verb === "create") return ALLOWED;
   if (["get", "update", "patch", "delete"].includes(a.verb)) return related("resourceslices", node, a, relations);
   if (!["watch", "list", "deletecollection"].includes(a.verb)) {
     const verbs = "get, watch, list, create, update, patch, delete, deletecollection";
-    return no(`only the following verbs are allowed for a ResourceSlice: ${verbs}`);
+    return noOpinion(`only the following verbs are allowed for a ResourceSlice: ${verbs}`);
   }
-  return selects(a, node) ? ALLOWED : no("can only list/watch/deletecollection resourceslices with nodeName field selector");
+  return selects(a, node) ? ALLOWED : noOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
 }
 
 /** Whether a request for a collection only asks for objects of this node. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { checkOf } from "./attributes.ts";
 import { RbacAuthorizer } from "./rbac.ts";
@@ -58,7 +58,7 @@ test("a role that can't be read grants nothing, and all others still count", () 
   for (const name of ["r", "sealed"]) store.seed("clusterrolebindings", bind(name, name, { kind: "User", name: "jane" }));
   const authorizer = new RbacAuthorizer(store as never);
   assert.ok(may(authorizer, "pods") && may(authorizer, "secrets"));
-  store.cache("clusterroles").markUnreadable(`${folderPrefix("clusterroles")}sealed`, { reason: "no key", kv: KeyValue.create({}) });
+  store.cache("clusterroles").markUnreadable(`${resourcePrefix("clusterroles")}sealed`, { reason: "no key", kv: KeyValue.create({}) });
   store.seed("clusterroles", role("more", []));
   assert.deepEqual([may(authorizer, "pods"), may(authorizer, "secrets")], [true, false]);
 });

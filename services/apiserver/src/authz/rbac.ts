@@ -3,7 +3,7 @@ import { hasLength } from "@flotilla/base";
 import type { User } from "../request/call.ts";
 import { cachedObjects } from "../storage/cached.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
-import type { ResourceCache } from "../storage/resource-cache.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
 import { type Attributes, type Authorizer, type Decision, NO_OPINION, type PolicyRule } from "./authorizer.ts";
 import { ruleAllows } from "./rules.ts";
 
@@ -28,7 +28,7 @@ interface Index {
  * changes, and decisions are remembered until then.
  */
 export class RbacAuthorizer implements Authorizer {
-  private readonly sources: ResourceCache[];
+  private readonly sources: WatchCache[];
   private index: Index = { cluster: new Map(), byNamespace: new Map() };
   private builtAt = "";
   private readonly decisions = new Map<string, Decision>();

@@ -67,10 +67,10 @@ function split(rule: PolicyRule): PolicyRule[] {
 }
 
 function covers(rule: PolicyRule, one: PolicyRule): boolean {
-  if (!has(rule.verbs, one.verbs![0]!)) return false;
+  if (!one.verbs?.every((verb) => has(rule.verbs, verb))) return false;
   const url = one.nonResourceURLs?.[0];
   if (url !== undefined) return (rule.nonResourceURLs ?? []).some((pattern) => pathMatches(pattern, url));
-  if (!has(rule.apiGroups, one.apiGroups![0]!)) return false;
+  if (!one.apiGroups?.every((group) => has(rule.apiGroups, group))) return false;
   // Only the first slash separates a subresource.
   const [, resource = "", subresource = ""] = /^([^/]*)(?:\/(.*))?$/s.exec(one.resources![0]!)!;
   if (!(rule.resources ?? []).some((pattern) => resourceMatches(pattern, resource, subresource))) return false;

@@ -24,14 +24,17 @@ export function eventHook(
     // Usually the lease has expired already.
     if (!(error instanceof RpcError && error.code === Code.NOT_FOUND)) log.warn("failed to revoke a lease of events", { error });
   };
-  const endOld = (now_ms: number) => {
-    while (granted[0] && granted[0].end_ms < now_ms) store.revokeLease(granted.shift()!.id).catch(report);
+  const revokeExpired = (now_ms: number) => {
+    while (granted[0] && granted[0].end_ms < now_ms) {
+      store.revokeLease(granted[0].id).catch(report);
+      granted.shift();
+    }
   };
   return {
     lease: () => {
       const now = clock.monotonic();
       if (!shared || now - shared.granted_ms > share_ms) {
-        endOld(now);
+        revokeExpired(now);
         const lease = store.grantLease(lifetime_seconds);
         shared = { lease, granted_ms: now };
         lease.then(

@@ -6,7 +6,7 @@ import type { LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
 import { cachedEvents, cachedObjects } from "../storage/cached.ts";
-import { cacheOf, folderPrefix, keyOf } from "../storage/keys.ts";
+import { cacheOf, keyOf, resourcePrefix } from "../storage/keys.ts";
 import { ensureServiceRange } from "./service-range.ts";
 
 const LEASES = "masterleases";
@@ -82,7 +82,7 @@ export class KubernetesService {
   }
 
   private get key(): string {
-    return folderPrefix(LEASES) + this.advertised.address;
+    return resourcePrefix(LEASES) + this.advertised.address;
   }
 
   private async refresh(): Promise<void> {

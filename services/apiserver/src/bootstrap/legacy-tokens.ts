@@ -13,31 +13,31 @@ const DAY = /^\d{4}-\d{2}-\d{2}$/;
 
 const dayOf = (time_ms: number): string => rfc3339(time_ms).slice(0, 10);
 
-type Ports = Pick<Kernel, "clock" | "log" | "definitions" | "store">;
+type LegacyTokenDeps = Pick<Kernel, "clock" | "log" | "definitions" | "store">;
 
 /**
  * Labels Secrets whose token is used with the current day (KEP-2799). From that, administrators and the controller manager know
  * which tokens nobody needs any more.
  */
 export class LegacyTokenUse {
-  private readonly kernel: Ports;
+  private readonly kernel: LegacyTokenDeps;
   /** UIDs of the Secrets that are being labelled, so that many simultaneous requests cause one write. */
-  private readonly labelling = new Set<string>();
+  private readonly labeling = new Set<string>();
 
-  constructor(kernel: Ports) {
+  constructor(kernel: LegacyTokenDeps) {
     this.kernel = kernel;
   }
 
   /** Returns at once. The request with the token doesn't wait for the label. */
   note({ metadata }: Secret): void {
     const { uid = "", name = "", namespace = "" } = metadata;
-    if (this.isRecent(metadata.labels?.[LAST_USED]) || this.labelling.has(uid)) return;
-    this.labelling.add(uid);
+    if (this.isRecent(metadata.labels?.[LAST_USED]) || this.labeling.has(uid)) return;
+    this.labeling.add(uid);
     void this.label(namespace, name, uid)
       .catch((error) => {
         if (!isNotFound(error)) this.kernel.log.error("cannot label a service account token with its last use", { namespace, name, error });
       })
-      .finally(() => this.labelling.delete(uid));
+      .finally(() => this.labeling.delete(uid));
   }
 
   /** Whether the Secret has the label of today. Another server, whose clock is ahead, may already have written tomorrow's. */
@@ -54,9 +54,9 @@ export class LegacyTokenUse {
       if (metadata.uid !== uid || this.isRecent(metadata.labels?.[LAST_USED])) return undefined;
       const now_ms = kernel.clock.now();
       const labels = { ...metadata.labels, [LAST_USED]: dayOf(now_ms) };
-      const labelled = { ...current, metadata: { ...metadata, labels } };
-      trackManagedFields(definition, labelled, current, { manager: "kube-apiserver", now_ms });
-      return labelled;
+      const labeled = { ...current, metadata: { ...metadata, labels } };
+      trackManagedFields(definition, labeled, current, { manager: "kube-apiserver", now_ms });
+      return labeled;
     });
   }
 }

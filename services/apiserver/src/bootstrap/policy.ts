@@ -122,12 +122,9 @@ export const ROLES: BootstrapRole[] = [
       rule(["create", "patch", "update"], EVENTS, ["events"]),
     ],
   },
-  ...[
-    ["nodeclient", "certificatesigningrequests/nodeclient"],
-    ["selfnodeclient", "certificatesigningrequests/selfnodeclient"],
-  ].map(([name, resource]) => ({
+  ...["nodeclient", "selfnodeclient"].map((name) => ({
     name: `system:certificates.k8s.io:certificatesigningrequests:${name}`,
-    rules: [rule(["create"], CERTIFICATES, [resource!])],
+    rules: [rule(["create"], CERTIFICATES, [`certificatesigningrequests/${name}`])],
   })),
   ...["kube-apiserver-client", "kube-apiserver-client-kubelet", "kubelet-serving", "legacy-unknown"].map((signer) => ({
     name: `system:certificates.k8s.io:${signer}-approver`,
@@ -233,7 +230,7 @@ export const BINDINGS: BootstrapBinding[] = [
   })),
   ...ROLES.filter(({ name, namespace }) => namespace && name.startsWith(CONTROLLER)).map(({ name, namespace }) => ({
     name,
-    namespace: namespace!,
+    namespace,
     role: name,
     localRole: true,
     subjects: controllerAccount(name),

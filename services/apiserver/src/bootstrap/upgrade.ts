@@ -20,12 +20,12 @@ export async function upgradeStored(kernel: LoadedKernel): Promise<void> {
     // A kind can have several versions, but only the one that is stored is upgraded. Custom resources depend on their
     // definitions, so they are left out.
     if (!definition.storage || definition.storage.toStored || definition.custom) continue;
-    await unlessRefused(kernel, definition, async () => {
+    await logApiErrors(kernel, definition, async () => {
       for (const { object, lease } of [...cacheOf(kernel, definition).scan(keyPrefix(definition, ""))]) {
         const { namespace = "", name = "" } = object.metadata;
-        const change = (current: KubeObject) => inTodaysForm(definition, current);
+        const change = (current: KubeObject) => upgraded(definition, current);
         // Objects with a lease are left out, since the store deletes them soon.
-        if (lease === "0") await unlessRefused(kernel, definition, () => modifyStored(kernel, definition, namespace, name, change));
+        if (lease === "0") await logApiErrors(kernel, definition, () => modifyStored(kernel, definition, namespace, name, change));
       }
     });
   }
@@ -36,7 +36,7 @@ export async function upgradeStored(kernel: LoadedKernel): Promise<void> {
  * Logs an API error instead of throwing it. An object that can't be read or has just been deleted must neither keep other objects
  * from being upgraded nor the server from starting.
  */
-async function unlessRefused({ log }: Kernel, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
+async function logApiErrors({ log }: Kernel, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
   try {
     await work();
   } catch (error) {
@@ -46,7 +46,7 @@ async function unlessRefused({ log }: Kernel, { resource }: ResourceDefinition, 
 }
 
 /** Returns the upgraded object, or undefined if there is nothing to change. */
-function inTodaysForm(definition: ResourceDefinition, stored: KubeObject): KubeObject | undefined {
+function upgraded(definition: ResourceDefinition, stored: KubeObject): KubeObject | undefined {
   const { object } = decodeBody(definition, Buffer.from(jsonText(stored)));
   definition.defaults(object);
   return jsonEqual(object, stored) ? undefined : object;

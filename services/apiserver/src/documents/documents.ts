@@ -80,16 +80,16 @@ export class Documents {
     const revision = `${definitions.revision} ${aggregator.revision}`;
     if (this.cachedRevision !== revision) this.cached = new Map();
     this.cachedRevision = revision;
-    const flavour =
+    const flavor =
       path === "/api" || path === "/apis"
-        ? discoveryFlavour(call.accept)
+        ? discoveryFlavor(call.accept)
         : path === "/openapi/v2" && /protobuf/.test(call.accept ?? "")
           ? "protobuf"
           : "";
-    const key = `${path} ${flavour}`;
+    const key = `${path} ${flavor}`;
     const known = this.cached.get(key);
     if (known) return known;
-    const made = await this.make(path, flavour);
+    const made = await this.make(path, flavor);
     if (!made) throw noSuchPath();
     const etag = `"${createHash("sha256").update(made.body).digest("hex").toUpperCase()}"`;
     const document: Document = { ...made, headers: { ...made.headers, ETag: etag } };
@@ -105,11 +105,11 @@ export class Documents {
     return { ...document, headers: { ...document.headers, "Cache-Control": "public, immutable", Expires: expires } };
   }
 
-  private async make(path: string, flavour: string): Promise<Document | undefined> {
+  private async make(path: string, flavor: string): Promise<Document | undefined> {
     const { definitions, aggregator } = this.sources;
     const { remotes, priorities } = aggregator;
     const parts = path.split("/").slice(1);
-    if ((path === "/api" || path === "/apis") && flavour === "aggregated") {
+    if ((path === "/api" || path === "/apis") && flavor === "aggregated") {
       const body = aggregatedDiscovery(definitions, parts[0] as "api" | "apis");
       const merged = path === "/api" ? body : mergeAggregated(body, remotes, priorities);
       return json(merged, `${JSON_TYPE};g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList`);
@@ -123,12 +123,12 @@ export class Documents {
       return json(mergeGroup(legacyGroup(definitions, parts[1]), parts[1], remotes, priorities));
     if (parts[0] === "apis" && hasLength(parts, 3)) return json(legacyResourceList(definitions, parts[1], parts[2], storageHash));
     if (path === "/openapi/v3") return json(mergeOpenApiIndex(openApiV3Index(definitions), await this.remoteIndex()));
-    if (path.startsWith("/openapi/v3/api/")) return json(await openApiV3(definitions, "", parts[3]!));
-    if (path.startsWith("/openapi/v3/apis/") && parts.length === 5) {
+    if (path.startsWith("/openapi/v3/api/") && parts[3] !== undefined) return json(await openApiV3(definitions, "", parts[3]));
+    if (path.startsWith("/openapi/v3/apis/") && hasLength(parts, 5)) {
       const remote = remotes.some(({ group, version }) => group === parts[3] && version === parts[4]);
-      return json(remote ? await this.remoteSchema(path) : await openApiV3(definitions, parts[3]!, parts[4]!));
+      return json(remote ? await this.remoteSchema(path) : await openApiV3(definitions, parts[3], parts[4]));
     }
-    if (path === "/openapi/v2" && flavour === "protobuf") {
+    if (path === "/openapi/v2" && flavor === "protobuf") {
       return {
         type: "document",
         code: 200,
@@ -137,25 +137,25 @@ export class Documents {
       };
     }
     if (path === "/openapi/v2") return json(mergeSwagger(await openApiV2(definitions), await this.remoteSwagger()));
-    if (path === "/.well-known/openid-configuration") return anHour(json(this.sources.issuer.configuration));
-    if (path === "/openid/v1/jwks") return anHour(json(this.sources.issuer.keys, "application/jwk-set+json"));
+    if (path === "/.well-known/openid-configuration") return cacheForAnHour(json(this.sources.issuer.configuration));
+    if (path === "/openid/v1/jwks") return cacheForAnHour(json(this.sources.issuer.keys, "application/jwk-set+json"));
     return undefined;
   }
 
   /** Returns the extension servers whose OpenAPI v3 index contains their own group and version. */
   private async remoteIndex(): Promise<{ group: string; version: string; hash: string }[]> {
-    const answers = await this.sources.aggregator.documents("/openapi/v3");
-    return answers.filter(({ group, version, json }) => `apis/${group}/${version}` in ((json as { paths?: object }).paths ?? {}));
+    const responses = await this.sources.aggregator.documents("/openapi/v3");
+    return responses.filter(({ group, version, json }) => `apis/${group}/${version}` in ((json as { paths?: object }).paths ?? {}));
   }
 
   private async remoteSchema(path: string): Promise<object | undefined> {
-    const answers = await this.sources.aggregator.documents(path);
-    return answers.find(({ group, version }) => path.endsWith(`/${group}/${version}`))?.json as object | undefined;
+    const responses = await this.sources.aggregator.documents(path);
+    return responses.find(({ group, version }) => path.endsWith(`/${group}/${version}`))?.json as object | undefined;
   }
 
   private async remoteSwagger(): Promise<{ group: string; version: string; swagger: object }[]> {
-    const answers = await this.sources.aggregator.documents("/openapi/v2");
-    return answers.map(({ group, version, json }) => ({ group, version, swagger: json as object }));
+    const responses = await this.sources.aggregator.documents("/openapi/v2");
+    return responses.map(({ group, version, json }) => ({ group, version, swagger: json as object }));
   }
 
   private paths(): string[] {
@@ -197,11 +197,11 @@ const indented = (body: object): Document | undefined => json(body, JSON_TYPE, 2
 const storageHash = (storedAs: string): string => createHash("sha256").update(storedAs).digest().subarray(0, 8).toString("base64");
 
 /** Allows clients to cache the document for an hour, as upstream does. */
-const anHour = (document: Document | undefined): Document | undefined =>
+const cacheForAnHour = (document: Document | undefined): Document | undefined =>
   document && { ...document, headers: { "Cache-Control": "public, max-age=3600" } };
 
 /** Returns "aggregated" if the client prefers apidiscovery.k8s.io/v2 to plain JSON, and "" if it gets the legacy documents. */
-function discoveryFlavour(accept = ""): string {
+function discoveryFlavor(accept = ""): string {
   for (const entry of accept.split(",")) {
     if (!entry.includes("as=APIGroupDiscoveryList")) {
       if (entry.includes("application/json")) return "";

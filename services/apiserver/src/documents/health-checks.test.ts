@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
+import { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import { Readiness } from "../bootstrap/readiness.ts";
-import { StartHooks } from "../bootstrap/start-hooks.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { healthReply } from "./health.ts";
 import { healthChecks } from "./health-checks.ts";
@@ -10,7 +10,7 @@ import { healthChecks } from "./health-checks.ts";
 test("an unfinished start fails /readyz at once, and /livez after its grace period", () => {
   const clock = new FakeClock();
   const store = { ready: true, fault: undefined as string | undefined };
-  const hooks = new StartHooks(clock, 60_000);
+  const hooks = new PostStartHooks(clock, 60_000);
   const checks = healthChecks(store as EtcdStore, new Readiness(clock), hooks);
   const codeOf = (path: string, query = "") => {
     const reply = healthReply(path, checks, new URLSearchParams(query));

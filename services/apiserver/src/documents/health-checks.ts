@@ -1,12 +1,12 @@
+import type { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import type { Readiness } from "../bootstrap/readiness.ts";
-import type { StartHooks } from "../bootstrap/start-hooks.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { HealthCheck } from "./health.ts";
 
 const ALL = ["healthz", "livez", "readyz"] as const;
 
 /** Returns the checks of /healthz, /livez and /readyz, with upstream's names and in its order. */
-export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: StartHooks): HealthCheck[] {
+export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: PostStartHooks): HealthCheck[] {
   const started = (name: string, hook: (typeof hooks.names)[number]): HealthCheck[] => [
     { name, on: ["healthz", "readyz"], check: () => (hooks.isFinished(hook) ? undefined : "not finished") },
     { name, on: ["livez"], check: () => (hooks.isLive(hook) ? undefined : "not finished") },

@@ -19,12 +19,12 @@ import { aggregate } from "../request/errors.ts";
 /** Upstream's timeout. A client that reads objects in another version waits for this call. */
 const TIMEOUT_MS = 30_000;
 
-export interface ConversionPorts {
+export interface ConversionDeps {
   webhooks: Pick<WebhookClient, "post">;
   random: Random;
 }
 
-export function webhookConverter({ webhooks, random }: ConversionPorts, crd: CustomResourceDefinition): Convert {
+export function webhookConverter({ webhooks, random }: ConversionDeps, crd: CustomResourceDefinition): Convert {
   const { group, names, conversion } = crd.spec;
   const target = conversion?.webhook?.clientConfig as WebhookTarget | undefined;
   const reviewVersion = conversion?.webhook?.conversionReviewVersions?.find((one) => one === "v1" || one === "v1beta1") ?? "v1";

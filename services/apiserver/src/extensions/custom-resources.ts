@@ -1,7 +1,7 @@
 import type { LoadedKernel } from "../registry/kernel.ts";
 import { cachedEvents } from "../storage/cached.ts";
+import { startCrdFinalizer } from "./crd-finalizer.ts";
 import { CRDS } from "./definition.ts";
-import { startInstanceCleaner } from "./instance-cleaner.ts";
 import { startNaming } from "./naming.ts";
 import { ServedKinds } from "./served-kinds.ts";
 
@@ -24,5 +24,5 @@ export function startCustomResources(kernel: LoadedKernel, signal: AbortSignal):
   });
   signal.addEventListener("abort", () => kinds.close(), { once: true });
   startNaming(kernel, signal);
-  startInstanceCleaner(kernel, (name) => kinds.of(name), signal);
+  startCrdFinalizer(kernel, (name) => kinds.of(name), signal);
 }

@@ -34,7 +34,7 @@ interface CompiledRule {
   program: Program;
   message: Program | undefined;
   /** The rule's fieldPath, in the form that error messages use. */
-  place: string;
+  fieldPath: string;
   /** Whether the rule uses oldSelf. Such a rule runs only on updates, unless oldSelf is optional. */
   comparesOld: boolean;
 }
@@ -45,21 +45,21 @@ interface BrokenRule {
 }
 
 /** A part of the schema that has rules, or contains parts that have rules. */
-interface Place {
+interface RuleNode {
   schema: Structural;
   rules: (CompiledRule | BrokenRule)[];
-  members: Map<string, Place>;
-  additional: Place | undefined;
-  items: Place | undefined;
+  members: Map<string, RuleNode>;
+  additional: RuleNode | undefined;
+  items: RuleNode | undefined;
 }
 
 /** Returns undefined if there are no rules. A rule that doesn't compile refuses every value, so that none gets past it unchecked. */
 export function compileRules(schema: Structural): RuleCheck | undefined {
-  const root = placeOf(schema, true);
+  const root = ruleNodeOf(schema, true);
   if (!root) return undefined;
   return (obj, old, errors, warn) => {
     const run = new Run(errors, "object", newBudget());
-    run.place(root, obj, old, "");
+    run.visitNode(root, obj, old, "");
     for (const { field, message } of run.tolerated.list) warn?.(`${field}: ${message}`);
   };
 }
@@ -71,16 +71,16 @@ export function compileRules(schema: Structural): RuleCheck | undefined {
  */
 export function checkDefault(schema: Structural, path: string, errors: FieldErrors, budget: Budget = newBudget()): void {
   if (budget.left < 0) return;
-  const place = placeOf(schema, schema.embedded);
-  if (!place) return;
+  const node = ruleNodeOf(schema, schema.embedded);
+  if (!node) return;
   const { defaultValue } = schema;
   const known = errors.list.length;
-  new Run(errors, "default", budget).place(place, defaultValue, defaultValue, path);
-  if (errors.list.length === known) new Run(errors, "default", budget).place(place, defaultValue, undefined, path);
+  new Run(errors, "default", budget).visitNode(node, defaultValue, defaultValue, path);
+  if (errors.list.length === known) new Run(errors, "default", budget).visitNode(node, defaultValue, undefined, path);
 }
 
-function placeOf(schema: Structural, resource: boolean): Place | undefined {
-  const rules = schema.rules.flatMap((rule): Place["rules"] => {
+function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
+  const rules = schema.rules.flatMap((rule): RuleNode["rules"] => {
     try {
       return rule.rule?.trim() ? [compileRule(schema, rule, resource)] : [];
     } catch (error) {
@@ -89,12 +89,12 @@ function placeOf(schema: Structural, resource: boolean): Place | undefined {
   });
   const members = new Map(
     [...schema.properties].flatMap(([name, property]) => {
-      const place = placeOf(property, false);
-      return place ? [[name, place] as const] : [];
+      const node = ruleNodeOf(property, false);
+      return node ? [[name, node] as const] : [];
     }),
   );
-  const additional = typeof schema.additional === "object" ? placeOf(schema.additional, false) : undefined;
-  const items = schema.items && placeOf(schema.items, false);
+  const additional = typeof schema.additional === "object" ? ruleNodeOf(schema.additional, false) : undefined;
+  const items = schema.items && ruleNodeOf(schema.items, false);
   if (rules.length === 0 && members.size === 0 && !additional && !items) return undefined;
   return { schema, rules, members, additional, items };
 }
@@ -138,14 +138,14 @@ function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: bo
 
 const yields = ({ type }: Program, wanted: string): boolean => typeText(type) === wanted;
 
-export const speaksOfOld = ({ variables }: Program): boolean => variables.has("oldSelf");
+export const usesOldSelf = ({ variables }: Program): boolean => variables.has("oldSelf");
 
 function compileRule(schema: Structural, rule: Rule, resource: boolean): CompiledRule {
   const { program } = compileCheck(schema, rule, resource, true);
   const message = messageProgram(schema, rule, resource);
-  const place = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
+  const fieldPath = rule.fieldPath ? (ruleFieldPath(schema, rule.fieldPath) ?? rule.fieldPath) : "";
   // Upstream puts a dot before the path even if it starts with the key of a map.
-  return { rule, program, message, place: place.replace(/^\[/, ".["), comparesOld: speaksOfOld(program) };
+  return { rule, program, message, fieldPath: fieldPath.replace(/^\[/, ".["), comparesOld: usesOldSelf(program) };
 }
 
 /** Returns undefined also if the expression doesn't compile. The rule's static message is used then. */
@@ -180,7 +180,7 @@ class Run {
   private readonly errors: FieldErrors;
   private readonly subject: "object" | "default";
   private readonly budget: Budget;
-  private over = false;
+  private budgetExceeded = false;
 
   constructor(errors: FieldErrors, subject: "object" | "default", budget: Budget) {
     this.budget = budget;
@@ -189,24 +189,24 @@ class Run {
   }
 
   /** @param isOuterSame decides for values that have no old version, such as the items of an atomic list */
-  place(place: Place, self: unknown, old: unknown, path: string, isOuterSame = () => false): void {
-    if (this.over || self === undefined || self === null) return;
-    const { source } = place.schema;
+  visitNode(node: RuleNode, self: unknown, old: unknown, path: string, isOuterSame = () => false): void {
+    if (this.budgetExceeded || self === undefined || self === null) return;
+    const { source } = node.schema;
     // Values are only compared if a rule fails, and then only once.
     let same: boolean | undefined;
     const mayStay = this.subject === "object" && path !== "apiVersion" && path !== "kind";
     const isSame = old === undefined ? isOuterSame : () => (same ??= mayStay && isUnchanged(source, self, old));
     // An old value of null counts as none.
-    for (const rule of place.rules) if (!this.over) this.rule(place.schema, rule, { self, old: old ?? undefined, path, isSame });
+    for (const rule of node.rules) if (!this.budgetExceeded) this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
     if (Array.isArray(self)) {
-      if (!place.items) return;
+      if (!node.items) return;
       const oldItem = oldItems(source, old);
-      for (const [index, item] of self.entries()) this.place(place.items, item, oldItem(item), `${path}[${index}]`, isSame);
+      for (const [index, item] of self.entries()) this.visitNode(node.items, item, oldItem(item), `${path}[${index}]`, isSame);
     } else if (isObject(self)) {
       for (const [name, inner] of Object.entries(self)) {
-        const member = place.members.get(name) ?? (place.schema.properties.has(name) ? undefined : place.additional);
-        const at = place.additional && !place.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
-        if (member) this.place(member, inner, ownMember(old, name), at, isSame);
+        const member = node.members.get(name) ?? (node.schema.properties.has(name) ? undefined : node.additional);
+        const at = node.additional && !node.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
+        if (member) this.visitNode(member, inner, ownMember(old, name), at, isSame);
       }
     }
   }
@@ -223,7 +223,7 @@ class Run {
     } catch (error) {
       const shown = rule.message?.trim() || rule.rule.trim();
       if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, shown));
-      this.over = true;
+      this.budgetExceeded = true;
       return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${shown}`);
     }
     this.report(schema, compiled, visit, bindings);
@@ -231,16 +231,16 @@ class Run {
 
   /** Adds the error about a rule that is false. */
   private report(schema: Structural, compiled: CompiledRule, visit: Visit, bindings: Record<string, unknown>): void {
-    const { rule, message, place, comparesOld } = compiled;
+    const { rule, message, fieldPath, comparesOld } = compiled;
     const errors = !comparesOld && visit.isSame() ? this.tolerated : this.errors;
-    const field = fieldAt(visit.path + place);
+    const field = fieldAt(visit.path + fieldPath);
     let text = "";
     try {
       text = String(message?.evaluate(bindings, { budget: this.budget }) ?? "").trim();
     } catch (error) {
       // After other errors of the message expression, the static message is used.
       if (error instanceof CostError) {
-        this.over = true;
+        this.budgetExceeded = true;
         const tooCostly = `${CALL_TOO_COSTLY} messageExpression: ${JSON.stringify(rule.messageExpression)}`;
         // This error is never tolerated, because the remaining rules don't run.
         return this.errors.invalid(field, schema.type, this.budget.left <= 0 ? `messageExpression evaluation ${OUT_OF_BUDGET}` : tooCostly);

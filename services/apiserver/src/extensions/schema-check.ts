@@ -17,7 +17,7 @@ import {
 import type { Budget } from "@flotilla/cel";
 import { occurrencesMax, typeOf } from "@flotilla/kube-cel";
 import { EXPRESSION_COST_MAX, excess, SchemaCost } from "./rule-costs.ts";
-import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, newBudget, speaksOfOld } from "./rules.ts";
+import { type Costed, checkDefault, compileCheck, compileMessage, compileProblem, newBudget, usesOldSelf } from "./rules.ts";
 
 /** Adds these checks to the definition of CustomResourceDefinition. Returns all other definitions unchanged. */
 export function withRuleChecks(definition: ResourceDefinition): ResourceDefinition {
@@ -91,7 +91,7 @@ function rank({ field, message }: FieldError): number {
   return part < 0 ? ORDER.length : part + (Number(index) + (isAfterSchema ? 0.5 : 0)) / 1e9;
 }
 
-interface Place {
+interface SchemaContext {
   root: boolean;
   unchanged: boolean;
   /** How many values of this schema one object may have. It is undefined if a list or map above has no bound. */
@@ -114,10 +114,14 @@ class RuleChecks {
     this.unsound = unsound;
   }
 
-  schema(schema: Structural, path: string, place: Place): void {
+  schema(schema: Structural, path: string, schemaContext: SchemaContext): void {
     const { properties, additional, items, listType, mapType, rules } = schema;
-    const inside: Place = { ...place, root: false, occurrences: multiplied(place.occurrences, elementsMax(schema)) };
-    const atomic: Place = { ...inside, uncorrelated: inside.uncorrelated ?? path };
+    const inside: SchemaContext = {
+      ...schemaContext,
+      root: false,
+      occurrences: multiplied(schemaContext.occurrences, elementsMax(schema)),
+    };
+    const atomic: SchemaContext = { ...inside, uncorrelated: inside.uncorrelated ?? path };
     // The members of an object are matched with their old versions by their names, also if it is atomic. Other map types are errors.
     const members = [undefined, "granular", "atomic"].includes(mapType) ? inside : atomic;
     for (const [name, property] of properties) this.schema(property, `${path}.properties[${name}]`, members);
@@ -125,11 +129,12 @@ class RuleChecks {
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (rules.length === 0 || this.unsound.some((field) => isWithin(field, path))) return;
-    if (!typeOf(schema, place.root || schema.embedded)) return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
-    for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, place);
+    if (!typeOf(schema, schemaContext.root || schema.embedded))
+      return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
+    for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, schemaContext);
   }
 
-  private rule(schema: Structural, rule: Rule, at: string, { root, occurrences, uncorrelated, unchanged }: Place): void {
+  private rule(schema: Structural, rule: Rule, at: string, { root, occurrences, uncorrelated, unchanged }: SchemaContext): void {
     const errors = this.errors;
     if (errors.isFull) return; // the definition is rejected already
     const found = this.compiled(rule, `${at}.rule`, "", () => compileCheck(schema, rule, root));
@@ -140,7 +145,7 @@ class RuleChecks {
     // As in upstream, the message of a rule is only checked if the rule itself is right.
     const message = found && this.compiled(rule, `${at}.messageExpression`, "messageExpression ", () => compileMessage(schema, rule, root));
     if (message) this.charge(`${at}.messageExpression`, "estimated messageExpression cost", message.cost, unchanged);
-    if (!found || !speaksOfOld(found.program)) {
+    if (!found || !usesOldSelf(found.program)) {
       if (rule.optionalOldSelf !== undefined)
         errors.invalid(`${at}.optionalOldSelf`, rule.optionalOldSelf, "may not be set if oldSelf is not used in rule");
     } else if (uncorrelated !== undefined) {

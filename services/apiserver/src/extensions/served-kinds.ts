@@ -44,21 +44,21 @@ export class ServedKinds {
     return this.served.get(name)?.stored;
   }
 
-  serve(crd: CustomResourceDefinition): void {
+  serve(crd: Stored<CustomResourceDefinition>): void {
     if (!isEstablished(crd)) return;
-    const name = crd.metadata.name!;
+    const name = crd.metadata.name;
     const source = [crd.spec, crd.status?.acceptedNames, isTerminating(crd)];
     const before = this.served.get(name);
     if (before && jsonEqual(before.source, source)) return;
     const { log, random } = this.kernel;
     try {
-      const ports: CustomDeps = {
+      const deps: CustomDeps = {
         rules: compileRules,
         converter: (of) => webhookConverter({ webhooks: this.webhooks, random }, of),
       };
-      const made = customDefinitions(crd, ports);
+      const made = customDefinitions(crd, deps);
       const versions = crd.spec.versions.map((version) => ({ ...version, served: version.storage }));
-      const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, ports);
+      const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, deps);
       // Custom resources can't add kinds to a built-in version of a
       // group, since upstream's aggregator prefers the built-in version.
       const own = made.filter(({ group, version }) => !this.isBuiltin(group, version));
@@ -73,16 +73,16 @@ export class ServedKinds {
     }
   }
 
-  withdraw({ metadata }: CustomResourceDefinition): void {
-    const served = this.served.get(metadata.name!);
+  withdraw({ metadata }: Stored<CustomResourceDefinition>): void {
+    const served = this.served.get(metadata.name);
     for (const { group, version, resource } of served?.definitions ?? []) this.kernel.definitions.remove(group, version, resource);
-    this.served.delete(metadata.name!);
+    this.served.delete(metadata.name);
     served?.retirement.retire();
   }
 
   /** Stops serving a definition that was deleted. Its last changes would otherwise stay in memory for ever. */
-  remove(crd: CustomResourceDefinition): void {
-    const definition = this.of(crd.metadata.name!);
+  remove(crd: Stored<CustomResourceDefinition>): void {
+    const definition = this.of(crd.metadata.name);
     this.withdraw(crd);
     if (definition) cacheOf(this.kernel, definition).forgetHistory();
   }

@@ -11,7 +11,7 @@ import { danglingOf, withCondition } from "./dangling.ts";
 const SCHEMAS = "flowschemas";
 const LEVELS = "prioritylevelconfigurations";
 /** Schemas and their levels are often created together. This delay avoids writing the condition twice. */
-const SETTLE_MS = 100;
+const DEBOUNCE_MS = 100;
 /** Period in which deleted default objects are created again, as upstream does. */
 const ENSURE_MS = 60_000;
 
@@ -38,12 +38,12 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
       if (schema && next(schema)) await modifyStored(kernel, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
-  controller.watch(cachedEvents(store, SCHEMAS), ownKey, { settle_ms: SETTLE_MS });
+  controller.watch(cachedEvents(store, SCHEMAS), ownKey, { settle_ms: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
   controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
     on: ["add", "delete"],
-    settle_ms: SETTLE_MS,
+    settle_ms: DEBOUNCE_MS,
   });
   controller.start(signal);
   repeat(kernel, signal, { name: "flow-control-objects", period_ms: ENSURE_MS, work: () => ensureFlowControl(kernel) });

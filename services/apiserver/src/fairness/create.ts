@@ -6,7 +6,7 @@ import type { Reply } from "../request/reply.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { storageName } from "../storage/keys.ts";
 import { dumpPage } from "./dump.ts";
-import { Fairness } from "./fairness.ts";
+import { FlowController } from "./fairness.ts";
 import { Inflight } from "./inflight.ts";
 import { registerFairnessMetrics } from "./metrics.ts";
 
@@ -42,8 +42,8 @@ export function createLimits(
     const def = definitions.find(info.group, info.version, info.resource);
     return def?.storage ? store.cache(storageName(def)).size : 0;
   };
-  const ports = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
-  const created = new Fairness(ports, { seats, waitMax_ms: requestTimeout_ms * WAIT_PART });
+  const deps = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
+  const created = new FlowController(deps, { seats, waitMax_ms: requestTimeout_ms * WAIT_PART });
   registerFairnessMetrics(metrics, created);
   return { run: (call, work) => created.run(call, work), page: (call) => dumpPage(created, call) };
 }

@@ -1,10 +1,10 @@
 import { rfc3339Micro } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
-import type { Fairness } from "./fairness.ts";
+import type { FlowController } from "./fairness.ts";
 import type { PriorityLevel, Rejection } from "./priority-level.ts";
 
-type Levels = Pick<Fairness, "levels" | "exempt">;
+type Levels = Pick<FlowController, "levels" | "exempt">;
 
 const ROOT = "/debug/api_priority_and_fairness/";
 /** A level may have millions of queues. Empty queues with a higher index than this aren't shown. */
@@ -88,11 +88,11 @@ function requests({ levels }: Levels, details: boolean): Rows {
   const rows: Rows = [[...header, ...(details ? more : [])]];
   for (const level of levels.values()) {
     for (const { index, waiting } of level.queues.values()) {
-      for (const [place, { call, schema, distinguisher, arrived_ms, seats }] of waiting.entries()) {
+      for (const [position, { call, schema, distinguisher, arrived_ms, seats }] of waiting.entries()) {
         const { verb, path, namespace, name, group, version, resource, subresource } = call.info;
         const apiVersion = group === "" ? version : `${group}/${version}`;
         rows.push([
-          ...[level.name, schema, index, place, distinguisher, rfc3339Micro(arrived_ms), seats],
+          ...[level.name, schema, index, position, distinguisher, rfc3339Micro(arrived_ms), seats],
           ...(details ? [call.user.name, verb, path, namespace, name, apiVersion, resource, subresource] : []),
         ]);
       }
@@ -106,6 +106,6 @@ function requests({ levels }: Levels, details: boolean): Rows {
  */
 function table(rows: Rows): string {
   const cells = rows.map((row) => row.map((value, i) => (i < row.length - 1 ? `${value},` : String(value))));
-  const widths = cells[0]!.map((_, column) => Math.max(8, ...cells.map((row) => (row[column]?.length ?? 0) + 1)));
+  const widths = (cells[0] ?? []).map((_, column) => Math.max(8, ...cells.map((row) => (row[column]?.length ?? 0) + 1)));
   return cells.map((row) => `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i] ?? 0) : cell)).join("")}\n`).join("");
 }

@@ -7,7 +7,7 @@ import type { Reply } from "../request/reply.ts";
 import { parseRequestInfo } from "../request/request-info.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { dumpPage } from "./dump.ts";
-import { Fairness } from "./fairness.ts";
+import { FlowController } from "./fairness.ts";
 import { deal } from "./shuffle-shard.ts";
 
 const REPLY: Reply = { type: "document", code: 200, contentType: "text/plain", body: "" };
@@ -17,7 +17,7 @@ function setup(seats = SEATS) {
   const clock = new FakeClock();
   const store = new MemoryStore();
   const caches = { flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations") };
-  return { clock, store, fairness: new Fairness({ clock, ...caches, countOf: () => 1000 }, { seats, waitMax_ms: 1000 }) };
+  return { clock, store, fairness: new FlowController({ clock, ...caches, countOf: () => 1000 }, { seats, waitMax_ms: 1000 }) };
 }
 
 const levelOf = (name: string, limited: object) => ({ metadata: { name }, spec: { type: "Limited", limited } });
@@ -52,9 +52,9 @@ class Held {
   readonly started: string[] = [];
   readonly failed: string[] = [];
   private readonly ends: (() => void)[] = [];
-  private readonly fairness: Fairness;
+  private readonly fairness: FlowController;
 
-  constructor(fairness: Fairness) {
+  constructor(fairness: FlowController) {
     this.fairness = fairness;
   }
 

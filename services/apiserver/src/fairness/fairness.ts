@@ -3,19 +3,19 @@ import type { Clock } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
-import { folderPrefix } from "../storage/keys.ts";
-import type { ResourceCache } from "../storage/resource-cache.ts";
+import { resourcePrefix } from "../storage/keys.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
 import { distinguisherOf, matchesSchema } from "./classify.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 import type { FlowSchema, PriorityLevelConfiguration } from "./objects.ts";
 import { type Done, type LevelLimits, PriorityLevel, type Queue, type Rejection, type Waiting } from "./priority-level.ts";
 import { byNeed, mayRun } from "./seats.ts";
-import { seatsOf } from "./width.ts";
+import { seatsOf } from "./work-estimator.ts";
 
-export interface FairnessPorts {
+export interface FlowControllerDeps {
   clock: Clock;
-  flowSchemas: ResourceCache;
-  priorityLevels: ResourceCache;
+  flowSchemas: WatchCache;
+  priorityLevels: WatchCache;
   /** Returns how many objects the requested resource has. This determines how many seats a list takes. */
   countOf(call: Call): number;
 }
@@ -50,15 +50,15 @@ export interface ExemptLevel {
  *
  * A client that sends too many requests fills only the few queues of its flow, so most other flows still have a free queue.
  */
-export class Fairness {
-  private readonly ports: FairnessPorts;
+export class FlowController {
+  private readonly deps: FlowControllerDeps;
   private readonly config: FairnessConfig;
   readonly levels = new Map<string, PriorityLevel>();
   readonly exempt = new Map<string, ExemptLevel>();
   private setup: Setup = { version: "", schemas: [], uids: new Map() };
 
-  constructor(ports: FairnessPorts, config: FairnessConfig) {
-    this.ports = ports;
+  constructor(deps: FlowControllerDeps, config: FairnessConfig) {
+    this.deps = deps;
     this.config = config;
   }
 
@@ -71,20 +71,20 @@ export class Fairness {
     const levelName = schema.spec.priorityLevelConfiguration.name;
     this.label(call, schema, levelName);
     const exempt = this.exempt.get(levelName);
-    return exempt ? unordered(exempt, work) : this.ordered(call, schema, levelName, work);
+    return exempt ? runExempt(exempt, work) : this.ordered(call, schema, levelName, work);
   }
 
   private async ordered(call: Call, schema: FlowSchema, levelName: string, work: () => Promise<Reply>): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
-    const seats = seatsOf(call, () => this.ports.countOf(call));
+    const seats = seatsOf(call, () => this.deps.countOf(call));
     const flow = { schema: schema.metadata.name, distinguisher: distinguisherOf(schema, call.user, call.info) };
     const queue = level.queueOf(`${flow.schema}\n${flow.distinguisher}`);
     const done = await this.admit(call, level, queue, seats, flow);
-    const started_ms = this.ports.clock.monotonic();
+    const started_ms = this.deps.clock.monotonic();
     try {
       return await work();
     } finally {
-      done((this.ports.clock.monotonic() - started_ms) / 1000);
+      done((this.deps.clock.monotonic() - started_ms) / 1000);
       if (level.quiescing && level.idle) this.levels.delete(level.name);
       this.dispatch();
     }
@@ -93,8 +93,8 @@ export class Fairness {
   /** Resolves when the request has its seats. The result must be called when the request ends. */
   private admit(call: Call, level: PriorityLevel, queue: Queue | undefined, seats: number, flow: Flow): Done | Promise<Done> {
     if (this.fits(level, seats)) return level.begin(seats, queue);
-    if (!queue) throw refused(level, "concurrency-limit");
-    if (level.isFull(queue)) throw refused(level, "queue-full");
+    if (!queue) throw tooManyRequests(level, "concurrency-limit");
+    if (level.isFull(queue)) throw tooManyRequests(level, "queue-full");
     return this.turn(call, level, queue, seats, flow);
   }
 
@@ -106,37 +106,41 @@ export class Fairness {
   private turn(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
     const { signal } = call;
     return new Promise((resolve, reject) => {
-      const give = (reason: Rejection) => {
+      const rejectWaiting = (reason: Rejection) => {
         if (!level.leave(waiting)) return;
         limit.cancel();
-        signal.removeEventListener("abort", gone);
-        reject(refused(level, reason));
+        signal.removeEventListener("abort", onAbort);
+        reject(tooManyRequests(level, reason));
       };
-      const gone = () => give("cancelled");
-      const limit = this.ports.clock.setTimeout(() => give("time-out"), this.config.waitMax_ms);
+      const onAbort = () => rejectWaiting("cancelled");
+      const limit = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMax_ms);
       const start = (done: Done) => {
         limit.cancel();
-        signal.removeEventListener("abort", gone);
+        signal.removeEventListener("abort", onAbort);
         resolve(done);
       };
-      const waiting: Waiting = { seats, queue, start, call, ...flow, arrived_ms: this.ports.clock.now() };
+      const waiting: Waiting = { seats, queue, start, call, ...flow, arrived_ms: this.deps.clock.now() };
       level.wait(waiting);
-      if (signal.aborted) gone();
-      else signal.addEventListener("abort", gone, { once: true });
+      if (signal.aborted) onAbort();
+      else signal.addEventListener("abort", onAbort, { once: true });
     });
   }
 
   /** Starts waiting requests while there are free seats. */
   private dispatch(): void {
     for (let level = this.nextLevel(); level; level = this.nextLevel()) {
-      const next = level.next!;
+      const { next } = level;
+      if (!next) return;
       level.leave(next);
       next.start(level.begin(next.seats, next.queue));
     }
   }
 
   private nextLevel(): PriorityLevel | undefined {
-    return byNeed(this.levels.values()).find((level) => mayRun(level, level.next!.seats, this.levels.values(), this.config.seats));
+    return byNeed(this.levels.values()).find((level) => {
+      const { next } = level;
+      return next !== undefined && mayRun(level, next.seats, this.levels.values(), this.config.seats);
+    });
   }
 
   private classify({ user, info }: Call): FlowSchema {
@@ -151,10 +155,10 @@ export class Fairness {
 
   /** Reads the stored objects if they have changed. Before any are stored, the built-in ones are used. */
   private refresh(): void {
-    const { flowSchemas, priorityLevels } = this.ports;
+    const { flowSchemas, priorityLevels } = this.deps;
     const version = `${flowSchemas.lastRevision}.${flowSchemas.size}.${priorityLevels.lastRevision}.${priorityLevels.size}`;
     if (version === this.setup.version) return;
-    const stored = <T>(cache: ResourceCache, folder: string) => [...cache.readable(folderPrefix(folder))].map((entry) => entry.object as T);
+    const stored = <T>(cache: WatchCache, folder: string) => [...cache.readable(resourcePrefix(folder))].map((entry) => entry.object as T);
     const schemas = stored<FlowSchema>(flowSchemas, "flowschemas");
     const levels = stored<PriorityLevelConfiguration>(priorityLevels, "prioritylevelconfigurations");
     this.configure(
@@ -201,7 +205,7 @@ interface Flow {
   distinguisher: string;
 }
 
-async function unordered(level: ExemptLevel, work: () => Promise<Reply>): Promise<Reply> {
+async function runExempt(level: ExemptLevel, work: () => Promise<Reply>): Promise<Reply> {
   level.running++;
   level.dispatched++;
   try {
@@ -232,7 +236,7 @@ function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: numb
   };
 }
 
-function refused(level: PriorityLevel, reason: Rejection) {
+function tooManyRequests(level: PriorityLevel, reason: Rejection) {
   level.reject(reason);
   return apiError("TooManyRequests", "Too many requests, please try again later.", { retryAfterSeconds: 1 });
 }

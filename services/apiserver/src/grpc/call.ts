@@ -6,13 +6,13 @@ import { bearerOf, certificateOf } from "../http/credentials.ts";
 import type { Call } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 
-export interface CallPorts {
+export interface CallDeps {
   clock: Clock;
   random: Random;
 }
 
 /** What a gRPC request asks for, with the verb and the query parameters of the equivalent REST request. */
-export interface Asked {
+export interface RestEquivalent {
   verb: string;
   query: Record<string, string | number | boolean | string[] | undefined>;
   body?: Buffer;
@@ -27,10 +27,10 @@ const ENDED = new DOMException("This operation was aborted", "AbortError");
  * Turns a gRPC request into the form that REST requests have in this server. `ended` must be called when the request has ended.
  */
 export function callOf(
-  { clock, random }: CallPorts,
+  { clock, random }: CallDeps,
   grpc: Pick<UnaryCall | StreamCall, "headers" | "session">,
   ref: ResourceRef | undefined,
-  { verb, query, body, contentType }: Asked,
+  { verb, query, body, contentType }: RestEquivalent,
 ): { call: Call; ended: () => void } {
   const abort = new AbortController();
   const info = infoOf(verb, ref);
@@ -78,7 +78,7 @@ function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
   return { isResource: true, path: "", verb, head: false, group, version, namespace, resource, subresource, name, rest: "" };
 }
 
-function searchParams(query: Asked["query"]): URLSearchParams {
+function searchParams(query: RestEquivalent["query"]): URLSearchParams {
   const given = Object.entries(query).flatMap(([name, value]): [string, string][] =>
     (Array.isArray(value) ? value : [value]).flatMap((one) => (one === undefined || one === "" ? [] : [[name, String(one)]])),
   );

@@ -14,7 +14,7 @@ import {
 import type { RequestMetrics } from "../http/metrics.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
-import { type Asked, type CallPorts, callOf } from "./call.ts";
+import { type CallDeps, callOf, type RestEquivalent } from "./call.ts";
 import { writeWatch } from "./watch-writer.ts";
 
 type Handler = (call: Call) => Promise<Reply>;
@@ -22,20 +22,23 @@ type Handler = (call: Call) => Promise<Reply>;
 const JSON_TYPE = "application/json";
 
 export function createHandlers(
-  ports: CallPorts,
+  deps: CallDeps,
   metrics: RequestMetrics,
   handler: Handler,
   fail: (error: unknown) => Error,
 ): Handlers<typeof ApiService> {
-  const unary = <Q extends { ref: GetRequest["ref"] }, R>(asked: (request: Q) => Asked, answer: (reply: Reply, call: Call) => R) => {
+  const unary = <Q extends { ref: GetRequest["ref"] }, R>(
+    toRest: (request: Q) => RestEquivalent,
+    toResponse: (reply: Reply, call: Call) => R,
+  ) => {
     return (request: Q, grpc: UnaryCall): Promise<R> => {
-      const { call, ended } = callOf(ports, grpc, request.ref, asked(request));
+      const { call, ended } = callOf(deps, grpc, request.ref, toRest(request));
       grpc.onClose(ended);
       const done = metrics.begin(call.info);
       return handler(call).then(
         (reply) => {
           done(reply.type === "object" ? reply.code : 200);
-          return answer(reply, call);
+          return toResponse(reply, call);
         },
         (error) => {
           done((error as { code?: number }).code ?? 500);
@@ -69,7 +72,7 @@ export function createHandlers(
       objectReply,
     ),
     watch: (request, replies) => {
-      const { call, ended } = callOf(ports, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
+      const { call, ended } = callOf(deps, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
       replies.call.onClose = ended;
       const done = metrics.begin(call.info);
       return handler(call).then(
@@ -85,14 +88,14 @@ export function createHandlers(
   };
 }
 
-const write = (verb: string, q: WriteRequest): Asked => ({
+const write = (verb: string, q: WriteRequest): RestEquivalent => ({
   verb,
   query: { fieldManager: q.fieldManager, dryRun: q.dryRun, fieldValidation: q.fieldValidation },
   body: q.object,
   contentType: JSON_TYPE,
 });
 
-const listQuery = (q: ListRequest): Asked["query"] => ({
+const listQuery = (q: ListRequest): RestEquivalent["query"] => ({
   labelSelector: q.labelSelector,
   fieldSelector: q.fieldSelector,
   resourceVersion: q.resourceVersion,
@@ -101,7 +104,7 @@ const listQuery = (q: ListRequest): Asked["query"] => ({
   continue: q.continue,
 });
 
-const watchQuery = (q: WatchRequest): Asked["query"] => ({
+const watchQuery = (q: WatchRequest): RestEquivalent["query"] => ({
   labelSelector: q.labelSelector,
   fieldSelector: q.fieldSelector,
   resourceVersion: q.resourceVersion,

@@ -17,18 +17,18 @@ const env = { now_ms: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
 const stranger = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
-const ports = { clock: systemClock, random: systemRandom, log: silentLogger };
+const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 
 let server: RunningServer;
 const calls: Call[] = [];
 before(async () => {
   const pair = issue(ca, { subject: { commonName: "server" }, altNames: ["127.0.0.1"], usages: ["server"] }, env);
-  const certificates = new Certificates(ports, { cert: "", key: "", ca: "" }, { ...pair, ca: ca.cert });
+  const certificates = new Certificates(deps, { cert: "", key: "", ca: "" }, { ...pair, ca: ca.cert });
   const handler = async (call: Call) => {
     calls.push(call);
     throw Object.assign(new Error("no"), { status: { kind: "Status", code: 404, reason: "NotFound", message: "no" } });
   };
-  server = await startGrpc({ ...ports, metrics: new RequestMetrics(systemClock, () => true) }, "127.0.0.1:0", certificates, {
+  server = await startGrpc({ ...deps, metrics: new RequestMetrics(systemClock, () => true) }, "127.0.0.1:0", certificates, {
     handle: handler,
     authenticate: async ({ credentials }) => (credentials.bearerToken === "good" ? { name: "jane", groups: [] } : ANONYMOUS),
   });
@@ -71,8 +71,8 @@ test("requests for whole collections have no name, so that a role for one name d
   await channel.call(ApiService.list, ListRequest.create({ ref })).catch(() => {});
   await channel.call(ApiService.deleteCollection, DeleteCollectionRequest.create({ ref })).catch(() => {});
   channel.close();
-  const asked = calls.splice(0).map(({ info }) => [info.verb, info.name]);
-  assert.deepEqual(asked, [
+  const toRest = calls.splice(0).map(({ info }) => [info.verb, info.name]);
+  assert.deepEqual(toRest, [
     ["list", ""],
     ["deletecollection", ""],
   ]);

@@ -22,7 +22,7 @@ import { REQUEST_BYTES_MAX, withBoundedRequests } from "./request-limits.ts";
 /** A client that disappears without closing its connection is detected within three of these periods. */
 const KEEPALIVE_MS = 10_000;
 
-interface GrpcPorts {
+interface GrpcDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -30,35 +30,35 @@ interface GrpcPorts {
 }
 
 /** Returns flotilla.api.v1, which offers the requests of the REST API to this project's components over gRPC. */
-export function grpcApi({ clock, random, log, metrics }: GrpcPorts, handler: (call: Call) => Promise<Reply>): ServiceBinding {
+export function grpcApi({ clock, random, log, metrics }: GrpcDeps, handler: (call: Call) => Promise<Reply>): ServiceBinding {
   const fail = (error: unknown) => apiErrorToGrpc(statusOf(error, log));
   return bind(withBoundedRequests(ApiService), createHandlers({ clock, random }, metrics, handler, fail));
 }
 
 /** Serves flotilla.api.v1 over TLS. Clients authenticate by certificate or bearer token, as over REST. */
 export function startGrpc(
-  ports: GrpcPorts,
+  deps: GrpcDeps,
   address: string,
   certificates: Certificates,
   core: { handle: (call: Call) => Promise<Reply>; authenticate: (call: Call) => Promise<User> },
 ): Promise<RunningServer> {
-  const keepalive = { clock: ports.clock, period_ms: KEEPALIVE_MS };
+  const keepalive = { clock: deps.clock, period_ms: KEEPALIVE_MS };
   return startServer({
     address,
     tls: tlsOf(certificates),
-    services: [grpcApi(ports, core.handle)],
+    services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
     request_bytes_max: REQUEST_BYTES_MAX,
     // The message hasn't been read yet, so the call names no resource.
     async authenticate(caller) {
       try {
-        const user = await core.authenticate(callOf(ports, caller, undefined, { verb: "", query: {} }).call);
+        const user = await core.authenticate(callOf(deps, caller, undefined, { verb: "", query: {} }).call);
         if (user.name === ANONYMOUS.name) throw unauthorized();
         caller.session.markAuthenticated?.();
         return user.name;
       } catch (error) {
-        throw apiErrorToGrpc(statusOf(error, ports.log));
+        throw apiErrorToGrpc(statusOf(error, deps.log));
       }
     },
   });

@@ -17,7 +17,7 @@ export function writeWatch(
   replies: Replies<WatchReply>,
   def: ResourceDefinition,
   source: WatchSource,
-  over: AbortSignal,
+  signal: AbortSignal,
   done: () => void,
 ): void {
   let events: WatchEvent[] = [];
@@ -58,8 +58,8 @@ export function writeWatch(
     stop();
     done();
   };
-  if (over.aborted) close();
-  else over.addEventListener("abort", close, { once: true });
+  if (signal.aborted) close();
+  else signal.addEventListener("abort", close, { once: true });
 }
 
 const encode = (object: object): Buffer => Buffer.from(JSON.stringify(object));

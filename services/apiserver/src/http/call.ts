@@ -7,19 +7,19 @@ import { readBody } from "./body.ts";
 import { certificateOf, credentialsOf } from "./credentials.ts";
 
 /** The reason for abort(). Without one, abort() would create an exception for every finished request. */
-const GONE = "the client has gone";
+const DISCONNECTED = "the client has gone";
 const AUDIT_ID_LENGTH_MAX = 64;
 
-interface CallPorts {
+interface CallDeps {
   clock: Clock;
   random: Random;
   connections?: Pick<ConnectionLimiter, "markAuthenticated">;
 }
 
 /** Turns an HTTP request into a call. Returns undefined if the request target isn't a path. */
-export function callOf(request: IncomingMessage, gone: Disconnection, ports: CallPorts): Call | undefined {
+export function callOf(request: IncomingMessage, disconnection: Disconnection, deps: CallDeps): Call | undefined {
   const target = request.url ?? "/";
-  return target.startsWith("/") ? new HttpCall(request, target, gone, ports) : undefined;
+  return target.startsWith("/") ? new HttpCall(request, target, disconnection, deps) : undefined;
 }
 
 /** This is a class because V8 keeps an object literal with getters as a hash table, and every step of a request reads its call. */
@@ -40,10 +40,10 @@ class HttpCall implements Call {
   readonly annotations: Record<string, string> = {};
   readonly uri: string;
   private readonly request: IncomingMessage;
-  private readonly gone: Disconnection;
-  private readonly connections: CallPorts["connections"];
+  private readonly disconnection: Disconnection;
+  private readonly connections: CallDeps["connections"];
 
-  constructor(request: IncomingMessage, target: string, gone: Disconnection, { clock, random, connections }: CallPorts) {
+  constructor(request: IncomingMessage, target: string, disconnection: Disconnection, { clock, random, connections }: CallDeps) {
     const { headers } = request;
     // The path isn't normalized: if ".." were resolved here, authorization would see another path than the one requested.
     const mark = target.indexOf("?");
@@ -60,7 +60,7 @@ class HttpCall implements Call {
     this.auditId = auditIdOf(headers["audit-id"], random);
     this.uri = target;
     this.request = request;
-    this.gone = gone;
+    this.disconnection = disconnection;
     this.connections = connections;
   }
 
@@ -70,7 +70,7 @@ class HttpCall implements Call {
   }
 
   get signal(): AbortSignal {
-    return this.gone.signal;
+    return this.disconnection.signal;
   }
 
   get sourceIps(): string[] {
@@ -82,17 +82,17 @@ class HttpCall implements Call {
 
 /** Tells that the client has disconnected. The AbortSignal is created only on demand, since most requests don't need it. */
 export class Disconnection {
-  private left = false;
+  private disconnected = false;
   private controller: AbortController | undefined;
 
-  leave(): void {
-    this.left = true;
-    this.controller?.abort(GONE);
+  signalDisconnect(): void {
+    this.disconnected = true;
+    this.controller?.abort(DISCONNECTED);
   }
 
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
-    if (this.left) this.controller.abort(GONE);
+    if (this.disconnected) this.controller.abort(DISCONNECTED);
     return this.controller.signal;
   }
 }

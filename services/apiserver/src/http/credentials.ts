@@ -3,7 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { isNonEmpty } from "@flotilla/base";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
-import { certificatesOf, chainOf, isUnder } from "../tls/authorities.ts";
+import { certificatesOf, chainOf, isIssuedBy } from "../tls/ca-bundle.ts";
 
 /** The identity in the certificate of a connection. It applies to all requests of the connection. */
 export type CertificateCredentials = Pick<Credentials, "certificate" | "badCertificate"> & {
@@ -31,7 +31,7 @@ export function certificateOf(socket: TLSSocket): CertificateCredentials {
 export function identify(socket: TLSSocket, clientCa: string | undefined, config: RequestHeaderConfig): void {
   if (config.clientCa === undefined || !socket.authorized) return;
   const chain = chainOf(socket);
-  const under = (bundle: string | undefined) => bundle !== undefined && isUnder(chain, certificatesOf(bundle));
+  const under = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, certificatesOf(bundle));
   const own = readCertificate(socket);
   const { commonName } = own.certificate ?? {};
   (socket as Holder)[KEY] = {
@@ -57,7 +57,7 @@ const UID = "1.3.6.1.4.1.57683.2";
  * @param fingerprint the certificate's SHA-256, with a colon between the bytes
  */
 export function subjectOf(subject: Subject, fingerprint: string): CertificateCredentials {
-  const commonName = [subject["CN"] ?? ""].flat()[0]!;
+  const [commonName = ""] = [subject["CN"] ?? []].flat();
   const uids = [subject[UID] ?? []].flat();
   if (commonName === "" || uids.length > 1 || uids[0] === "") return { badCertificate: true };
   return {

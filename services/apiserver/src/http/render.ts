@@ -44,8 +44,9 @@ export async function render(reply: Extract<Reply, { type: "object" | "list" }>,
 /** Returns whether a reply can be sent as protobuf. Built-in kinds and types such as Status can, but custom resources can't. */
 export function hasProtobuf(reply: Extract<Reply, { type: "object" | "list" | "watch" }>): boolean {
   // A stored object has the kind of its definition, so the object itself needn't be read.
-  if (reply.type === "object" && !(reply.entry && reply.definition)) return protobufSchemaOf(reply.object) !== undefined;
-  return protobufSchemaOf({ apiVersion: apiVersionOf(reply.definition!), kind: reply.definition!.kind }) !== undefined;
+  const { definition } = reply;
+  if (reply.type === "object" && !(reply.entry && definition)) return protobufSchemaOf(reply.object) !== undefined;
+  return definition !== undefined && protobufSchemaOf({ apiVersion: apiVersionOf(definition), kind: definition.kind }) !== undefined;
 }
 
 export function protobufOf(object: { apiVersion?: string; kind?: string }): Buffer {
@@ -78,7 +79,7 @@ function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: R
     return tableOf(definition, objects, options, reply.type === "list" ? reply.metadata : undefined);
   if (definition && options.format.as !== "object") {
     const partials = objects.map((object) => partialObject(definition, object, options.format.version));
-    if (reply.type === "object") return partials[0]!;
+    if (reply.type === "object" && partials[0]) return partials[0];
     return {
       kind: "PartialObjectMetadataList",
       apiVersion: `meta.k8s.io/${options.format.version}`,

@@ -10,13 +10,13 @@ const gzipAsync = promisify(gzip);
 const GZIP_BYTES_MIN = 128 * 1024;
 
 /** curl, wget and browsers show the answer to a person. */
-const READ_BY_PEOPLE = /^(curl|Wget|Mozilla\/5\.0)/;
+const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
 
 /** Whether JSON is indented. The parameter `pretty` decides, or else the kind of client. OpenAPI documents are for programs. */
 function isIndented({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">, contentType: string): boolean {
   if (!contentType.startsWith("application/json") || url.startsWith("/openapi/")) return false;
   const pretty = url.includes("pretty") && new URLSearchParams(url.split("?")[1]).get("pretty");
-  return pretty ? /^(1|t|true)$/i.test(pretty) : READ_BY_PEOPLE.test(headers["user-agent"] ?? "");
+  return pretty ? /^(1|t|true)$/i.test(pretty) : INTERACTIVE_CLIENTS.test(headers["user-agent"] ?? "");
 }
 
 /** Sends a complete response. Large bodies are compressed if the client accepts gzip. */
@@ -50,7 +50,7 @@ export function statusOf(error: unknown, log: Logger): Status {
   // can't be reached. This isn't a bug, and the client may try again.
   if (code === 14 || code === 4)
     return apiError("ServiceUnavailable", `the store does not answer: ${details ?? message}`, { retryAfterSeconds: 1 }).status;
-  if (isTooLarge(error)) return errorWithoutReason(message!).status;
+  if (message && isTooLarge(error)) return errorWithoutReason(message).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.
   if (error instanceof RangeError && /call stack/.test(error.message)) {
     return apiError("BadRequest", "the object provided is unrecognized (it is nested too deeply)").status;

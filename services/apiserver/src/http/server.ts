@@ -8,9 +8,9 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
 import { identify } from "./credentials.ts";
-import { Front, type FrontConfig, type FrontPorts } from "./front.ts";
+import { HttpHandler, type HttpHandlerConfig, type HttpHandlerDeps } from "./handler.ts";
 
-export interface HttpConfig extends FrontConfig {
+export interface HttpConfig extends HttpHandlerConfig {
   host: string;
   port: number;
   requestHeader: RequestHeaderConfig;
@@ -21,11 +21,11 @@ export interface HttpConfig extends FrontConfig {
  * proxies. credentials.ts finds out which of them signed a certificate.
  */
 function trusting({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeaderConfig): SecureContextOptions {
-  const authorities = [ca, clientCa].filter((one) => one !== undefined);
-  return authorities.length > 0 ? { ...pair, ca: authorities } : pair;
+  const cas = [ca, clientCa].filter((one) => one !== undefined);
+  return cas.length > 0 ? { ...pair, ca: cas } : pair;
 }
 
-export interface HttpFrontEnd {
+export interface HttpServer {
   port: number;
   /** Accepts no new connections, ends watches, waits for running requests, and then closes all connections. */
   stop(): Promise<void>;
@@ -39,12 +39,12 @@ const DRAIN_POLL_MS = 20;
 
 /** Serves the Kubernetes API by HTTP/1.1 and HTTP/2 over TLS. */
 export async function startHttp(
-  ports: FrontPorts,
+  deps: HttpHandlerDeps,
   config: HttpConfig,
   certificates: Certificates,
   handler: (call: Call) => Promise<Reply>,
-): Promise<HttpFrontEnd> {
-  const { clock, log } = ports;
+): Promise<HttpServer> {
+  const { clock, log } = deps;
   const server = createSecureServer({
     allowHTTP1: true,
     ...trusting(certificates.current, config.requestHeader),
@@ -54,7 +54,7 @@ export async function startHttp(
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: HEADER_BYTES_MAX },
   } as SecureServerOptions);
   certificates.onRenewed((renewed) => server.setSecureContext(trusting(renewed, config.requestHeader)));
-  const front = new Front({ ...ports, connections: new ConnectionLimiter(server, clock) }, config, handler);
+  const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
   // An error in one request must not end the server.
   const lost = (error: Error) => log.error("request lost", { error });
   const sockets = new Set<Duplex>();
@@ -67,9 +67,9 @@ export async function startHttp(
   });
   server.on("request", (request, response) => {
     // Node's HTTP/2 requests and responses have the methods of those of HTTP/1, but their types don't say so.
-    front.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(lost);
+    httpHandler.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(lost);
   });
-  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => front.upgrade(request, socket, head).catch(lost));
+  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => httpHandler.upgrade(request, socket, head).catch(lost));
   keepIdleConnections(server);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
@@ -80,8 +80,8 @@ export async function startHttp(
     port,
     async stop() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-      front.drain();
-      for (const end = clock.monotonic() + DRAIN_MS_MAX; front.busy && clock.monotonic() < end; ) await sleep(clock, DRAIN_POLL_MS);
+      httpHandler.drain();
+      for (const end = clock.monotonic() + DRAIN_MS_MAX; httpHandler.busy && clock.monotonic() < end; ) await sleep(clock, DRAIN_POLL_MS);
       for (const socket of sockets) socket.destroy();
       await closed;
     },

@@ -4,14 +4,14 @@ import type { AddressInfo } from "node:net";
 import { after, before, test } from "node:test";
 import { WebSocket } from "ws";
 import type { StreamResponse } from "../request/reply.ts";
-import { acceptWebSocket, asksForWebSocket } from "./websocket-response.ts";
+import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
 let server: Server;
 let serve: (response: StreamResponse) => void;
 before(async () => {
   server = createServer();
   server.on("upgrade", async (request, socket, head) => {
-    assert.ok(asksForWebSocket(request));
+    assert.ok(isWebSocketUpgrade(request));
     serve(await acceptWebSocket(request, socket, head, request.url === "/lines" ? "lines" : "bytes"));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -24,7 +24,7 @@ const server = new WebSocketServer({
   handleProtocols: (offered) => [BINARY, BASE64].find((protocol) => offered.has(protocol)) ?? false,
 });
 
-export const asksForWebSocket = (request: IncomingMessage): boolean => request.headers.upgrade?.toLowerCase() === "websocket";
+export const isWebSocketUpgrade = (request: IncomingMessage): boolean => request.headers.upgrade?.toLowerCase() === "websocket";
 
 /**
  * Accepts a WebSocket connection, so that browsers can follow logs and watches (upstream's wsstream).

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Caller } from "./caller.ts";
 
 /** A busy machine may need so long for what usually takes a moment. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /** Helpers for the tests of admission in a running server. */
 export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
@@ -11,7 +11,7 @@ export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
  * Repeats a request until its answer is as wanted, since admission uses a new configuration only a moment after it is written.
  */
 export async function eventually<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + TIMEOUT_MS;
   for (;;) {
     const answer = await ask();
     if (wanted(answer) || performance.now() > end) return answer;

@@ -12,10 +12,10 @@ import { Harness } from "./harness.ts";
 /** A stream that never sends data must not block the other tests. */
 const TIMEOUT_MS = 200_000;
 const harness = new Harness({
-  flags: (folder) => [
-    `--proxy-client-cert-file=${folder}/front-proxy-client.crt`,
-    `--proxy-client-key-file=${folder}/front-proxy-client.key`,
-    `--requestheader-client-ca-file=${folder}/front-proxy-ca.crt`,
+  flags: (dir) => [
+    `--proxy-client-cert-file=${dir}/front-proxy-client.crt`,
+    `--proxy-client-key-file=${dir}/front-proxy-client.key`,
+    `--requestheader-client-ca-file=${dir}/front-proxy-ca.crt`,
     "--requestheader-allowed-names=front-proxy-client",
     "--requestheader-username-headers=X-Remote-User",
     "--requestheader-group-headers=X-Remote-Group",

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { hasEtcdctl } from "./etcd.ts";
 import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
@@ -26,9 +26,9 @@ const config = (keys: [string, number][]) =>
 
 describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () => {
   const harness = new Harness({
-    flags: (folder) => [`--encryption-provider-config=${join(folder, "encryption.json")}`, "--encryption-provider-config-automatic-reload"],
+    flags: (dir) => [`--encryption-provider-config=${join(dir, "encryption.json")}`, "--encryption-provider-config-automatic-reload"],
   });
-  const configure = (...keys: [string, number][]) => writeFileSync(join(harness.folder, "encryption.json"), config(keys));
+  const configure = (...keys: [string, number][]) => writeFileSync(join(harness.dir, "encryption.json"), config(keys));
   let rest: Rest;
   before(async () => {
     configure(["key1", 1]);
@@ -41,8 +41,8 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
   });
 
   /** Returns the value in the store itself. */
-  function stored(folder: string, name: string): string {
-    const key = folderPrefix(folder, "default") + name;
+  function stored(dir: string, name: string): string {
+    const key = resourcePrefix(dir, "default") + name;
     const { stdout } = spawnSync("etcdctl", ["--endpoints", harness.storeUrl, "get", "--print-value-only", key], {
       env: { ...process.env, ETCDCTL_API: "3" },
       encoding: "latin1",
@@ -89,6 +89,6 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
     assert.match(body.message, /unable to transform key "\S+\/secrets\/default\/old": no matching prefix found/);
     assert.equal((await rest.call("GET", SECRETS)).status, 500);
     assert.equal((await rest.call("GET", "/api/v1/namespaces/default/configmaps/plain")).status, 200);
-    assert.match(readFileSync(join(harness.folder, "apiserver-0.log"), "utf8"), /a stored value cannot be read/);
+    assert.match(readFileSync(join(harness.dir, "apiserver-0.log"), "utf8"), /a stored value cannot be read/);
   });
 });

@@ -18,14 +18,14 @@ export class AuditReceiver {
   refuse = 0;
   private server: Server | undefined;
   private port = 0;
-  private readonly folder: string;
+  private readonly dir: string;
 
-  constructor(folder: string) {
-    this.folder = folder;
+  constructor(dir: string) {
+    this.dir = dir;
   }
 
   get kubeconfig(): string {
-    return join(this.folder, "audit-webhook.conf");
+    return join(this.dir, "audit-webhook.conf");
   }
 
   /** Must be called before the API server starts, since its kubeconfig needs this server's port. */

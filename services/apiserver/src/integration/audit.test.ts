@@ -31,15 +31,15 @@ const POLICY = {
 const configMap = (name: string, data: Record<string, string> = { a: "1" }) => ({ metadata: { name }, data });
 
 /** Starts a server that sends audit events to a webhook. The flags set the mode and the sizes. */
-function setup(flags: (folder: string) => string[]) {
+function setup(flags: (dir: string) => string[]) {
   const harness: Harness = new Harness({
-    flags: (folder) => {
-      writeFileSync(join(folder, "policy.json"), JSON.stringify(POLICY));
+    flags: (dir) => {
+      writeFileSync(join(dir, "policy.json"), JSON.stringify(POLICY));
       receiver.trust(harness);
-      return [`--audit-policy-file=${join(folder, "policy.json")}`, `--audit-webhook-config-file=${receiver.kubeconfig}`, ...flags(folder)];
+      return [`--audit-policy-file=${join(dir, "policy.json")}`, `--audit-webhook-config-file=${receiver.kubeconfig}`, ...flags(dir)];
     },
   });
-  const receiver = new AuditReceiver(harness.folder);
+  const receiver = new AuditReceiver(harness.dir);
   before(async () => {
     await receiver.start();
     await harness.start(1);
@@ -152,16 +152,16 @@ describe("audit events to a webhook, in batches", () => {
 });
 
 describe("audit events to a webhook and a file, each before its response", () => {
-  const { harness, receiver, counter } = setup((folder) => [
+  const { harness, receiver, counter } = setup((dir) => [
     "--audit-webhook-mode=blocking-strict",
     "--audit-webhook-initial-backoff=1ms",
     "--audit-webhook-truncate-enabled=true",
     "--audit-webhook-truncate-max-event-size=5000",
-    `--audit-log-path=${join(folder, "logs", "audit.log")}`,
+    `--audit-log-path=${join(dir, "logs", "audit.log")}`,
     "--audit-log-maxsize=1",
     "--audit-log-maxbackup=2",
   ]);
-  const logs = () => join(harness.folder, "logs");
+  const logs = () => join(harness.dir, "logs");
 
   test("the event is recorded before the response arrives", async () => {
     const admin = Caller.admin(harness);

@@ -13,7 +13,7 @@ export interface Answer {
   json: any;
 }
 
-export interface Asking {
+export interface RequestParams {
   method?: string;
   /** Objects are sent as JSON. */
   body?: object | string | Buffer;
@@ -49,7 +49,7 @@ export class Caller {
     return new Caller(harness, issue(harness.authorities.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
   }
 
-  ask(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: Asking = {}): Promise<Answer> {
+  ask(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {}): Promise<Answer> {
     const bytes = body === undefined ? undefined : typeof body === "string" || Buffer.isBuffer(body) ? body : JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const request = httpsRequest(

@@ -14,7 +14,7 @@ describe("client libraries", () => {
 
   const configOf = (replica: number): KubeConfig => {
     const config = new KubeConfig();
-    config.loadFromFile(join(harness.folder, "kubeconfig"));
+    config.loadFromFile(join(harness.dir, "kubeconfig"));
     config.setCurrentContext(`admin-${replica}`);
     return config;
   };
@@ -58,7 +58,7 @@ describe("client libraries", () => {
   }, async () => {
     const script = `
 from kubernetes import client, config, dynamic, watch
-config.load_kube_config("${join(harness.folder, "kubeconfig")}", context="admin-1")
+config.load_kube_config("${join(harness.dir, "kubeconfig")}", context="admin-1")
 core = client.CoreV1Api()
 core.create_namespaced_config_map("default", client.V1ConfigMap(metadata=client.V1ObjectMeta(name="py"), data={"a": "b"}))
 core.patch_namespaced_config_map("py", "default", {"data": {"a": "c"}})

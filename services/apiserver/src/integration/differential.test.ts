@@ -19,8 +19,8 @@ describe("the same requests to upstream's kube-apiserver and to this one", { ski
 
   before(async () => {
     await Promise.all([harness.start(1), reference.start(program!)]);
-    theirs = new Client(reference.folder, reference.port);
-    ours = new Client(harness.folder, harness.port(0));
+    theirs = new Client(reference.dir, reference.port);
+    ours = new Client(harness.dir, harness.port(0));
     await theirs.ready();
   });
   after(() => {

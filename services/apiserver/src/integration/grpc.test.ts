@@ -139,7 +139,7 @@ describe("one API over two transports", () => {
     port = await freePort();
     harness = new Harness({ flags: () => [`--grpc-port=${port}`] });
     await harness.start(1);
-    const file = (name: string) => readFileSync(join(harness.folder, name), "utf8");
+    const file = (name: string) => readFileSync(join(harness.dir, name), "utf8");
     const ports = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
     const tls = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
     for (const transport of TRANSPORTS) {

@@ -22,7 +22,7 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 /** How much of a process's log a failed start shows. */
 const LOG_CHARACTERS_SHOWN = 4000;
 
-export interface Ran {
+export interface CommandResult {
   code: number;
   stdout: string;
   stderr: string;
@@ -32,12 +32,12 @@ export interface HarnessOptions {
   /** "etcd" uses a real etcd instead of this project's store. */
   store?: "ours" | "etcd";
   /** Returns additional flags for all API servers. They may name files in `folder`. */
-  flags?: (folder: string) => string[];
+  flags?: (dir: string) => string[];
 }
 
 /** Starts real processes for the integration tests: a member of the store, API servers, and kubectl. */
 export class Harness {
-  readonly folder = mkdtempSync(join(tmpdir(), "flotilla-apiserver-"));
+  readonly dir = mkdtempSync(join(tmpdir(), "flotilla-apiserver-"));
   private readonly children: ChildProcess[] = [];
   private readonly replicas = new Map<number, ChildProcess>();
   private etcd: ChildProcess | undefined;
@@ -74,7 +74,7 @@ export class Harness {
     this.etcd = this.spawn("store", command, [
       ...(this.options.store === "etcd" ? [] : [programOf("etcd")]),
       "--name=m",
-      `--data-dir=${join(this.folder, "data")}`,
+      `--data-dir=${join(this.dir, "data")}`,
       `--listen-client-urls=${store}`,
       `--advertise-client-urls=${store}`,
       `--listen-peer-urls=${peer}`,
@@ -88,7 +88,7 @@ export class Harness {
     const exited = once(this.etcd!, "exit");
     this.etcd!.kill("SIGKILL");
     await exited;
-    change(join(this.folder, "data"));
+    change(join(this.dir, "data"));
     this.startEtcd();
   }
 
@@ -98,7 +98,7 @@ export class Harness {
   }
 
   startReplica(replica: number): ChildProcess {
-    const file = (name: string) => join(this.folder, name);
+    const file = (name: string) => join(this.dir, name);
     const child = this.spawn(`apiserver-${replica}`, process.execPath, [
       programOf("apiserver"),
       `--etcd-servers=http://127.0.0.1:${this.ports[0]}`,
@@ -113,7 +113,7 @@ export class Harness {
       `--service-account-signing-key-file=${file("sa.key")}`,
       "--authorization-mode=Node,RBAC",
       "--allow-privileged=true",
-      ...(this.options.flags?.(this.folder) ?? []),
+      ...(this.options.flags?.(this.dir) ?? []),
     ]);
     this.replicas.set(replica, child);
     return child;
@@ -123,7 +123,7 @@ export class Harness {
   startControllerManager(): ChildProcess {
     const env = { now_ms: Date.now(), random: systemRandom };
     const user = issue(this.authorities.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
-    const file = join(this.folder, "controller-manager.conf");
+    const file = join(this.dir, "controller-manager.conf");
     const config = kubeconfig(this.authorities.ca.cert, [this.port(0)], { manager: user });
     const extensions = [{ name: "flotilla.dev/grpc", extension: { servers: [`127.0.0.1:${this.grpcPort}`] } }];
     const clusters = config.clusters.map(({ name, cluster }) => ({ name, cluster: { ...cluster, extensions } }));
@@ -155,11 +155,11 @@ export class Harness {
     return this.replicas.get(replica)!.pid!;
   }
 
-  kubectl(binary: string, args: string[], options: { replica?: number; user?: string; stdin?: string } = {}): Promise<Ran> {
+  kubectl(binary: string, args: string[], options: { replica?: number; user?: string; stdin?: string } = {}): Promise<CommandResult> {
     const { replica = 0, user = "admin", stdin } = options;
-    const cluster = ["--kubeconfig", join(this.folder, "kubeconfig"), "--context", `${user}-${replica}`];
+    const cluster = ["--kubeconfig", join(this.dir, "kubeconfig"), "--context", `${user}-${replica}`];
     return new Promise((resolve) => {
-      const env = { ...SHORT_GO_COMMAND, PATH: "/usr/bin:/bin", HOME: join(this.folder, `home-${replica}`) };
+      const env = { ...SHORT_GO_COMMAND, PATH: "/usr/bin:/bin", HOME: join(this.dir, `home-${replica}`) };
       const child = execFile(
         binary,
         [...cluster, ...args],
@@ -174,7 +174,7 @@ export class Harness {
 
   stop(): void {
     for (const child of this.children) child.kill("SIGKILL");
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(this.dir, { recursive: true, force: true, maxRetries: 5 });
   }
 
   get storeUrl(): string {
@@ -186,7 +186,7 @@ export class Harness {
   }
 
   private spawn(name: string, command: string, args: string[]): ChildProcess {
-    const log = openSync(join(this.folder, `${name}.log`), "a");
+    const log = openSync(join(this.dir, `${name}.log`), "a");
     const child = spawn(command, args, { stdio: ["ignore", log, log] });
     this.children.push(child);
     return child;
@@ -201,12 +201,12 @@ export class Harness {
       return (await admin.ask("/readyz", { replica })).text === "ok" && "ready";
     }, READY_MS_MAX).catch(() => "is not ready");
     if (state === "ready") return;
-    const log = readFileSync(join(this.folder, `apiserver-${replica}.log`), "utf8").slice(-LOG_CHARACTERS_SHOWN);
+    const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_CHARACTERS_SHOWN);
     throw new Error(`API server ${replica} ${state}; the end of its log:\n${log}`);
   }
 
   private writeCredentials(): void {
-    const write = (name: string, text: string) => writeFileSync(join(this.folder, name), text);
+    const write = (name: string, text: string) => writeFileSync(join(this.dir, name), text);
     const env = { now_ms: Date.now(), random: systemRandom };
     const authorities = createClusterCas(env);
     this.authorities = authorities;

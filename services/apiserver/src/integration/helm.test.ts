@@ -44,7 +44,7 @@ describe("Helm 4", () => {
   before(async () => {
     await harness.start(1);
     for (const [path, text] of Object.entries(FILES)) {
-      const file = join(harness.folder, "shop", path);
+      const file = join(harness.dir, "shop", path);
       mkdirSync(join(file, ".."), { recursive: true });
       writeFileSync(file, text);
     }
@@ -52,9 +52,9 @@ describe("Helm 4", () => {
   after(() => harness.stop());
 
   /** Returns Helm's output, both stdout and stderr. */
-  async function helmSays(...args: string[]): Promise<string> {
-    const config = ["--kubeconfig", join(harness.folder, "kubeconfig"), "--kube-context", "admin-0"];
-    const env = { PATH: "/usr/bin:/bin", HOME: harness.folder };
+  async function helmOutput(...args: string[]): Promise<string> {
+    const config = ["--kubeconfig", join(harness.dir, "kubeconfig"), "--kube-context", "admin-0"];
+    const env = { PATH: "/usr/bin:/bin", HOME: harness.dir };
     const { stdout, stderr } = await run(helm(), [...args, ...config], { env });
     return stdout + stderr;
   }
@@ -63,16 +63,16 @@ describe("Helm 4", () => {
 
   test("the chart of Flotilla is installed, for one pod, for a pod per machine, and for a class", async () => {
     const chart = join(ROOT, "deploy/helm/flotilla");
-    const said = [await helmSays("install", "one", chart), await helmSays("install", "class", chart, ...CLASS)];
-    said.push(await helmSays("install", "many", chart, "--set=podPerMachine=true"));
-    assert.match(said[0]!, /statefulset\/one-flotilla/);
-    assert.match(said[2]!, /3 worker\(s\) named many-flotilla-worker-N/);
-    assert.match(said[1]!, /-o go-template='\{\{range \.items}}.*\{\{"\\n"}}\{\{end}}'$/m);
-    assert.doesNotMatch(said.join(""), /warning|deprecated/i);
+    const output = [await helmOutput("install", "one", chart), await helmOutput("install", "class", chart, ...CLASS)];
+    output.push(await helmOutput("install", "many", chart, "--set=podPerMachine=true"));
+    assert.match(output[0]!, /statefulset\/one-flotilla/);
+    assert.match(output[2]!, /3 worker\(s\) named many-flotilla-worker-N/);
+    assert.match(output[1]!, /-o go-template='\{\{range \.items}}.*\{\{"\\n"}}\{\{end}}'$/m);
+    assert.doesNotMatch(output.join(""), /warning|deprecated/i);
   });
 
   test("only the classroom's controller may connect to the pods of students", async () => {
-    const rendered = await helmSays("template", "class", join(ROOT, "deploy/helm/flotilla"), ...CLASS);
+    const rendered = await helmOutput("template", "class", join(ROOT, "deploy/helm/flotilla"), ...CLASS);
     const objects = parseAllDocuments(rendered).map((document) => document.toJS());
     const specOf = (kind: string) => objects.find((object) => object?.kind === kind)?.spec;
     const student = (operator: string) => [{ key: "flotilla.dev/student", operator }];
@@ -89,7 +89,7 @@ describe("Helm 4", () => {
     const text = readFileSync(file, "utf8");
     const begin = text.indexOf("\n---\n");
     const options = ["--namespace=flotilla", "--no-hooks", "--set=removal=kubectl delete namespace flotilla"];
-    const rendered = await helmSays("template", "flotilla", join(ROOT, "deploy/helm/flotilla"), ...options);
+    const rendered = await helmOutput("template", "flotilla", join(ROOT, "deploy/helm/flotilla"), ...options);
     const expected = `${text.slice(0, begin)}\n${rendered.trimEnd()}\n`;
     if (process.env["UPDATE_TESTDATA"]) writeFileSync(file, expected);
     assert.equal(
@@ -100,16 +100,16 @@ describe("Helm 4", () => {
   });
 
   test("a chart is installed, upgraded, rolled back and uninstalled without warnings", async () => {
-    const chart = join(harness.folder, "shop");
-    const said = [await helmSays("install", "shop", chart)];
+    const chart = join(harness.dir, "shop");
+    const output = [await helmOutput("install", "shop", chart)];
     assert.equal(await replicas(), "1");
-    said.push(await helmSays("upgrade", "shop", chart, "--set", "replicas=3"));
+    output.push(await helmOutput("upgrade", "shop", chart, "--set", "replicas=3"));
     assert.equal(await replicas(), "3");
-    said.push(await helmSays("rollback", "shop", "1"));
+    output.push(await helmOutput("rollback", "shop", "1"));
     assert.equal(await replicas(), "1");
-    assert.match(await helmSays("history", "shop"), /Rollback to 1/);
-    said.push(await helmSays("uninstall", "shop"));
+    assert.match(await helmOutput("history", "shop"), /Rollback to 1/);
+    output.push(await helmOutput("uninstall", "shop"));
     assert.equal(await replicas(), "");
-    assert.doesNotMatch(said.join(""), /warning|deprecated/i);
+    assert.doesNotMatch(output.join(""), /warning|deprecated/i);
   });
 });

@@ -25,9 +25,9 @@ const POLICY = {
 
 describe("an API server in operation", () => {
   const harness = new Harness({
-    flags: (folder) => [
-      `--audit-policy-file=${join(folder, "policy.json")}`,
-      `--audit-log-path=${join(folder, "audit.log")}`,
+    flags: (dir) => [
+      `--audit-policy-file=${join(dir, "policy.json")}`,
+      `--audit-log-path=${join(dir, "audit.log")}`,
       "--max-requests-inflight=40",
       "--max-mutating-requests-inflight=20",
       "--shutdown-delay-duration=3s",
@@ -36,7 +36,7 @@ describe("an API server in operation", () => {
   let rest: Rest;
   let jane: Rest;
   before(async () => {
-    writeFileSync(join(harness.folder, "policy.json"), JSON.stringify(POLICY));
+    writeFileSync(join(harness.dir, "policy.json"), JSON.stringify(POLICY));
     await harness.start(1);
     rest = new Rest(harness);
     jane = new Rest(harness, "jane");
@@ -48,7 +48,7 @@ describe("an API server in operation", () => {
   });
 
   const audited = () =>
-    readFileSync(join(harness.folder, "audit.log"), "utf8")
+    readFileSync(join(harness.dir, "audit.log"), "utf8")
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
@@ -169,7 +169,7 @@ describe("an API server in operation", () => {
   });
 
   test("new connections get a renewed certificate without a restart", async () => {
-    const file = (name: string) => join(harness.folder, name);
+    const file = (name: string) => join(harness.dir, name);
     const authority = { cert: readFileSync(file("ca.crt"), "utf8"), key: readFileSync(file("ca.key"), "utf8") };
     const shown = () =>
       new Promise<string>((resolve, reject) => {

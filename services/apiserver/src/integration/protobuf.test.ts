@@ -27,7 +27,7 @@ describe("protobuf replies", () => {
 
   /** Sends a GET request as the administrator. @param bytes how much of an endless response is read */
   function get(path: string, accept: string, bytes = Number.POSITIVE_INFINITY): Promise<{ code: number; type: string; body: Buffer }> {
-    const { clusters, users } = JSON.parse(readFileSync(join(harness.folder, "kubeconfig"), "utf8"));
+    const { clusters, users } = JSON.parse(readFileSync(join(harness.dir, "kubeconfig"), "utf8"));
     const admin = users.find(({ name }: { name: string }) => name === "admin").user;
     const pem = (text: string) => Buffer.from(text, "base64");
     return new Promise((resolve, reject) => {

@@ -122,7 +122,7 @@ describe("requests that are forwarded to pods", () => {
   });
 
   test("a WebSocket is forwarded", async () => {
-    const file = (name: string) => readFileSync(join(harness.folder, name));
+    const file = (name: string) => readFileSync(join(harness.dir, name));
     const { clusters } = JSON.parse(file("kubeconfig").toString());
     const url = `${clusters[0].cluster.server.replace("https", "wss")}${POD}/p/proxy/socket`;
     const pem = (text: string) => Buffer.from(text, "base64");

@@ -22,7 +22,7 @@ describe("answers of upstream's kube-apiserver to the same requests", () => {
 
   before(async () => {
     await harness.start(1);
-    client = new Client(harness.folder, harness.port(0));
+    client = new Client(harness.dir, harness.port(0));
     await prepare(client);
     await define(client, customObjects());
     resources = await discover(client);

@@ -12,8 +12,8 @@ const CONFIG = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-au
 
 describe("a front proxy in front of the API server", () => {
   const harness = new Harness({
-    flags: (folder) => [
-      `--requestheader-client-ca-file=${folder}/front-proxy-ca.crt`,
+    flags: (dir) => [
+      `--requestheader-client-ca-file=${dir}/front-proxy-ca.crt`,
       "--requestheader-allowed-names=front-proxy-client",
       "--requestheader-username-headers=X-Remote-User",
       "--requestheader-uid-headers=X-Remote-Uid",

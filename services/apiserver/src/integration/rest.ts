@@ -22,7 +22,7 @@ export class Rest {
   private readonly harness: Harness;
 
   constructor(harness: Harness, user: "admin" | "jane" = "admin") {
-    const file = (name: string) => readFileSync(join(harness.folder, name));
+    const file = (name: string) => readFileSync(join(harness.dir, name));
     this.harness = harness;
     this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file(`${user}.crt`), key: file(`${user}.key`) });
   }

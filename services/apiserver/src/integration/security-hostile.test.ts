@@ -117,9 +117,9 @@ describe("hostile requests", () => {
   test("bodies: too large with or without Content-Length, endless, and compressed", async () => {
     const path = "/api/v1/namespaces/a/configmaps";
     const big = JSON.stringify({ metadata: { name: "big" }, data: { k: "x".repeat(BODY_BYTES_MAX) } });
-    const said = await admin.ask(path, { method: "POST", body: big }).catch((error) => ({ status: error.code, json: undefined }));
-    assert.ok(said.status === 413 || said.status === "EPIPE" || said.status === "ECONNRESET", String(said.status));
-    if (said.json) assert.equal(said.json.reason, "RequestEntityTooLarge");
+    const output = await admin.ask(path, { method: "POST", body: big }).catch((error) => ({ status: error.code, json: undefined }));
+    assert.ok(output.status === 413 || output.status === "EPIPE" || output.status === "ECONNRESET", String(output.status));
+    if (output.json) assert.equal(output.json.reason, "RequestEntityTooLarge");
     const chunk = `${(1 << 16).toString(16)}\r\n${"x".repeat(1 << 16)}\r\n`;
     const head = `POST ${path} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n`;
     // The client may find the connection closed before it has read the response.

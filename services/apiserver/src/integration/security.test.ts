@@ -15,9 +15,9 @@ const base64url = (value: object | string | Buffer) =>
 
 describe("attacks on the API server with wrong credentials", () => {
   const harness: Harness = new Harness({
-    flags: (folder) => {
-      writeFileSync(join(folder, "tokens.csv"), "static-token,robot,7,machines\n");
-      return [`--token-auth-file=${join(folder, "tokens.csv")}`, "--enable-bootstrap-token-auth"];
+    flags: (dir) => {
+      writeFileSync(join(dir, "tokens.csv"), "static-token,robot,7,machines\n");
+      return [`--token-auth-file=${join(dir, "tokens.csv")}`, "--enable-bootstrap-token-auth"];
     },
   });
   let admin: Caller;

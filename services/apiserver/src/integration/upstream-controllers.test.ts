@@ -12,7 +12,7 @@ import { Rest } from "./rest.ts";
 /** Runs upstream's controllers with this API server, if KUBE_CONTROLLER_MANAGER or the PATH contains the program. */
 const PROGRAM = [
   process.env["KUBE_CONTROLLER_MANAGER"] ?? "",
-  ...(process.env["PATH"] ?? "").split(":").map((folder) => join(folder, "kube-controller-manager")),
+  ...(process.env["PATH"] ?? "").split(":").map((dir) => join(dir, "kube-controller-manager")),
 ].find((path) => path !== "" && existsSync(path));
 
 describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-controller-manager here" }, () => {
@@ -32,7 +32,7 @@ describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-co
 
   /** Starts the controller manager with protobuf, which is the default of its controllers. */
   function start(): ChildProcess {
-    const file = (name: string) => join(harness.folder, name);
+    const file = (name: string) => join(harness.dir, name);
     const base64 = (text: string | Buffer) => Buffer.from(text).toString("base64");
     const env = { now_ms: Date.now(), random: systemRandom };
     const user = issue(harness.authorities.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
@@ -60,13 +60,13 @@ describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-co
       "--use-service-account-credentials",
       "--secure-port=0",
     ];
-    return spawn(PROGRAM!, flags, { stdio: ["ignore", log, log], cwd: harness.folder });
+    return spawn(PROGRAM!, flags, { stdio: ["ignore", log, log], cwd: harness.dir });
   }
 
   /** Waits until something is true. A failure shows the end of the program's log. */
   const holds = (what: string, check: () => Promise<boolean>) =>
     eventually(what, check).catch((error) => {
-      assert.fail(`${error.message}: ${readFileSync(join(harness.folder, "upstream.log"), "utf8").slice(-2_000)}`);
+      assert.fail(`${error.message}: ${readFileSync(join(harness.dir, "upstream.log"), "utf8").slice(-2_000)}`);
     });
 
   test("becomes leader, creates service accounts and replicas, collects garbage, and empties namespaces", async () => {

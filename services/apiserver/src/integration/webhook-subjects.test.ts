@@ -19,7 +19,7 @@ const POLICY = {
 };
 
 describe("what webhooks are asked, and what becomes of their answers", () => {
-  const harness = new Harness({ flags: (folder) => [`--audit-policy-file=${folder}/policy.json`, `--audit-log-path=${folder}/audit.log`] });
+  const harness = new Harness({ flags: (dir) => [`--audit-policy-file=${dir}/policy.json`, `--audit-log-path=${dir}/audit.log`] });
   const hooks = new HookServer();
   let admin: Caller;
   const seenBy = (hook: string) => hooks.asked.findLast(({ path }) => path === hook)?.request;
@@ -32,7 +32,7 @@ describe("what webhooks are asked, and what becomes of their answers", () => {
     assert.equal((await admin.post(`${CONFIGURATIONS}/${resource}`, { metadata: { name: "all" }, ...object })).status, 201);
 
   before(async () => {
-    writeFileSync(join(harness.folder, "policy.json"), JSON.stringify(POLICY));
+    writeFileSync(join(harness.dir, "policy.json"), JSON.stringify(POLICY));
     await harness.start(1);
     await hooks.start(harness);
     admin = Caller.admin(harness);
@@ -117,7 +117,7 @@ describe("what webhooks are asked, and what becomes of their answers", () => {
     const notesOf = async (resource: string) => {
       const id = String((await admin.post(`${NS}/${resource}`, { metadata: { name: "audited" } })).headers["audit-id"]);
       const read = async () =>
-        readFileSync(join(harness.folder, "audit.log"), "utf8")
+        readFileSync(join(harness.dir, "audit.log"), "utf8")
           .split("\n")
           .slice(0, -1)
           .find((line) => line.includes(id));

@@ -22,7 +22,7 @@ describe("WebSockets", () => {
   });
 
   const open = (path: string, user: string) => {
-    const file = (name: string) => readFileSync(join(harness.folder, name));
+    const file = (name: string) => readFileSync(join(harness.dir, name));
     const tls = { ca: file("ca.crt"), cert: file(`${user}.crt`), key: file(`${user}.key`) };
     return new WebSocket(`wss://127.0.0.1:${harness.port(0)}${path}`, tls);
   };

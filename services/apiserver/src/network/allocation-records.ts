@@ -1,6 +1,6 @@
 import type { KubeObject } from "@flotilla/api";
 import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 
 /**
  * Describes the records that say which Service has a number, such as a port or an address. A Service and its records are always
@@ -22,7 +22,7 @@ export interface AllocationRecords {
  */
 export const numberRecords = (pool: string): AllocationRecords => ({
   resource: "allocations",
-  key: (number) => `${folderPrefix("allocations", pool)}${number}`,
+  key: (number) => `${resourcePrefix("allocations", pool)}${number}`,
   record: (number, owner) => Buffer.from(JSON.stringify({ metadata: { name: String(number) }, owner })),
   ownerOf: (stored) => stored["owner"] as string | undefined,
 });

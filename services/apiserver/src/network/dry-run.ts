@@ -20,14 +20,14 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
   /** The Service's highest node port so far. As in upstream, a port that names no node port gets the number after it. */
   let highest: number | undefined;
   /** Stands for a record. A dry run writes none, but a Service can't have the same number twice. */
-  const pretended = (number: string | number): Companion => ({ key: String(number), revision: 0, value: undefined });
+  const placeholder = (number: string | number): Companion => ({ key: String(number), revision: 0, value: undefined });
   return {
     families,
     addresses: {
-      claim: async (address) => (addresses.isInRange(address) ? pretended(address) : "outside"),
+      claim: async (address) => (addresses.isInRange(address) ? placeholder(address) : "outside"),
       async claimAny(_owner, family) {
         const chosen = addresses.networkAddress(family);
-        return chosen === undefined ? undefined : { chosen, claim: pretended(chosen) };
+        return chosen === undefined ? undefined : { chosen, claim: placeholder(chosen) };
       },
     },
     ports: {
@@ -36,11 +36,11 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
       async claim(port) {
         if (!ports.isFree(port)) return "taken";
         highest = Math.max(highest ?? 0, port);
-        return pretended(port);
+        return placeholder(port);
       },
       async claimAny() {
         highest = highest === undefined ? PORT_SHOWN : highest + 1;
-        return { chosen: highest, claim: pretended(highest) };
+        return { chosen: highest, claim: placeholder(highest) };
       },
     },
   };

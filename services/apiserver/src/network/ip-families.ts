@@ -22,7 +22,7 @@ export const withIpFamilies =
     const { strategy } = definition;
     // If there are errors already, these checks would only repeat them in other words.
     const check = (service: Service, old: Service | undefined, errors: FieldErrors) => {
-      if (errors.empty) settleFamilies(cloneJson(service.spec ?? {}), old?.spec, families, errors);
+      if (errors.empty) initIpFamilies(cloneJson(service.spec ?? {}), old?.spec, families, errors);
     };
     return {
       ...definition,
@@ -53,7 +53,7 @@ export const sameFamilies = (spec: Spec, before: Spec): boolean =>
  * Fills in ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster can't do. Of a Service that no longer wants both
  * families, the second address is removed.
  */
-export function settleFamilies(spec: Spec, old: Spec | undefined, configured: ClusterFamilies, errors: FieldErrors): void {
+export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: ClusterFamilies, errors: FieldErrors): void {
   if (!needsClusterIp(spec)) return;
   const before = old && needsClusterIp(old) ? old : undefined;
   // Services that prefer both families don't change by themselves when the cluster gets a second one.

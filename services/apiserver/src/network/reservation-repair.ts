@@ -3,7 +3,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { addressesOf, MANAGED_BY, MANAGER, serviceOf } from "./service-addresses.ts";
 import { portsOf, type ServiceNetwork } from "./service-hook.ts";
 
@@ -13,9 +13,9 @@ import { portsOf, type ServiceNetwork } from "./service-hook.ts";
  */
 const GRACE_MS = 60_000;
 /** Where earlier versions stored which addresses were in use. */
-const OLD_CLAIMS = folderPrefix("allocations", "cluster-ips");
+const OLD_CLAIMS = resourcePrefix("allocations", "cluster-ips");
 
-interface Ports {
+interface RepairDeps {
   store: EtcdStore;
   clock: Clock;
   random: Random;
@@ -39,7 +39,7 @@ interface Kind {
 const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   name: "address",
   resource: "ipaddresses",
-  prefix: folderPrefix("ipaddresses"),
+  prefix: resourcePrefix("ipaddresses"),
   heldBy: addressesOf,
   ownerOf: serviceOf,
   isOurs: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
@@ -47,15 +47,15 @@ const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   release: (address, owner) => addresses.release(address, owner),
 });
 
-const portKind = ({ ports }: ServiceNetwork): Kind => ({
+const portKind = ({ ports: deps }: ServiceNetwork): Kind => ({
   name: "port",
   resource: "allocations",
-  prefix: folderPrefix("allocations", "node-ports"),
+  prefix: resourcePrefix("allocations", "node-ports"),
   heldBy: (service) => portsOf(service).map(String),
   ownerOf: (record) => record["owner"] as string | undefined,
   isOurs: () => true,
-  claim: (port, owner) => ports.claim(Number(port), owner),
-  release: (port, owner) => ports.release(Number(port), owner),
+  claim: (port, owner) => deps.claim(Number(port), owner),
+  release: (port, owner) => deps.release(Number(port), owner),
 });
 
 /**
@@ -67,9 +67,9 @@ export class ReservationRepair {
   private readonly store: EtcdStore;
   private readonly repairs: KindRepair[];
 
-  constructor(ports: Ports, network: ServiceNetwork) {
-    this.store = ports.store;
-    this.repairs = [addressKind(network), portKind(network)].map((kind) => new KindRepair(ports, kind));
+  constructor(deps: RepairDeps, network: ServiceNetwork) {
+    this.store = deps.store;
+    this.repairs = [addressKind(network), portKind(network)].map((kind) => new KindRepair(deps, kind));
   }
 
   /**
@@ -90,20 +90,20 @@ export class ReservationRepair {
 }
 
 class KindRepair {
-  private readonly ports: Ports;
+  private readonly deps: RepairDeps;
   private readonly kind: Kind;
   private readonly services: Reconciler;
   private readonly orphans: Reconciler;
 
-  constructor(ports: Ports, kind: Kind) {
-    this.ports = ports;
+  constructor(deps: RepairDeps, kind: Kind) {
+    this.deps = deps;
     this.kind = kind;
-    this.services = new Reconciler(ports, { name: `service-${kind.name}`, reconcile: (key) => this.keep(key) });
-    this.orphans = new Reconciler(ports, { name: `orphaned-${kind.name}`, reconcile: (held) => this.removeOrphan(held) });
+    this.services = new Reconciler(deps, { name: `service-${kind.name}`, reconcile: (key) => this.keep(key) });
+    this.orphans = new Reconciler(deps, { name: `orphaned-${kind.name}`, reconcile: (held) => this.removeOrphan(held) });
   }
 
   start(signal: AbortSignal): void {
-    const { store } = this.ports;
+    const { store } = this.deps;
     const { resource, prefix, heldBy, ownerOf } = this.kind;
     for (const { name } of store.cache(resource).readable(prefix)) this.orphans.queue.addAfter(name, GRACE_MS);
     const unsubscribe = [
@@ -132,16 +132,16 @@ class KindRepair {
   }
 
   private async keepOne(service: string, held: string): Promise<void> {
-    const { log } = this.ports;
+    const { log } = this.deps;
     const { name, claim, release } = this.kind;
     const record = this.recordOf(held);
     const owner = record && this.kind.ownerOf(record);
     if (owner === service) return;
     if (owner && !this.heldBy(owner).includes(held)) await this.change(await release(held, owner));
     const made = await claim(held, service);
-    const again = "please make the service again";
-    if (made === "taken") log.warn(`a service's ${name} belongs to another object too: ${again}`, { service, [name]: held });
-    else if (made === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${again}`, { service, [name]: held });
+    const advice = "please recreate the service";
+    if (made === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: held });
+    else if (made === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: held });
     else await this.change(made);
   }
 
@@ -155,16 +155,16 @@ class KindRepair {
   private async change(record: Companion | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;
-    await (value ? this.ports.store.swap(key, revision, value) : this.ports.store.remove(key, revision));
+    await (value ? this.deps.store.swap(key, revision, value) : this.deps.store.remove(key, revision));
   }
 
   private recordOf(held: string): KubeObject | undefined {
-    return this.ports.store.cache(this.kind.resource).get(this.kind.prefix + held)?.object;
+    return this.deps.store.cache(this.kind.resource).get(this.kind.prefix + held)?.object;
   }
 
   private heldBy(service: string): string[] {
     const [namespace = "", name = ""] = service.split("/");
-    const found = cachedObject(this.ports.store, "services", namespace, name);
+    const found = cachedObject(this.deps.store, "services", namespace, name);
     return found ? this.kind.heldBy(found as KubeObject) : [];
   }
 }

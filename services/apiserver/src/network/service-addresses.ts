@@ -17,7 +17,7 @@ import {
 import { cachedObjects } from "../storage/cached.ts";
 import { encodeForStorage } from "../storage/entry.ts";
 import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { type AllocationRecords, claimIn, releaseIn } from "./allocation-records.ts";
 import { Allocator, type Choice } from "./allocator.ts";
 
@@ -28,7 +28,7 @@ const UNDIVIDED_MAX = 16;
 /** Addresses are chosen from this many first ones of a range. A /64 of IPv6 has far more than can be counted. */
 const CHOICE_MAX = 2 ** 32;
 
-interface Ports {
+interface ServiceAddressesDeps {
   store: Pick<EtcdStore, "cache" | "read" | "fresh">;
   clock: Clock;
   random: Random;
@@ -39,10 +39,10 @@ interface Ports {
  * together with the Service (see allocation-records.ts).
  */
 export class ServiceAddresses {
-  private readonly ports: Ports;
+  private readonly deps: ServiceAddressesDeps;
 
-  constructor(ports: Ports) {
-    this.ports = ports;
+  constructor(deps: ServiceAddressesDeps) {
+    this.deps = deps;
   }
 
   /**
@@ -50,13 +50,13 @@ export class ServiceAddresses {
    * address, and "taken" that somebody else has it.
    */
   async claim(address: string, owner: string): Promise<Companion | "taken" | "outside"> {
-    const place = this.placeOf(address);
-    return place ? claimIn(this.ports.store, this.records(place.range), place.offset, owner) : "outside";
+    const position = this.positionOf(address);
+    return position ? claimIn(this.deps.store, this.records(position.range), position.offset, owner) : "outside";
   }
 
   /** Returns whether a Service could have this address, if no other has it. */
   isInRange(address: string): boolean {
-    return this.placeOf(address) !== undefined;
+    return this.positionOf(address) !== undefined;
   }
 
   /** Returns the first address of a range, such as 10.96.0.0. It stands for the network, so no Service gets it. */
@@ -76,11 +76,11 @@ export class ServiceAddresses {
 
   /** Returns the change that gives an address back, or undefined if the owner doesn't have it. */
   release(address: string, owner: string): Promise<Companion | undefined> {
-    return releaseIn(this.ports.store, IP_ADDRESSES, folderPrefix(IP_ADDRESSES.resource) + canonical(address), owner);
+    return releaseIn(this.deps.store, IP_ADDRESSES, resourcePrefix(IP_ADDRESSES.resource) + canonical(address), owner);
   }
 
   /** Returns the ready range that contains an address for Services, and the address's position in it. */
-  private placeOf(address: string): { range: IpRange; offset: bigint } | undefined {
+  private positionOf(address: string): { range: IpRange; offset: bigint } | undefined {
     const ip = parseIp(address);
     const range = ip && this.ranges(familyOf(address)).find((each) => rangeIncludes(each, ip));
     if (!range) return undefined;
@@ -90,7 +90,7 @@ export class ServiceAddresses {
 
   /** Returns the ready ranges of an IP family. */
   private ranges(family: IpFamily): IpRange[] {
-    const ready = cachedObjects(this.ports.store, "servicecidrs").filter(isReady);
+    const ready = cachedObjects(this.deps.store, "servicecidrs").filter(isReady);
     return ready.flatMap(({ spec }) =>
       (spec?.cidrs ?? []).filter((cidr) => familyOf(cidr) === family).flatMap((cidr) => parseCidr(cidr) ?? []),
     );
@@ -99,14 +99,14 @@ export class ServiceAddresses {
   private allocatorFor(range: IpRange): Allocator {
     const last = Math.min(Number(lastOf(range)), CHOICE_MAX);
     const reserved = last < UNDIVIDED_MAX ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
-    return new Allocator(this.ports.store, this.ports.random, this.records(range), { first: 1, last, reserved });
+    return new Allocator(this.deps.store, this.deps.random, this.records(range), { first: 1, last, reserved });
   }
 
   /** The numbers of its records are offsets from the range's first address. */
   private records(range: IpRange): AllocationRecords {
     return {
       ...IP_ADDRESSES,
-      key: (offset) => folderPrefix(IP_ADDRESSES.resource) + addressAt(range, offset),
+      key: (offset) => resourcePrefix(IP_ADDRESSES.resource) + addressAt(range, offset),
       record: (offset, owner) => encodeForStorage(this.objectFor(addressAt(range, offset), owner)),
     };
   }
@@ -118,8 +118,8 @@ export class ServiceAddresses {
       apiVersion: "networking.k8s.io/v1",
       metadata: {
         name: address,
-        uid: uuid(this.ports.random),
-        creationTimestamp: rfc3339(this.ports.clock.now()),
+        uid: uuid(this.deps.random),
+        creationTimestamp: rfc3339(this.deps.clock.now()),
         labels: { "ipaddress.kubernetes.io/ip-family": familyOf(address), [MANAGED_BY]: MANAGER },
       },
       spec: { parentRef: { resource: "services", namespace, name } },
@@ -152,6 +152,6 @@ const IP_ADDRESSES = { resource: "ipaddresses", ownerOf: serviceOf };
 
 /** A ServiceCIDR without a Ready condition counts as ready, since the controller that writes the condition may not run yet. */
 function isReady({ metadata, status }: ServiceCIDR): boolean {
-  const said = status?.conditions?.some(({ type }) => type === "Ready");
-  return metadata.deletionTimestamp === undefined && (!said || isConditionTrue(status?.conditions, "Ready"));
+  const hasReadyCondition = status?.conditions?.some(({ type }) => type === "Ready");
+  return metadata.deletionTimestamp === undefined && (!hasReadyCondition || isConditionTrue(status?.conditions, "Ready"));
 }

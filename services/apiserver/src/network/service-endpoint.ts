@@ -18,7 +18,7 @@ export function serviceEndpoint(
 ): Address {
   const spec = cachedObject(store, "services", namespace, name)?.spec;
   if (!spec) throw new Error(`service ${JSON.stringify(name)} not found`);
-  if (spec.type === "ExternalName") return { host: spec.externalName!, port };
+  if (spec.type === "ExternalName" && spec.externalName) return { host: spec.externalName, port };
   const servicePort = spec.ports?.find((one) => one.port === port);
   if (!servicePort) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const pods = readyAddresses(store, namespace, name, servicePort.name ?? "");

@@ -14,7 +14,7 @@ import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { removeObject, writeObject } from "../registry/writes/transaction.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { numberRecords } from "./allocation-records.ts";
 import { Allocator } from "./allocator.ts";
@@ -40,10 +40,10 @@ function rig(families = IPV4) {
   });
   const owned = () =>
     ["ipaddresses", "allocations"].flatMap((folder) =>
-      Array.from(store.cache(folder).scan(folderPrefix(folder)), ({ key }) => key.split("/").at(-1)),
+      Array.from(store.cache(folder).scan(resourcePrefix(folder)), ({ key }) => key.split("/").at(-1)),
     );
   const kernel = { store, hooks: new Map([["services", hook]]) };
-  const keyOf = ({ metadata }: KubeObject) => folderPrefix("services", metadata.namespace) + metadata.name;
+  const keyOf = ({ metadata }: KubeObject) => resourcePrefix("services", metadata.namespace) + metadata.name;
   const stored = (object: KubeObject) => store.cache("services").get(keyOf(object));
   /** Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be created because it exists. */
   const write = async (object: KubeObject, old?: KubeObject): Promise<KubeObject | undefined> => {

@@ -15,7 +15,7 @@ import type { Companion } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 import type { Allocator } from "./allocator.ts";
 import { dryRunReservations } from "./dry-run.ts";
-import { type ClusterFamilies, sameFamilies, settleFamilies } from "./ip-families.ts";
+import { type ClusterFamilies, initIpFamilies, sameFamilies } from "./ip-families.ts";
 import { addressesOf, type ServiceAddresses } from "./service-addresses.ts";
 
 export interface ServiceNetwork {
@@ -37,7 +37,7 @@ export interface Reservations {
  */
 export function serviceHook(network: ServiceNetwork): StoreHook {
   /** Allocates without reserving anything. `isChecked` says whether node ports must be in the range, which dry runs don't ask for. */
-  const pretend = (isChecked: boolean) => (object: KubeObject, old: KubeObject | undefined) => {
+  const simulate = (isChecked: boolean) => (object: KubeObject, old: KubeObject | undefined) => {
     const free = dryRunReservations(network);
     const includes = (port: number) => !isChecked || network.ports.includes(port);
     return allocate({ ...free, ports: { ...free.ports, includes } }, object as Service, old as Service | undefined, []);
@@ -48,14 +48,16 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
       await allocate(network, object as Service, old as Service | undefined, claims);
       return old ? [...claims, ...(await release(network, ownerOf(object), holdingsOf(old), holdingsOf(object)))] : claims;
     },
-    beforeDryRun: pretend(false),
-    checkWrite: pretend(true),
+    beforeDryRun: simulate(false),
+    checkWrite: simulate(true),
     beforeRemove: (object) => release(network, ownerOf(object), holdingsOf(object), { addresses: [], ports: [] }),
   };
 }
 
 const ownerOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
+/** Validation has run before allocation, so the Service has a name. */
+const nameOf = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
 const hasPorts = (type: string | undefined): boolean => type === "NodePort" || type === "LoadBalancer";
 
@@ -66,8 +68,8 @@ async function allocate(network: Reservations, service: Service, old: Service | 
     if (spec.clusterIP) spec.clusterIPs ??= [spec.clusterIP];
     checkClusterIps(service, old);
     const errors = new FieldErrors();
-    settleFamilies(spec, old?.spec, network.families, errors);
-    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) throw invalidError("", "Service", service.metadata.name!, errors);
+    initIpFamilies(spec, old?.spec, network.families, errors);
+    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) throw invalidError("", "Service", nameOf(service), errors);
     if (spec.clusterIP !== "None") await allocateAddresses(network, service, old, claims);
   }
   if (hasPorts(spec.type)) await allocatePorts(network, service, old, claims);
@@ -112,7 +114,7 @@ async function allocateAddress(
   const refuse = (why: string) => {
     const errors = new FieldErrors();
     errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
-    return invalidError("", "Service", service.metadata.name!, errors);
+    return invalidError("", "Service", nameOf(service), errors);
   };
   const claim = await addresses.claim(wanted, owner);
   if (claim === "outside") throw refuse("the provided network does not match the current range");
@@ -168,7 +170,7 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
     const refuse = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
-      return invalidError("", "Service", service.metadata.name!, errors);
+      return invalidError("", "Service", nameOf(service), errors);
     };
     port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, refuse);
     held.add(port.nodePort);

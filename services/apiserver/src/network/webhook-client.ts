@@ -1,7 +1,7 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
 import { type Clock, formatDuration, joinHostPort, type Random, readJson } from "@flotilla/base";
-import type { ResourceCache } from "../storage/resource-cache.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
 import { type Address, serviceEndpoint } from "./service-endpoint.ts";
 
 /** The address of a webhook, as in the clientConfig of admission and conversion configurations. */
@@ -13,7 +13,7 @@ export interface WebhookTarget {
 }
 
 /** Limit for the size of an answer. Regular answers are much smaller. */
-const ANSWER_BYTES_MAX = 10 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 10 * 1024 * 1024;
 /** How many idle connections per webhook are kept for later calls. */
 const IDLE_CONNECTIONS_MAX = 16;
 /** How many connection pools are kept, one for each host and CA. Old ones are dropped, since configurations come and go. */
@@ -44,12 +44,12 @@ interface Exchange {
 
 /** Posts JSON to webhooks over TLS, with a connection pool for each webhook. */
 export class WebhookClient {
-  private readonly store: { cache(resource: string): ResourceCache };
+  private readonly store: { cache(resource: string): WatchCache };
   private readonly clock: Clock;
   private readonly random: Random;
   private readonly agents = new Map<string, Agent>();
 
-  constructor(store: { cache(resource: string): ResourceCache }, clock: Clock, random: Random) {
+  constructor(store: { cache(resource: string): WatchCache }, clock: Clock, random: Random) {
     this.store = store;
     this.clock = clock;
     this.random = random;
@@ -77,7 +77,7 @@ export class WebhookClient {
       return readJson(text);
     } catch (cause) {
       // Any failure to parse, also a stack overflow, means that the response is unusable.
-      throw new WebhookError("answer", "failed to call webhook: the answer is no JSON", { cause });
+      throw new WebhookError("answer", "failed to call webhook: the response is not valid JSON", { cause });
     }
   }
 
@@ -86,7 +86,7 @@ export class WebhookClient {
     this.agents.clear();
   }
 
-  private exchange(exchange: Exchange, again = false): Promise<{ status: number; text: string }> {
+  private exchange(exchange: Exchange, isRetry = false): Promise<{ status: number; text: string }> {
     const { target, url, address, body, timeout_ms, signal, fail } = exchange;
     return new Promise((resolve, reject) => {
       const request = httpsRequest({
@@ -123,7 +123,7 @@ export class WebhookClient {
       signal?.addEventListener("abort", abort, { once: true });
       request.on("error", (error: NodeJS.ErrnoException) => {
         // The webhook closed an idle connection just as this request was using it, so the request is repeated once.
-        const stale = request.reusedSocket && error.code === "ECONNRESET" && !again;
+        const stale = request.reusedSocket && error.code === "ECONNRESET" && !isRetry;
         finish(() => (stale ? resolve(this.exchange(exchange, true)) : reject(fail("connection", explain(error, address)))));
       });
       request.on("response", (response) => {
@@ -131,7 +131,7 @@ export class WebhookClient {
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > ANSWER_BYTES_MAX) stop(fail("answer", `the answer is longer than ${ANSWER_BYTES_MAX} bytes`));
+          if (size > RESPONSE_BYTES_MAX) stop(fail("answer", `the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
           else chunks.push(chunk);
         });
         response.on("error", (error) => finish(() => reject(fail("connection", error.message))));

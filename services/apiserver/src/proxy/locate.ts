@@ -37,14 +37,16 @@ export async function locateNode(kernel: Kernel, { name, port }: ProxyName): Pro
 }
 
 /** Returns the name of a service's port. @param asked the port's number or name. It may be "" if there is only one port */
-function servicePort(service: Service, asked: string): string {
+function servicePort(service: Service, requested: string): string {
   const ports = service.spec?.ports ?? [];
   const found =
-    asked === "" && ports.length === 1 ? ports[0] : ports.find(({ name, port }) => (name ?? "") === asked || String(port) === asked);
+    requested === "" && ports.length === 1
+      ? ports[0]
+      : ports.find(({ name, port }) => (name ?? "") === requested || String(port) === requested);
   if (found) return found.name ?? "";
   throw apiError(
     "ServiceUnavailable",
-    `no service port ${JSON.stringify(asked)} found for service ${JSON.stringify(service.metadata.name)}`,
+    `no service port ${JSON.stringify(requested)} found for service ${JSON.stringify(service.metadata.name)}`,
   );
 }
 

@@ -11,13 +11,13 @@ import { locateNode, locatePod, locateService } from "./locate.ts";
 import { type ProxyName, parseProxyName, splitProxyPath } from "./target.ts";
 
 /** The destination of a request. `tls` is set for kubelets, which require a client certificate. */
-type Place = Address & Pick<Destination, "scheme" | "tls">;
-type Locate = (kernel: Kernel, call: Call, target: ProxyName) => Promise<Address | Place>;
+type Backend = Address & Pick<Destination, "scheme" | "tls">;
+type Locate = (kernel: Kernel, call: Call, target: ProxyName) => Promise<Address | Backend>;
 
 /** Forwards any HTTP request under pods/NAME/proxy, services/NAME/proxy and nodes/NAME/proxy to the pod, service or node. */
 export function proxyOperations(kubelets: KubeletClient): [string, Operation][] {
-  const kubelet = through(async (_kernel, _call, { name }) => ({ ...kubelets.addressOf(name), scheme: "https", tls: kubelets.tls }));
-  const other = through((kernel, _call, target) => locateNode(kernel, target));
+  const kubelet = proxyTo(async (_kernel, _call, { name }) => ({ ...kubelets.addressOf(name), scheme: "https", tls: kubelets.tls }));
+  const other = proxyTo((kernel, _call, target) => locateNode(kernel, target));
   const node: Operation = (kernel, call, def) => {
     const { name, port } = parseProxyName(call.info.name);
     // Go clients name the kubelet's port explicitly, as in nodes/NAME:10250/proxy.
@@ -25,13 +25,13 @@ export function proxyOperations(kubelets: KubeletClient): [string, Operation][] 
     return isKubelet ? kubelet(kernel, call, def) : other(kernel, call, def);
   };
   return [
-    ["/pods/proxy", through((kernel, call, target) => locatePod(kernel, call.info.namespace, target))],
-    ["/services/proxy", through((kernel, call, target) => locateService(kernel, call.info.namespace, target))],
+    ["/pods/proxy", proxyTo((kernel, call, target) => locatePod(kernel, call.info.namespace, target))],
+    ["/services/proxy", proxyTo((kernel, call, target) => locateService(kernel, call.info.namespace, target))],
     ["/nodes/proxy", node],
   ];
 }
 
-function through(locate: Locate): Operation {
+function proxyTo(locate: Locate): Operation {
   return async (kernel, call): Promise<Reply> => {
     const { prefix, rest } = splitProxyPath(call.info.path);
     // Browsers read a redirect to "//host/…" as another host, so such paths are refused.

@@ -6,7 +6,8 @@ type Show = (object: KubeObject) => KubeObject;
 
 /** @param def a definition that has the function `withoutHidden` */
 export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply: Reply): Reply {
-  const shown = def.withoutHidden!;
+  const shown = def.withoutHidden;
+  if (!shown) return reply;
   switch (reply.type) {
     case "object": {
       const { code, definition } = reply;

@@ -11,11 +11,11 @@ export interface Repeated {
 
 /** Repeats the work until the signal aborts. It first runs after one period. If it fails, it is repeated sooner. */
 export function repeat(
-  ports: Pick<Kernel, "clock" | "random" | "log">,
+  deps: Pick<Kernel, "clock" | "random" | "log">,
   signal: AbortSignal,
   { name, period_ms, work }: Repeated,
 ): Reconciler {
-  const loop = new Reconciler(ports, {
+  const loop = new Reconciler(deps, {
     name,
     queue: { initial_ms: Math.min(period_ms, 100), max_ms: period_ms },
     reconcile: async () => {

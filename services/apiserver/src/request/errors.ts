@@ -44,13 +44,13 @@ export const invalidName = (name: string, problems: readonly string[]): string =
  * The error for a path that doesn't exist. As upstream, HTTP clients get a plain text instead of a Status, so that kubectl shows
  * its own message, which names the requested resource.
  */
-export class NoSuchPath extends ApiError {
+export class NoSuchPathError extends ApiError {
   constructor() {
     super(apiError("NotFound", "the server could not find the requested resource", {}).status);
   }
 }
 
-export const noSuchPath = (): ApiError => new NoSuchPath();
+export const noSuchPath = (): ApiError => new NoSuchPathError();
 
 const BUILT_IN: ReadonlySet<string> = new Set(BUILTIN_RESOURCES.map(({ group }) => group));
 

@@ -6,22 +6,20 @@ import type { FieldError, FieldErrors } from "@flotilla/api";
  * @param order fields without indices, such as "spec.validations.message". Errors about other fields come first.
  */
 export function sortByField(errors: FieldErrors, order: readonly string[]): void {
-  const places = new Map(errors.list.map((error) => [error, placeOf(error, order)]));
-  errors.list.sort((a, b) => {
-    const [x, y] = [places.get(a)!, places.get(b)!];
-    return x.list - y.list || x.item - y.item || x.member - y.member || byInner(x.inner, y.inner);
-  });
+  const keyed = errors.list.map((error) => ({ error, ...sortKeyOf(error, order) }));
+  keyed.sort((a, b) => a.list - b.list || a.item - b.item || a.member - b.member || byInner(a.inner, b.inner));
+  for (const [index, { error }] of keyed.entries()) errors.list[index] = error;
 }
 
 /** Compares the places in lists within an item. */
 function byInner(a: readonly number[], b: readonly number[]): number {
-  const at = a.findIndex((place, index) => place !== b[index]);
+  const at = a.findIndex((position, index) => position !== b[index]);
   return a[at] === undefined || b[at] === undefined ? 0 : a[at] - b[at];
 }
 
 const isWithin = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);
 
-interface Place {
+interface SortKey {
   list: number;
   item: number;
   member: number;
@@ -29,7 +27,7 @@ interface Place {
 }
 
 /** Items of a list are checked one by one. So the list counts first, then the item, and then the field in it. */
-function placeOf({ type, field }: FieldError, order: readonly string[]): Place {
+function sortKeyOf({ type, field }: FieldError, order: readonly string[]): SortKey {
   const plain = field.replace(/\[\d+\]/g, "");
   const parents = order.filter((known) => isWithin(plain, known));
   if (parents.length === 0) return { list: -1, item: 0, member: 0, inner: [] };
@@ -37,8 +35,8 @@ function placeOf({ type, field }: FieldError, order: readonly string[]): Place {
   const [, list = plain, item = "0"] = /^([\w.]+)\[(\d+)\]/.exec(field) ?? [];
   // Repeated items are found after each has been checked, and repeated names after the rest of their item.
   const isRepeated = type === "FieldValueDuplicate";
-  const place = isRepeated && field.endsWith("]") ? Number.MAX_SAFE_INTEGER : Number(item);
+  const position = isRepeated && field.endsWith("]") ? Number.MAX_SAFE_INTEGER : Number(item);
   const member = isRepeated ? order.length : order.indexOf(closest);
   const inner = [...field.matchAll(/\[(\d+)\]/g)].slice(1).map(([, index]) => Number(index));
-  return { list: order.findIndex((known) => isWithin(known, list)), item: place, member, inner };
+  return { list: order.findIndex((known) => isWithin(known, list)), item: position, member, inner };
 }

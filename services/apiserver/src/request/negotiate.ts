@@ -52,8 +52,8 @@ function byPreference(accept: string): string[] {
 }
 
 function formatOf(entry: string): Format | undefined {
-  const [type, ...rest] = entry.split(";").map((part) => part.trim());
-  const media = MEDIA.get(type!.toLowerCase());
+  const [type = "", ...rest] = entry.split(";").map((part) => part.trim());
+  const media = MEDIA.get(type.toLowerCase());
   if (!media) return undefined;
   const parameters = new Map(rest.map((part) => part.split("=", 2) as [string, string]));
   const transform = parameters.get("as");

@@ -45,10 +45,12 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   };
   const parts = path.split("/").filter((part) => part !== "");
   const root = parts[0] === "api" ? 1 : parts[0] === "apis" ? 2 : 0;
-  if (root === 0 || parts.length < root + 2) return info;
+  const group = root === 2 ? parts[1] : "";
+  const version = parts[root];
+  if (root === 0 || group === undefined || version === undefined || parts.length < root + 2) return info;
   info.isResource = true;
-  info.group = root === 2 ? decode(parts[1]!) : "";
-  info.version = decode(parts[root]!);
+  info.group = decode(group);
+  info.version = decode(version);
   let segments = parts.slice(root + 1).map(decode);
   // The deprecated form /api/v1/watch/pods means ?watch=true.
   const watchPrefix = segments[0] === "watch" && segments.length > 1;
@@ -57,7 +59,7 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
     info.namespace = segments[1];
     if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2])) segments = segments.slice(2);
   }
-  info.resource = segments[0]!;
+  info.resource = segments[0] ?? "";
   info.name = segments[1] ?? "";
   info.subresource = segments[2] ?? "";
   info.rest = segments.slice(3).join("/");

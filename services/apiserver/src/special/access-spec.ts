@@ -70,7 +70,7 @@ function checkSelectors({ resourceAttributes }: AccessSpec, errors: FieldErrors)
     const { key = "", values = [] } = requirement;
     checkOperator(requirement, at, errors);
     errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
-    for (const [place, value] of values.entries()) errors.invalidEach(`${at}.values[${place}]`, value, labelValueErrors(value));
+    for (const [position, value] of values.entries()) errors.invalidEach(`${at}.values[${position}]`, value, labelValueErrors(value));
   });
 }
 

@@ -72,7 +72,7 @@ export function decodeSubresource(
 function admit<T>(
   { admission }: Pick<Kernel, "admission">,
   call: Call,
-  asked: Pick<AdmissionAttributes, "operation" | "definition" | "dryRun">,
+  requested: Pick<AdmissionAttributes, "operation" | "definition" | "dryRun">,
   kind: ExpectedKind,
   object: KubeObject,
   check: () => T | Promise<T>,
@@ -80,8 +80,8 @@ function admit<T>(
   const { namespace, subresource } = call.info;
   const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
-    const attributes = admissionAttributes(call, { ...asked, namespace, name, subresource, reservation });
-    await admission.mutate({ ...attributes, shown: shownAs(asked.definition, kind) }, object, undefined);
+    const attributes = admissionAttributes(call, { ...requested, namespace, name, subresource, reservation });
+    await admission.mutate({ ...attributes, shown: shownAs(requested.definition, kind) }, object, undefined);
     const result = await check();
     await admission.validate(attributes, object, undefined);
     return result;
@@ -112,7 +112,8 @@ function optionsOf(query: URLSearchParams): Options {
     const all = query.getAll(name);
     if (name === "command") return all;
     if (name === "ports") return all.flatMap((ports) => ports.split(",")).map(Number);
-    return FLAGS.has(name) ? isTrue(all[0]) : all[0]!;
+    const [first = ""] = all;
+    return FLAGS.has(name) ? isTrue(first) : first;
   };
   return Object.fromEntries([...new Set(query.keys())].map((name) => [name, values(name)]));
 }

@@ -15,7 +15,7 @@ import { writeOptions } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
 import { aggregate, conflict, failedPrecondition, unexpected } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { keyOf, shownKey } from "../storage/keys.ts";
+import { keyOf, upstreamKey } from "../storage/keys.ts";
 import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 
 const BINDING = { schema: "core/v1.Binding", group: "", version: "v1", kind: "Binding" };
@@ -50,7 +50,7 @@ export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinitio
   if (options.dryRun) await kernel.store.fresh();
   await modifyStored(kernel, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
-    if (unmet) throw failedPrecondition(pods, name, shownKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);
+    if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
@@ -66,8 +66,8 @@ function nodeOf(binding: KubeObject): string {
   if (kind && kind !== "Node")
     problems.push(`target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`);
   if (!name) problems.push("target.name: Required value");
-  if (problems.length > 0) throw errorWithoutReason(aggregate(problems));
-  return name!;
+  if (!name || problems.length > 0) throw errorWithoutReason(aggregate(problems));
+  return name;
 }
 
 /** A binding with a UID or a version is only meant for the pod that has them. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isApiError, type Pod, type PodDisruptionBudget } from "@flotilla/api";
-import { priceOf } from "./budget.ts";
+import { evictionCostOf } from "./budget.ts";
 
 const NOW_MS = Date.parse("2026-01-02T03:04:05Z");
 const pod = (ready: "True" | "False"): Pod =>
@@ -14,17 +14,17 @@ const budget = (status: object, spec: object = {}, generation = 1): PodDisruptio
   }) as any;
 
 test("an eviction reduces the allowed disruptions, and the last one also changes the condition", () => {
-  const price = priceOf(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
+  const price = evictionCostOf(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
   assert.ok(price.kind === "disruption");
   assert.deepEqual([price.status.disruptionsAllowed, price.status.disruptedPods], [0, { a: "2026-01-02T03:04:05Z" }]);
   assert.equal(price.status.conditions![0]!.reason, "InsufficientPods");
 });
 
 test("evicting an unhealthy pod is free while enough pods are healthy, or if the policy always allows it", () => {
-  assert.equal(priceOf(budget({ disruptionsAllowed: 0, currentHealthy: 2 }), pod("False"), NOW_MS).kind, "free");
+  assert.equal(evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 2 }), pod("False"), NOW_MS).kind, "free");
   const always = { unhealthyPodEvictionPolicy: "AlwaysAllow" };
-  assert.equal(priceOf(budget({ disruptionsAllowed: 0, currentHealthy: 0 }, always), pod("False"), NOW_MS).kind, "free");
-  assert.throws(() => priceOf(budget({ disruptionsAllowed: 0, currentHealthy: 1 }), pod("False"), NOW_MS), /violate/);
+  assert.equal(evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 0 }, always), pod("False"), NOW_MS).kind, "free");
+  assert.throws(() => evictionCostOf(budget({ disruptionsAllowed: 0, currentHealthy: 1 }), pod("False"), NOW_MS), /violate/);
 });
 
 const failed = [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed", message: "no owner" }];
@@ -52,7 +52,7 @@ const REFUSALS: [name: string, PodDisruptionBudget, code: number, cause: string]
 for (const [name, refusing, code, message] of REFUSALS) {
   test(`refused: ${name}`, () => {
     assert.throws(
-      () => priceOf(refusing, pod("True"), NOW_MS),
+      () => evictionCostOf(refusing, pod("True"), NOW_MS),
       (error) => {
         assert.ok(isApiError(error));
         assert.deepEqual([error.code, error.status.details?.causes], [code, [{ reason: "DisruptionBudget", message }]]);

@@ -17,36 +17,37 @@ import { forbidden } from "../request/errors.ts";
 const DISRUPTED_MAX = 2_000;
 const RETRY_SECONDS = 10;
 const BUDGETS = { group: "policy", resource: "poddisruptionbudget" };
-const REFUSED = "Cannot evict pod as it would violate the pod's disruption budget.";
+const VIOLATES_BUDGET = "Cannot evict pod as it would violate the pod's disruption budget.";
 
 type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
 
 /** Whether an eviction uses one of the allowed disruptions. It is free if the pod is unhealthy and the budget allows that. */
-export type Price = { kind: "free" } | { kind: "disruption"; status: BudgetStatus };
+export type EvictionCost = { kind: "free" } | { kind: "disruption"; status: BudgetStatus };
 
 /**
  * Returns whether the budget allows evicting this pod now, and at which price. KEP-3017 has the rules for unhealthy pods.
  * @throws ApiError TooManyRequests; ApiError Forbidden
  */
-export function priceOf(budget: PodDisruptionBudget, pod: Pod, now_ms: number): Price {
+export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: number): EvictionCost {
   const { spec, status, metadata } = budget;
+  const budgetName = metadata.name!;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, disruptedPods = {} } = status ?? {};
   const isSpare = spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
   if (!isPodReady(pod) && isSpare) return { kind: "free" };
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw beingProcessed(metadata.name!);
+  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw beingProcessed(budgetName);
   const name = `The disruption budget ${metadata.name}`;
   if (disruptionsAllowed < 0) {
     const why = "pdb disruptions allowed is negative";
-    throw withCause(forbidden(BUDGETS, metadata.name!, why), `${name} does not allow evicting pods currently: ${why}`);
+    throw withCause(forbidden(BUDGETS, budgetName, why), `${name} does not allow evicting pods currently: ${why}`);
   }
   if (Object.keys(disruptedPods).length > DISRUPTED_MAX) {
-    const error = forbidden(BUDGETS, metadata.name!, "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
+    const error = forbidden(BUDGETS, budgetName, "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
     throw withCause(error, `${name} does not allow evicting pods currently: too many pending evictions not confirmed by PDB controller`);
   }
   // There is no Retry-After header, since clients would then wait silently instead of telling the user.
-  if (disruptionsAllowed === 0) throw withCause(apiError("TooManyRequests", REFUSED), `${name} ${whyNone(budget)}`);
+  if (disruptionsAllowed === 0) throw withCause(apiError("TooManyRequests", VIOLATES_BUDGET), `${name} ${whyNone(budget)}`);
   const spent = {
-    ...status!,
+    ...status,
     disruptionsAllowed: disruptionsAllowed - 1,
     disruptedPods: { ...disruptedPods, [pod.metadata.name!]: rfc3339(now_ms) },
   } as BudgetStatus;
@@ -58,17 +59,17 @@ export function priceOf(budget: PodDisruptionBudget, pod: Pod, now_ms: number): 
  * or that other evictions keep changing. The client should try again soon.
  */
 export function beingProcessed(budget: string): ApiError {
-  const error = apiError("TooManyRequests", REFUSED, { retryAfterSeconds: RETRY_SECONDS });
+  const error = apiError("TooManyRequests", VIOLATES_BUDGET, { retryAfterSeconds: RETRY_SECONDS });
   return withCause(error, `The disruption budget ${budget} is still being processed by the server.`);
 }
 
 function whyNone({ status }: PodDisruptionBudget): string {
   const { currentHealthy = 0, desiredHealthy = 0, conditions } = status ?? {};
   const condition = findCondition(conditions, "DisruptionAllowed");
-  const said = condition?.status === "False" && condition.message ? condition : undefined;
-  if (said?.reason === "SyncFailed") return `does not allow evicting pods currently because it failed sync: ${said.message}`;
+  const blocking = condition?.status === "False" && condition.message ? condition : undefined;
+  if (blocking?.reason === "SyncFailed") return `does not allow evicting pods currently because it failed sync: ${blocking.message}`;
   if (currentHealthy <= desiredHealthy) return `needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`;
-  return `does not allow evicting pods currently${said ? ` (${said.reason}): ${said.message}` : ""}`;
+  return `does not allow evicting pods currently${blocking ? ` (${blocking.reason}): ${blocking.message}` : ""}`;
 }
 
 function withCause({ status }: ApiError, message: string): ApiError {

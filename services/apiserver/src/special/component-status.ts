@@ -43,8 +43,9 @@ function healthz(url: string): Promise<Health> {
         body = (body + text).slice(0, BODY_CHARS_MAX);
       });
       response.on("end", () => {
-        const well = response.statusCode! >= 200 && response.statusCode! < 400;
-        resolve(well ? { message: body } : { error: `HTTP probe failed with statuscode: ${response.statusCode}` });
+        const { statusCode = 0 } = response;
+        const healthy = statusCode >= 200 && statusCode < 400;
+        resolve(healthy ? { message: body } : { error: `HTTP probe failed with statuscode: ${response.statusCode}` });
       });
       response.on("error", (error) => resolve({ error: error.message }));
     });
@@ -73,8 +74,8 @@ async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdCon
 
 async function statusOf({ name, probe }: Component): Promise<ComponentStatus> {
   const health = await probe();
-  const told = "message" in health ? { status: "True", message: health.message } : { status: "False", error: health.error };
-  return { kind: "ComponentStatus", apiVersion: "v1", metadata: { name }, conditions: [{ type: "Healthy", ...told }] };
+  const condition = "message" in health ? { status: "True", message: health.message } : { status: "False", error: health.error };
+  return { kind: "ComponentStatus", apiVersion: "v1", metadata: { name }, conditions: [{ type: "Healthy", ...condition }] };
 }
 
 /** Returns the operations get and list of componentstatuses. */

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import { kernelRig } from "../registry/testing/kernel.ts";
 import type { Call } from "../request/call.ts";
-import { folderPrefix } from "../storage/keys.ts";
+import { resourcePrefix } from "../storage/keys.ts";
 import { evictPod } from "./eviction.ts";
 
 const NAMES = ["a", "b", "c", "d"];
@@ -42,7 +42,8 @@ function rig(budget: object, status: object) {
       (error: ApiError) => `${error.status.code} ${error.status.details?.causes?.[0]?.message}`,
     );
   };
-  const left = () => [...store.cache("pods").scan(folderPrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
+  const left = () =>
+    [...store.cache("pods").scan(resourcePrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
   return { evict, left, kernel };
 }
 

@@ -29,12 +29,12 @@ import type { Entry } from "../storage/entry.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
 import { admitUnstored, decodeSubresource } from "./admit.ts";
-import { beingProcessed, priceOf } from "./budget.ts";
+import { beingProcessed, evictionCostOf } from "./budget.ts";
 
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
 /** Admission judges the Eviction, and isn't asked about the deletion that follows from it. */
 const NO_ADMISSION = createAdmission([]);
-const RACES_MAX = 20;
+const CONFLICT_RETRIES_MAX = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };
 
 /** Handles POST pods/NAME/eviction, which deletes a pod if its PodDisruptionBudget allows that. */
@@ -51,14 +51,14 @@ export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinit
   // Admission may change the options.
   const options = await admitUnstored(kernel, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction));
   const admitted = { ...kernel, admission: NO_ADMISSION };
-  for (let race = 0; race < RACES_MAX; race++) {
+  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
     const pod = (await getEntry(kernel, pods, namespace, name)).object as Pod;
     const permit = await permitFor(kernel, namespace, pod, dryRun);
     const given = options.preconditions?.resourceVersion;
     const version = given ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
     try {
       const preconditions = { ...options.preconditions, ...(version ? { resourceVersion: version } : {}) };
-      const marked = dryRun ? preconditions : await markPod(kernel, pods, pod, preconditions);
+      const marked = dryRun ? preconditions : await markPod(kernel, pods, call.info, preconditions);
       await deleteObject(admitted, call, pods, namespace, name, { ...options, preconditions: marked }, dryRun);
       return { type: "object", code: 201, definition: undefined, object: SUCCESS };
     } catch (error) {
@@ -89,18 +89,17 @@ type Preconditions = NonNullable<DeleteOptionsBody["preconditions"]>;
 async function markPod(
   kernel: Kernel,
   pods: ResourceDefinition,
-  pod: Pod,
+  { namespace, name }: { namespace: string; name: string },
   { uid, resourceVersion }: Preconditions,
 ): Promise<Preconditions> {
-  const { namespace, name } = pod.metadata;
-  const entry = await modifyStored(kernel, pods, namespace!, name!, (current) => {
+  const entry = await modifyStored(kernel, pods, namespace, name, (current) => {
     if (uid && uid !== current.metadata.uid) {
       const why = `the UID in the precondition (${uid}) does not match the UID in record (${current.metadata.uid}). The object might have been deleted and then recreated`;
-      throw conflict({ group: "", resource: "Pod" }, name!, why);
+      throw conflict({ group: "", resource: "Pod" }, name, why);
     }
     if (resourceVersion && resourceVersion !== current.metadata.resourceVersion) {
       const why = `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record (${current.metadata.resourceVersion}). The object might have been modified`;
-      throw conflict({ group: "", resource: "Pod" }, name!, why);
+      throw conflict({ group: "", resource: "Pod" }, name, why);
     }
     return withTarget(current, kernel.clock.now());
   });
@@ -130,9 +129,9 @@ async function permitFor(kernel: Kernel, namespace: string, pod: Pod, dryRun: bo
   if (more.length > 0) throw severalBudgets();
   const spend = async (stored: Entry | undefined): Promise<Attempt<"any" | "unchanged">> => {
     if (!stored) return { result: "any" };
-    const price = priceOf(stored.object as PodDisruptionBudget, pod, kernel.clock.now());
-    if (price.kind === "free" || dryRun) return { result: price.kind === "free" ? "unchanged" : "any", unchanged: true };
-    const bytes = await storedBytes(definition, { ...stored.object, status: price.status });
+    const cost = evictionCostOf(stored.object as PodDisruptionBudget, pod, kernel.clock.now());
+    if (cost.kind === "free" || dryRun) return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
+    const bytes = await storedBytes(definition, { ...stored.object, status: cost.status });
     const written = await kernel.store.swap(stored.key, stored.revision, bytes, stored.lease);
     return written.ok ? { result: "any" } : { newer: written.current };
   };

@@ -17,7 +17,7 @@ import { evictPod } from "./eviction.ts";
 import { reviews } from "./reviews.ts";
 import { type Lifetimes, tokenRequest } from "./token.ts";
 
-export interface SpecialPorts {
+export interface SpecialDeps {
   authorizer: Authorizer;
   authenticator: Authenticator;
   tokens: ServiceAccountTokens;
@@ -29,20 +29,20 @@ export interface SpecialPorts {
 }
 
 /** Returns all operations that the generic ones don't cover. */
-export function specialOperations(ports: SpecialPorts): SpecialOperations {
+export function specialOperations(deps: SpecialDeps): SpecialOperations {
   return new Map<string, Operation>([
     ["*/scale", scale],
     ["/pods/binding", bindPod],
     ["/bindings:create", bindPod],
     ["/pods/eviction", evictPod],
-    ["/pods/log", logs(ports.kubelets)],
-    ["/pods/exec", connecting(ports.authorizer, "PodExecOptions", execOperation(ports.kubelets))],
-    ["/pods/attach", connecting(ports.authorizer, "PodAttachOptions", execOperation(ports.kubelets))],
-    ["/pods/portforward", connecting(ports.authorizer, "PodPortForwardOptions", portForwardOperation(ports.kubelets))],
-    ["/serviceaccounts/token", tokenRequest(ports.tokens, ports.tokenLifetimes)],
-    ...reviews(ports.authorizer, ports.authenticator),
-    ...usageOperations(ports.usage),
-    ...componentStatusOperations(ports.components),
-    ...proxyOperations(ports.kubelets).map(([path, operation]) => [path, proxying(operation)] as const),
+    ["/pods/log", logs(deps.kubelets)],
+    ["/pods/exec", connecting(deps.authorizer, "PodExecOptions", execOperation(deps.kubelets))],
+    ["/pods/attach", connecting(deps.authorizer, "PodAttachOptions", execOperation(deps.kubelets))],
+    ["/pods/portforward", connecting(deps.authorizer, "PodPortForwardOptions", portForwardOperation(deps.kubelets))],
+    ["/serviceaccounts/token", tokenRequest(deps.tokens, deps.tokenLifetimes)],
+    ...reviews(deps.authorizer, deps.authenticator),
+    ...usageOperations(deps.usage),
+    ...componentStatusOperations(deps.components),
+    ...proxyOperations(deps.kubelets).map(([path, operation]) => [path, proxying(operation)] as const),
   ]);
 }

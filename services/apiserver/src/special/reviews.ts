@@ -55,14 +55,14 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
     [
       `${AUTHORIZATION}/selfsubjectrulesreviews:create`,
       review(
-        (call, object) => ({ ...answerOf(object), spec: {}, status: rulesStatus(authorizer, call.user, object) }),
+        (call, object) => ({ ...emptyReview(object), spec: {}, status: rulesStatus(authorizer, call.user, object) }),
         requiring("namespace", "no namespace on request"),
       ),
     ],
     [
       `${AUTHENTICATION}/selfsubjectreviews:create`,
       review((call, object) => ({
-        ...answerOf(object),
+        ...emptyReview(object),
         metadata: { creationTimestamp: rfc3339(call.now_ms) },
         status: { userInfo: userInfo(call.user) },
       })),
@@ -78,7 +78,7 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
 }
 
 /** Returns an object of the same kind. Reviews of the caller contain nothing of what the caller has sent. */
-const answerOf = ({ apiVersion, kind }: KubeObject): KubeObject => ({ apiVersion, kind, metadata: {} }) as KubeObject;
+const emptyReview = ({ apiVersion, kind }: KubeObject): KubeObject => ({ apiVersion, kind, metadata: {} }) as KubeObject;
 
 const specOf = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
 
@@ -92,7 +92,7 @@ const requiring =
   };
 
 /** Webhooks may change or refuse the question, but they never see the answer. */
-function review(answer: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
+function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
   return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
     const { object, warnings } = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
@@ -102,7 +102,7 @@ function review(answer: (call: Call, object: KubeObject) => KubeObject | Promise
     dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });
     await admitUnstored(kernel, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
-    return { type: "object", code: 201, definition: def, object: await answer(call, object) };
+    return { type: "object", code: 201, definition: def, object: await evaluate(call, object) };
   };
 }
 
@@ -112,9 +112,11 @@ function review(answer: (call: Call, object: KubeObject) => KubeObject | Promise
  */
 function selectorOf(selector: NonNullable<AccessSpec["resourceAttributes"]>["fieldSelector"]): string | undefined {
   if (selector?.rawSelector) return selector.rawSelector;
-  const equalities = (selector?.requirements ?? []).filter(({ operator, values }) => operator === "In" && values?.length === 1);
+  const equalities = (selector?.requirements ?? []).flatMap(({ key = "", operator, values = [] }) =>
+    operator === "In" && hasLength(values, 1) ? [{ key, value: values[0] }] : [],
+  );
   // A comma in a value must not begin another requirement.
-  return equalities.map(({ key = "", values }) => `${key}=${values![0]!.replace(/[\\,=]/g, "\\$&")}`).join(",") || undefined;
+  return equalities.map(({ key, value }) => `${key}=${value.replace(/[\\,=]/g, "\\$&")}`).join(",") || undefined;
 }
 
 function accessStatus(authorizer: Authorizer, user: User, spec: AccessSpec): object {

@@ -22,7 +22,7 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" } });
   store.seed("pods", { metadata: { name: "web", namespace: "ns", uid: "p1" }, spec: { serviceAccountName: "default", nodeName: "w1" } });
   const issued: TokenSpec[] = [];
-  const issue = async (asked: TokenSpec) => ({ token: "t", id: `${issued.push(asked)}` });
+  const issue = async (requested: TokenSpec) => ({ token: "t", id: `${issued.push(requested)}` });
   const tokens = { audiences: ["api", "https://api"], issue } as unknown as ServiceAccountTokens;
   const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", metadata, spec };
   const call = {

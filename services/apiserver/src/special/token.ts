@@ -50,10 +50,10 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
       checkName(name, request.metadata.name);
       return complete(request, (await getEntry(kernel, def, namespace, name)).object, tokens.audiences, now_ms);
     });
-    const { audiences, expirationSeconds: asked } = spec;
+    const { audiences, expirationSeconds: requested } = spec;
     const binding = spec.boundObjectRef ? await bindingOf(kernel, namespace, name, spec.boundObjectRef) : {};
-    const seconds = maxExpiration_seconds > 0 ? Math.min(asked, maxExpiration_seconds) : asked;
-    if (seconds < asked) call.warnings.push(`requested expiration of ${asked} seconds shortened to ${seconds} seconds`);
+    const seconds = maxExpiration_seconds > 0 ? Math.min(requested, maxExpiration_seconds) : requested;
+    if (seconds < requested) call.warnings.push(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended = extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
     const { token, id } = await tokens.issue({
@@ -81,12 +81,12 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
  * Fills in what a request has left out, and discards its status. Returns its spec.
  * @throws ApiError if the request is meant for another service account, or is invalid
  */
-function complete(request: KubeObject, account: KubeObject, apiAudiences: readonly string[], now_ms: number) {
+function complete(request: KubeObject, account: Stored, apiAudiences: readonly string[], now_ms: number) {
   const { metadata } = request;
   const { name, namespace, uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid) {
     const problem = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
-    throw conflict({ group: GROUP, resource: "TokenRequest" }, name!, problem);
+    throw conflict({ group: GROUP, resource: "TokenRequest" }, name, problem);
   }
   const given = (request["spec"] ?? {}) as Spec;
   const audiences = given.audiences?.length ? given.audiences : [...apiAudiences];
@@ -108,9 +108,9 @@ function checkName(account: string, given: string | undefined): void {
   throw invalidError(GROUP, "TokenRequest", account, errors);
 }
 
-function checkSeconds(asked: number): void {
+function checkSeconds(requested: number): void {
   const errors = new FieldErrors();
-  if (asked < SECONDS_MIN) errors.invalid("spec.expirationSeconds", asked, "may not specify a duration less than 10 minutes");
-  if (asked > SECONDS_MAX) errors.invalid("spec.expirationSeconds", asked, "may not specify a duration larger than 2^32 seconds");
+  if (requested < SECONDS_MIN) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration less than 10 minutes");
+  if (requested > SECONDS_MAX) errors.invalid("spec.expirationSeconds", requested, "may not specify a duration larger than 2^32 seconds");
   if (!errors.empty) throw invalidError(GROUP, "TokenRequest", "", errors);
 }

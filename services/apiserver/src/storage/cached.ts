@@ -40,8 +40,8 @@ import type {
   VolumeAttachment,
 } from "@flotilla/api";
 import type { EventSource } from "@flotilla/controller";
-import { folderPrefix } from "./keys.ts";
-import type { ResourceCache } from "./resource-cache.ts";
+import { resourcePrefix } from "./keys.ts";
+import type { WatchCache } from "./watch-cache.ts";
 
 /** The kinds that the server itself reads, by the name of their folder in the store. */
 interface Kinds {
@@ -104,7 +104,7 @@ const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
 
 /** The part of the store that is needed to read cached objects, and to make sure that the cache is up to date. */
 export interface CacheReader {
-  cache(resource: string): ResourceCache;
+  cache(resource: string): WatchCache;
   /** Resolves when the caches hold every write acknowledged before this call. */
   fresh(): Promise<void>;
 }
@@ -114,7 +114,7 @@ export function cachedObjects<K extends keyof Kinds>(store: Pick<CacheReader, "c
   const cache = store.cache(resource);
   // In most clusters, most of these kinds have no objects.
   if (cache.size === 0) return [];
-  const prefix = folderPrefix(resource, namespace);
+  const prefix = resourcePrefix(resource, namespace);
   const entries = RESTRICTING.has(resource) ? cache.scan(prefix) : cache.readable(prefix);
   return Array.from(entries, ({ object }) => object as Stored<Kinds[K]>);
 }
@@ -126,7 +126,7 @@ export function cachedObject<K extends keyof Kinds>(
   namespace: string,
   name: string,
 ): Stored<Kinds[K]> | undefined {
-  return store.cache(resource).get(folderPrefix(resource, namespace) + name)?.object as Stored<Kinds[K]> | undefined;
+  return store.cache(resource).get(resourcePrefix(resource, namespace) + name)?.object as Stored<Kinds[K]> | undefined;
 }
 
 /**
@@ -138,7 +138,7 @@ export function cachedChanges<K extends keyof Kinds>(
   resource: K,
   only?: { namespace: string; name: string },
 ): EventSource<Kinds[K]> {
-  const key = only && folderPrefix(resource, only.namespace) + only.name;
+  const key = only && resourcePrefix(resource, only.namespace) + only.name;
   return {
     subscribe(handler) {
       const cache = store.cache(resource);

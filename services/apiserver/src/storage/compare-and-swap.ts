@@ -1,9 +1,9 @@
 import type { Entry } from "./entry.ts";
 import type { EtcdStore } from "./etcd-store.ts";
-import { folderOf } from "./keys.ts";
+import { resourceOfKey } from "./keys.ts";
 
 /** How often an attempt may fail because another writer was faster. */
-const RACES_MAX = 50;
+const CONFLICT_RETRIES_MAX = 50;
 
 /** The result of an attempt. */
 export type Attempt<T> =
@@ -34,10 +34,10 @@ export async function compareAndSwap<T>(
   attempt: (stored: Entry | undefined) => Promise<Attempt<T>>,
   lost: () => Error,
 ): Promise<T> {
-  let stored = store.cache(folderOf(key)).get(key);
+  let stored = store.cache(resourceOfKey(key)).get(key);
   let newest = stored === undefined;
   if (newest) stored = await store.read(key);
-  for (let race = 0; race < RACES_MAX; race++) {
+  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
     const seen = stored;
     try {
       const outcome = await attempt(seen);

@@ -22,12 +22,12 @@ export interface Storage {
 
 /** @param ports `dial` opens connections to the store. By default they use real sockets */
 export function createStorage(
-  ports: BasePorts & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
+  deps: BasePorts & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compaction_ms, encryption }: StorageConfig,
 ): Storage {
-  const { clock, log, dial } = ports;
-  const encrypted = createEncryption(ports, encryption);
-  const store = new EtcdStore(clock, log, { ...etcd, dial }, encrypted?.transformer, ports.onEtcdRestored);
+  const { clock, log, dial } = deps;
+  const encrypted = createEncryption(deps, encryption);
+  const store = new EtcdStore(clock, log, { ...etcd, dial }, encrypted?.transformer, deps.onEtcdRestored);
   const compactor = new Compactor(store.compaction, clock, log, compaction_ms);
   return {
     store,

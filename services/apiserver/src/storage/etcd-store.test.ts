@@ -5,9 +5,9 @@ import { RangeResponse, TxnResponse } from "@flotilla/rpc/etcd";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { FakeClock } from "@flotilla/testing";
 import { EtcdStore } from "./etcd-store.ts";
-import { folderPrefix } from "./keys.ts";
+import { resourcePrefix } from "./keys.ts";
 
-const KEY = `${folderPrefix("pods", "ns")}a`;
+const KEY = `${resourcePrefix("pods", "ns")}a`;
 const pod = (uid: string, more: object = {}) => Buffer.from(JSON.stringify({ metadata: { name: "a", uid }, ...more }));
 
 /** Creates a pod while the store has `found` under its key, which it got at revision 7. */

@@ -11,11 +11,11 @@ import { changeOf, replay } from "./etcd/history.ts";
 import { ReadIndex } from "./etcd/read-index.ts";
 import { currentOf, guarded, prefixEnd, type Step } from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
-import { ETCD_PREFIX, folderOf } from "./keys.ts";
-import { ResourceCache } from "./resource-cache.ts";
+import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
+import { WatchCache } from "./watch-cache.ts";
 
 /** How long a read waits until the cache is up to date. After that the client gets an error that asks it to try again. */
-const FRESH_MS_MAX = 5_000;
+const CACHE_SYNC_MS_MAX = 5_000;
 /** The feed checks the store every two seconds. If it had no success for this long, the server reports that it isn't ready. */
 const SILENCE_MS_MAX = 15_000;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
@@ -39,7 +39,7 @@ export class EtcdStore {
   private readonly client: EtcdClient;
   private readonly feed: Feed;
   private readonly readIndex: ReadIndex;
-  private readonly caches = new Map<string, ResourceCache>();
+  private readonly caches = new Map<string, WatchCache>();
   private readonly history_max: number | undefined;
   private readonly reachedListeners = new Set<() => void>();
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
@@ -82,7 +82,7 @@ export class EtcdStore {
       put: (kv) => this.put(kv),
       remove: (key, revision) => {
         const text = key.toString();
-        this.cache(folderOf(text)).remove(text, revision);
+        this.cache(resourceOfKey(text)).remove(text, revision);
       },
       reached: (revision) => {
         // If part of the history was lost, the feed never delivers some of these writes, so they are removed here.
@@ -127,13 +127,13 @@ export class EtcdStore {
     return this.feed.revision;
   }
 
-  cache(resource: string): ResourceCache {
+  cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
-    if (!cache) this.caches.set(resource, (cache = new ResourceCache(this.loadRevision, this.history_max)));
+    if (!cache) this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.history_max)));
     return cache;
   }
 
-  get resources(): ReadonlyMap<string, ResourceCache> {
+  get resources(): ReadonlyMap<string, WatchCache> {
     return this.caches;
   }
 
@@ -154,7 +154,7 @@ export class EtcdStore {
   }
 
   private async waitFor(revision: number): Promise<true> {
-    if (await this.feed.waitFor(revision, FRESH_MS_MAX)) return true;
+    if (await this.feed.waitFor(revision, CACHE_SYNC_MS_MAX)) return true;
     throw tooLargeVersion(revision, this.revision);
   }
 
@@ -190,11 +190,11 @@ export class EtcdStore {
       const to = this.cache(resource).forgottenRevision;
       if (revision >= to) return;
       const changes = await replay(this.client, this.clock, revision, to);
-      const byFolder = Map.groupBy(changes, ({ key }) => folderOf(key.toString()));
-      for (const [folder, cache] of this.caches) {
+      const byResource = Map.groupBy(changes, ({ key }) => resourceOfKey(key.toString()));
+      for (const [storageResource, cache] of this.caches) {
         if (cache.forgottenRevision > to || cache.forgottenRevision < revision) continue;
         const known = cache.forgottenRevision;
-        const past = (byFolder.get(folder) ?? []).filter((change) => change.revision <= known);
+        const past = (byResource.get(storageResource) ?? []).filter((change) => change.revision <= known);
         cache.recall(
           revision,
           past.map((change) => changeOf(change, (kv) => this.entryOf(kv))),
@@ -246,7 +246,7 @@ export class EtcdStore {
     const { response, attempts } = await this.client.txn(
       guarded([{ key, revision, value: sealed, lease }, ...companions.map((one) => this.sealed(one))]),
     );
-    if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, response.header!.revision, lease, revision === 0) };
+    if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, revisionOf(response), lease, revision === 0) };
     const kv = currentOf(response);
     const current = kv && this.entryOf(kv);
     if (attempts > 1 && kv && current) {
@@ -271,9 +271,9 @@ export class EtcdStore {
     const { response, attempts } = await this.client.txn(
       guarded([{ key, revision, value: undefined }, ...companions.map((one) => this.sealed(one))]),
     );
-    if (response.succeeded) return { ok: true, revision: response.header!.revision };
+    if (response.succeeded) return { ok: true, revision: revisionOf(response) };
     const current = currentOf(response);
-    if (attempts > 1 && !current) return { ok: true, revision: response.header!.revision };
+    if (attempts > 1 && !current) return { ok: true, revision: revisionOf(response) };
     return { ok: false, current: current && this.entryOf(current) };
   }
 
@@ -318,7 +318,7 @@ export class EtcdStore {
 
   private writtenEntry(key: string, value: Buffer, revision: number, lease: string, isFirst: boolean): Entry {
     // The store usually sends its answer and the change together, and then the feed has been faster.
-    const cached = revision <= this.feed.revision ? this.cache(folderOf(key)).at(key, revision) : undefined;
+    const cached = revision <= this.feed.revision ? this.cache(resourceOfKey(key)).at(key, revision) : undefined;
     if (cached) return cached;
     const entry = entryOfStored(key, value, revision, lease);
     entry.isFirst = isFirst;
@@ -331,16 +331,16 @@ export class EtcdStore {
     // The companions of a written key have the same revision.
     if (own && own.key === kv.key.toString()) {
       this.written.delete(kv.modRevision);
-      this.cache(folderOf(own.key)).put(own);
+      this.cache(resourceOfKey(own.key)).put(own);
       return;
     }
     this.take(kv, (cache, entry) => cache.put(entry));
   }
 
   /** If a value can't be read, all others are still served. Only requests for this object, and lists with it, get the error. */
-  private take(kv: KeyValue, into: (cache: ResourceCache, entry: Entry) => void): void {
+  private take(kv: KeyValue, into: (cache: WatchCache, entry: Entry) => void): void {
     const key = kv.key.toString();
-    const cache = this.cache(folderOf(key));
+    const cache = this.cache(resourceOfKey(key));
     try {
       into(cache, this.entryOf(kv, key));
     } catch (error) {
@@ -353,7 +353,7 @@ export class EtcdStore {
   }
 
   private seal(key: string, value: Buffer): Buffer {
-    return this.transformer?.seal(folderOf(key), key, value) ?? value;
+    return this.transformer?.seal(resourceOfKey(key), key, value) ?? value;
   }
 
   private sealed(companion: Companion): Companion {
@@ -361,7 +361,7 @@ export class EtcdStore {
   }
 
   private entryOf(kv: KeyValue, key = kv.key.toString()): Entry {
-    const { value, stale } = this.transformer?.open(folderOf(key), key, kv.value) ?? { value: kv.value, stale: false };
+    const { value, stale } = this.transformer?.open(resourceOfKey(key), key, kv.value) ?? { value: kv.value, stale: false };
     const isFirst = kv.createRevision === kv.modRevision;
     return Object.assign(entryOfStored(key, value, kv.modRevision, kv.lease), { stale, isFirst });
   }

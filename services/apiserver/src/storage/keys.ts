@@ -1,5 +1,5 @@
 import type { ResourceDefinition } from "@flotilla/api";
-import type { ResourceCache } from "./resource-cache.ts";
+import type { WatchCache } from "./watch-cache.ts";
 
 /** The prefix of all keys that API servers use in the store. Only this file defines the format of keys. */
 export const ETCD_PREFIX = "/registry/";
@@ -13,26 +13,26 @@ export function storageName(def: ResourceDefinition): string {
   return def.custom ? `${group}.${resource}` : resource;
 }
 
-export const cacheOf = ({ store }: { store: { cache(resource: string): ResourceCache } }, def: ResourceDefinition): ResourceCache =>
+export const cacheOf = ({ store }: { store: { cache(resource: string): WatchCache } }, def: ResourceDefinition): WatchCache =>
   store.cache(storageName(def));
 
 /** Returns "/registry/pods/default/", or "/registry/pods/" for all namespaces. An object's key is this prefix and its name. */
-export const folderPrefix = (folder: string, namespace = ""): string =>
-  namespace === "" ? `${ETCD_PREFIX}${folder}/` : `${ETCD_PREFIX}${folder}/${namespace}/`;
+export const resourcePrefix = (storageResource: string, namespace = ""): string =>
+  namespace === "" ? `${ETCD_PREFIX}${storageResource}/` : `${ETCD_PREFIX}${storageResource}/${namespace}/`;
 
 /** Returns the folder of a key, such as "pods" for "/registry/pods/default/a". */
-export function folderOf(key: string): string {
+export function resourceOfKey(key: string): string {
   const end = key.indexOf("/", ETCD_PREFIX.length);
   return end < 0 ? key.slice(ETCD_PREFIX.length) : key.slice(ETCD_PREFIX.length, end);
 }
 
 export const keyPrefix = (def: ResourceDefinition, namespace: string): string =>
-  folderPrefix(storageName(def), def.namespaced ? namespace : "");
+  resourcePrefix(storageName(def), def.namespaced ? namespace : "");
 
 export const keyOf = (def: ResourceDefinition, namespace: string, name: string): string => keyPrefix(def, namespace) + name;
 
 /** Folders that have other names in upstream's store. */
-const UPSTREAM_FOLDERS: Readonly<Record<string, string>> = {
+const UPSTREAM_PREFIXES: Readonly<Record<string, string>> = {
   apiservices: "apiregistration.k8s.io/apiservices",
   customresourcedefinitions: "apiextensions.k8s.io/customresourcedefinitions",
   endpoints: "services/endpoints",
@@ -43,8 +43,8 @@ const UPSTREAM_FOLDERS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the key that upstream's errors name. They leave out the prefix of all keys in dry runs. */
-export function shownKey(def: ResourceDefinition, key: string, dryRun: boolean): string {
+export function upstreamKey(def: ResourceDefinition, key: string, dryRun: boolean): string {
   const { group, resource } = def.storage!;
-  const folder = def.custom ? `${group}/${resource}` : (UPSTREAM_FOLDERS[resource] ?? resource);
-  return (dryRun ? "/" : ETCD_PREFIX) + folder + key.slice(ETCD_PREFIX.length + storageName(def).length);
+  const storageResource = def.custom ? `${group}/${resource}` : (UPSTREAM_PREFIXES[resource] ?? resource);
+  return (dryRun ? "/" : ETCD_PREFIX) + storageResource + key.slice(ETCD_PREFIX.length + storageName(def).length);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { entryOfStored } from "./entry.ts";
-import { ResourceCache } from "./resource-cache.ts";
+import { WatchCache } from "./watch-cache.ts";
 
 const entry = (key: string, revision: number, labels: Record<string, string>) =>
   entryOfStored(key, Buffer.from(JSON.stringify({ kind: "Pod", apiVersion: "v1", metadata: { name: key, labels } })), revision);
@@ -10,7 +10,7 @@ const entry = (key: string, revision: number, labels: Record<string, string>) =>
 test("a search by label finds the same objects as a look at all of them, after any changes", () => {
   const random = seededRandom(1);
   const pick = (count: number) => Math.floor(random.next() * count);
-  const cache = new ResourceCache(0);
+  const cache = new WatchCache(0);
   for (let revision = 1; revision < 2_000; revision++) {
     const key = `/pods/${pick(2)}/${pick(30)}`;
     if (pick(3) === 0) cache.remove(key, revision);
@@ -24,7 +24,7 @@ test("a search by label finds the same objects as a look at all of them, after a
 });
 
 test("an object that can't be read is an error, as in a list without a selector", () => {
-  const cache = new ResourceCache(0);
+  const cache = new WatchCache(0);
   cache.put(entry("/pods/a/1", 1, { app: "a" }));
   cache.markUnreadable("/pods/a/2", { reason: "no key", kv: {} as never });
   assert.throws(() => cache.scanLabelled("app", "a", "/pods/a/"), /no key/);

@@ -55,9 +55,9 @@ function move({ keys, values }: Index, key: string, now: string | undefined): vo
   const before = values.get(key);
   if (before === now) return;
   if (before !== undefined) {
-    const others = keys.get(before)!;
-    others.delete(key);
-    if (others.size === 0) keys.delete(before);
+    const others = keys.get(before);
+    others?.delete(key);
+    if (others?.size === 0) keys.delete(before);
   }
   if (now === undefined) values.delete(key);
   else {

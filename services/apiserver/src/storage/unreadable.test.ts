@@ -6,9 +6,9 @@ import { FakeClock } from "@flotilla/testing";
 import { parseEncryptionConfig } from "./encryption/config.ts";
 import { Transformer } from "./encryption/transformer.ts";
 import { EtcdStore } from "./etcd-store.ts";
-import { folderPrefix } from "./keys.ts";
+import { resourcePrefix } from "./keys.ts";
 
-const SECRETS = folderPrefix("secrets", "ns");
+const SECRETS = resourcePrefix("secrets", "ns");
 const rules = (...fills: number[]) => {
   const keys = fills.map((fill) => ({ name: `key${fill}`, secret: Buffer.alloc(32, fill).toString("base64") }));
   const resources = [{ resources: ["secrets"], providers: [{ aesgcm: { keys } }] }];
@@ -76,16 +76,16 @@ test("a change that another server has encrypted with a new key is shown as soon
 
 test("a value that isn't JSON affects only its own object, also if a watch finds it first", () => {
   const { store } = rig();
-  const folder = folderPrefix("pods", "ns");
+  const storageResource = resourcePrefix("pods", "ns");
   const pods = store.cache("pods");
   const put = (name: string, text: string, revision: number) =>
-    store["put"](KeyValue.create({ key: Buffer.from(folder + name), value: Buffer.from(text), modRevision: revision }));
+    store["put"](KeyValue.create({ key: Buffer.from(storageResource + name), value: Buffer.from(text), modRevision: revision }));
   const seen: string[] = [];
   for (let i = 0; i < 2; i++) pods.subscribe(0, ({ entry }) => seen.push(entry.name));
   put("cut", '{"metadata":{"name":"cut"', 2);
   put("bad", '{"metadata":{"name":"bad"},,}', 3);
   put("good", '{"metadata":{"name":"good"}}', 4);
   assert.deepEqual(seen, ["good", "good"]);
-  assert.throws(() => pods.get(`${folder}bad`), /unable to decode key "\/registry\/pods\/ns\/bad"/);
-  assert.throws(() => pods.get(`${folder}cut`), /unable to decode key "\/registry\/pods\/ns\/cut"/);
+  assert.throws(() => pods.get(`${storageResource}bad`), /unable to decode key "\/registry\/pods\/ns\/bad"/);
+  assert.throws(() => pods.get(`${storageResource}cut`), /unable to decode key "\/registry\/pods\/ns\/cut"/);
 });

@@ -25,7 +25,7 @@ export function viewsOf(def: ResourceDefinition, entries: Iterable<Entry>): Iter
     if (convert && !isIn(def, entry.object)) foreign.push(entry);
     else known.set(entry, viewFrom(def, entry, fromStored(entry.object)));
   }
-  if (foreign.length > 0) convertEntries(def, foreign, known);
+  if (convert && foreign.length > 0) convertEntries(def, convert, foreign, known);
   const shown = all.map((entry) => known.get(entry)!);
   return shown.some((view) => view instanceof Promise) ? Promise.all(shown) : (shown as Entry[]);
 }
@@ -38,14 +38,19 @@ export function viewOf(def: ResourceDefinition, entry: Entry): Entry | Promise<E
 }
 
 /** Asks the webhook for all entries at once. `known` holds a promise for each of them until the answer comes. */
-function convertEntries(def: ResourceDefinition, entries: readonly Entry[], known: WeakMap<Entry, Entry | Promise<Entry>>): void {
-  const { convert, refresh } = def.storage!;
-  const answer = convert!(
+function convertEntries(
+  def: ResourceDefinition,
+  convert: NonNullable<NonNullable<ResourceDefinition["storage"]>["convert"]>,
+  entries: readonly Entry[],
+  known: WeakMap<Entry, Entry | Promise<Entry>>,
+): void {
+  const refresh = def.storage?.refresh;
+  const converted = convert(
     entries.map(({ object }) => refresh?.(object) ?? object),
     def.version,
   );
   for (const [index, entry] of entries.entries()) {
-    const view = answer.then(
+    const view = converted.then(
       (objects) => {
         const made = viewFrom(def, entry, objects[index]!);
         known.set(entry, made);

@@ -37,7 +37,8 @@ function wantedStreams({ query }: Call): WantedStreams {
 /** Returns the path at the kubelet, which has its own names for the options. */
 function kubeletPath({ info, query }: Call, container: string, { stdin, stdout, stderr, tty }: WantedStreams): string {
   const options = new URLSearchParams();
-  for (const [name, asked] of Object.entries({ input: stdin, output: stdout, error: stderr, tty })) if (asked) options.set(name, "1");
+  for (const [name, requested] of Object.entries({ input: stdin, output: stdout, error: stderr, tty }))
+    if (requested) options.set(name, "1");
   if (info.subresource === "exec") {
     const command = query.getAll("command");
     if (command.length === 0) throw apiError("BadRequest", "you must specify at least one command for the container");

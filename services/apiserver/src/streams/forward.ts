@@ -38,18 +38,18 @@ export async function forward(
   destination: Destination,
   signal: AbortSignal,
 ): Promise<void> {
-  const outgoing = open(request, destination, passedOn(request.headers), signal);
-  const answered = answerOf(outgoing);
+  const outgoing = open(request, destination, forwardedHeaders(request.headers), signal);
+  const responded = responseOf(outgoing);
   request.pipe(outgoing);
-  const answer = await answered;
-  const changes = request.method === "HEAD" ? [] : pageChanges(answer, destination);
-  const headers = answerHeaders(answer, destination);
+  const backendResponse = await responded;
+  const changes = request.method === "HEAD" ? [] : pageChanges(backendResponse, destination);
+  const headers = responseHeaders(backendResponse, destination);
   if (changes.length > 0) delete headers["content-length"];
-  response.writeHead(answer.statusCode!, headers);
+  response.writeHead(backendResponse.statusCode!, headers);
   response.flushHeaders();
   // If one side closes its connection, the other connection is closed
   // too. An error can't be reported, since the headers are already sent.
-  await pipeline([answer, ...changes, response]).catch(() => {});
+  await pipeline([backendResponse, ...changes, response]).catch(() => {});
 }
 
 /** Returns the streams that rewrite the links of an HTML page. A page in an unknown encoding is forwarded unchanged. */
@@ -81,7 +81,7 @@ export async function forwardUpgrade(
 
 /** Returns the client's headers together with those that ask for the new protocol. */
 export const upgradeHeaders = (headers: IncomingHttpHeaders): IncomingHttpHeaders => ({
-  ...passedOn(headers),
+  ...forwardedHeaders(headers),
   connection: "Upgrade",
   upgrade: headers.upgrade ?? "",
 });
@@ -89,7 +89,7 @@ export const upgradeHeaders = (headers: IncomingHttpHeaders): IncomingHttpHeader
 function open(request: IncomingMessage, destination: Destination, headers: IncomingHttpHeaders, signal: AbortSignal): ClientRequest {
   const { scheme, host, port, path, tls } = destination;
   const options = {
-    method: request.method!,
+    method: request.method,
     host,
     port,
     path,
@@ -100,7 +100,7 @@ function open(request: IncomingMessage, destination: Destination, headers: Incom
   return scheme === "https" ? httpsRequest({ ...options, ...tls }) : httpRequest(options);
 }
 
-function answerOf(outgoing: ClientRequest): Promise<IncomingMessage> {
+function responseOf(outgoing: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     outgoing.on("response", resolve);
     outgoing.on("error", (error) => reject(unreachable(error)));
@@ -109,7 +109,7 @@ function answerOf(outgoing: ClientRequest): Promise<IncomingMessage> {
 
 const unreachable = (error: Error) => apiError("ServiceUnavailable", `error trying to reach service: ${error.message}`);
 
-function passedOn(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+function forwardedHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   const named = new Set(
     String(headers.connection ?? "")
       .toLowerCase()
@@ -122,7 +122,7 @@ function passedOn(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   return { ...Object.fromEntries(kept), ...(host === undefined ? {} : { host: String(host) }) };
 }
 
-function answerHeaders({ headers }: IncomingMessage, { rewriteLink }: Destination): Record<string, string | string[]> {
+function responseHeaders({ headers }: IncomingMessage, { rewriteLink }: Destination): Record<string, string | string[]> {
   const kept: Record<string, string | string[]> = {};
   for (const [name, value] of Object.entries(headers)) {
     if (value === undefined || HOP_BY_HOP.has(name)) continue;

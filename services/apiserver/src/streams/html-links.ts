@@ -127,10 +127,10 @@ export class HtmlLinks extends Transform {
   }
 
   private attributes(text: string, links: readonly string[]): string {
-    return text.replace(ATTRIBUTE, (whole, name: string, equals: string, double?: string, single?: string, bare?: string) => {
+    return text.replace(ATTRIBUTE, (whole, name: string, equals: string, double?: string, single?: string, bare = "") => {
       if (!links.includes(name.toLowerCase())) return whole;
       const quote = double !== undefined ? '"' : single !== undefined ? "'" : "";
-      return `${name}${equals}${quote}${this.rewrite(double ?? single ?? bare!)}${quote}`;
+      return `${name}${equals}${quote}${this.rewrite(double ?? single ?? bare)}${quote}`;
     });
   }
 }

@@ -14,7 +14,7 @@ const DEFAULT_PORT = 10250;
 /** Idle connections are closed after this time. */
 const IDLE_MS = 90_000;
 /** Only this much of a kubelet's error message is read. */
-const REFUSAL_BYTES_MAX = 10_000;
+const ERROR_BYTES_MAX = 10_000;
 
 export interface KubeletConfig extends TlsFiles {
   addressTypes: string[];
@@ -27,7 +27,7 @@ export interface KubeletRequest {
   headers?: OutgoingHttpHeaders;
   signal?: AbortSignal;
   /** Whether the kubelet's certificate isn't verified, as `kubectl logs --insecure-skip-tls-verify-backend` requests. */
-  trusting?: boolean;
+  skipTlsVerify?: boolean;
 }
 
 /** Sends HTTPS requests to kubelets, both this project's and upstream's. Connections are reused. */
@@ -66,8 +66,8 @@ export class KubeletClient {
   }
 
   /** Creates a request to a node's kubelet without sending it. @throws ApiError if the node doesn't exist or has no address */
-  open(nodeName: string, { method, path, headers, signal, trusting }: KubeletRequest): ClientRequest {
-    const tls = trusting ? { ...this.tls, rejectUnauthorized: false } : this.tls;
+  open(nodeName: string, { method, path, headers, signal, skipTlsVerify }: KubeletRequest): ClientRequest {
+    const tls = skipTlsVerify ? { ...this.tls, rejectUnauthorized: false } : this.tls;
     return httpsRequest({ ...this.addressOf(nodeName), ...tls, agent: this.agent, method, path, headers, signal });
   }
 
@@ -91,10 +91,10 @@ export class KubeletClient {
     const outgoing = this.open(nodeName, request);
     return new Promise((resolve, reject) => {
       outgoing.on("upgrade", (_answer, socket: Duplex, head: Buffer) => resolve({ socket, head }));
-      outgoing.on("response", (answer) => {
+      outgoing.on("response", (backendResponse) => {
         const refused = (text: string) =>
           reject(apiError("InternalError", `Internal error occurred: unable to upgrade connection: ${text}`));
-        readText(answer).then(refused, reject);
+        readText(backendResponse).then(refused, reject);
       });
       outgoing.on("error", (error) => reject(unreachable(outgoing, error)));
       outgoing.end();
@@ -122,13 +122,13 @@ export class KubeletClient {
 }
 
 /** Reads the beginning of an error response. */
-export async function readText(answer: IncomingMessage): Promise<string> {
+export async function readText(backendResponse: IncomingMessage): Promise<string> {
   let text = "";
-  for await (const chunk of answer) {
+  for await (const chunk of backendResponse) {
     text += chunk;
-    if (text.length > REFUSAL_BYTES_MAX) break;
+    if (text.length > ERROR_BYTES_MAX) break;
   }
-  return text.slice(0, REFUSAL_BYTES_MAX).trim();
+  return text.slice(0, ERROR_BYTES_MAX).trim();
 }
 
 const portOf = (node: Node | undefined): number => node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
@@ -136,7 +136,8 @@ const portOf = (node: Node | undefined): number => node?.status?.daemonEndpoints
 /** Returns the error for a kubelet that can't be reached. It has upstream's message, so that a web search finds explanations. */
 function unreachable(request: ClientRequest, error: Error): ApiError {
   const { code, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
-  const cause = code === "ECONNREFUSED" ? `dial tcp ${joinHostPort(address!, port!)}: connect: connection refused` : error.message;
+  const cause =
+    code === "ECONNREFUSED" && address && port ? `dial tcp ${joinHostPort(address, port)}: connect: connection refused` : error.message;
   const verb = request.method === "GET" ? "Get" : "Post";
   return apiError("InternalError", `${verb} "https://${request.getHeader("host")}${request.path}": ${cause}`);
 }

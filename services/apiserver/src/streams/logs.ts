@@ -15,10 +15,10 @@ export function logs(kubelets: KubeletClient): Operation {
     const { pod, node } = await podTarget(kernel, call, def);
     const container = containerOf(pod, call.query.get("container"));
     const path = `/containerLogs/${[call.info.namespace, call.info.name, container].map(encodeURIComponent).join("/")}?${optionsOf(call)}`;
-    const trusting = flag(call.query, "insecureSkipTLSVerifyBackend");
-    const answer = await kubelets.ask(node, { method: "GET", path, signal: call.signal, trusting });
-    if (answer.statusCode !== 200) throw await refusalOf(answer, call.info.name);
-    return { type: "stream", serve: (response) => pour(answer, response) };
+    const skipTlsVerify = flag(call.query, "insecureSkipTLSVerifyBackend");
+    const backendResponse = await kubelets.ask(node, { method: "GET", path, signal: call.signal, skipTlsVerify });
+    if (backendResponse.statusCode !== 200) throw await errorOf(backendResponse, call.info.name);
+    return { type: "stream", serve: (response) => streamLogs(backendResponse, response) };
   };
 }
 
@@ -58,29 +58,29 @@ export function optionsOf({ info, query }: Pick<Call, "info" | "query">): URLSea
 }
 
 /** Converts a kubelet's error response to an ApiError. */
-async function refusalOf(answer: IncomingMessage, pod: string): Promise<Error> {
-  const text = await readText(answer);
-  if (answer.statusCode === 400) return apiError("BadRequest", text);
-  if (answer.statusCode === 404)
+async function errorOf(backendResponse: IncomingMessage, pod: string): Promise<Error> {
+  const text = await readText(backendResponse);
+  if (backendResponse.statusCode === 400) return apiError("BadRequest", text);
+  if (backendResponse.statusCode === 404)
     return apiError("NotFound", `the server could not find the requested resource ( pods/log ${pod})`, { kind: "pods/log", name: pod });
-  return apiError("InternalError", `Internal error occurred: ${text || `the kubelet answered ${answer.statusCode}`}`);
+  return apiError("InternalError", `Internal error occurred: ${text || `the kubelet answered ${backendResponse.statusCode}`}`);
 }
 
-function pour(answer: IncomingMessage, response: StreamResponse): Promise<void> {
+function streamLogs(backendResponse: IncomingMessage, response: StreamResponse): Promise<void> {
   response.writeHead(200, { "Content-Type": "text/plain", "Cache-Control": "no-cache, private" });
   response.flushHeaders();
   return new Promise((resolve) => {
-    answer.on("data", (data: Buffer) => {
-      if (!response.write(data)) answer.pause();
+    backendResponse.on("data", (data: Buffer) => {
+      if (!response.write(data)) backendResponse.pause();
     });
-    response.on("drain", () => answer.resume());
-    answer.on("error", () => {});
-    answer.on("close", () => {
+    response.on("drain", () => backendResponse.resume());
+    backendResponse.on("error", () => {});
+    backendResponse.on("close", () => {
       response.end();
       resolve();
     });
     response.on("close", () => {
-      answer.destroy();
+      backendResponse.destroy();
       resolve();
     });
   });

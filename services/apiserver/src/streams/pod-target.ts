@@ -24,15 +24,15 @@ export async function podTarget(kernel: Kernel, call: Call, def: ResourceDefinit
  * Returns the container named `asked`. Without a name, returns the pod's only container or its annotated default container.
  * @throws ApiError BadRequest if the container doesn't exist, or if a name is required
  */
-export function containerOf(pod: Pod, asked: string | null): string {
+export function containerOf(pod: Pod, requested: string | null): string {
   const spec = pod.spec;
   const { name } = pod.metadata;
   const init = (spec.initContainers ?? []).map((container) => container.name);
   const main = spec.containers.map((container) => container.name);
   const ephemeral = (spec.ephemeralContainers ?? []).map((container) => container.name);
-  if (asked) {
-    if ([...main, ...init, ...ephemeral].includes(asked)) return asked;
-    throw apiError("BadRequest", `container ${asked} is not valid for pod ${name}`);
+  if (requested) {
+    if ([...main, ...init, ...ephemeral].includes(requested)) return requested;
+    throw apiError("BadRequest", `container ${requested} is not valid for pod ${name}`);
   }
   if (hasLength(main, 1)) return main[0];
   const annotated = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"];

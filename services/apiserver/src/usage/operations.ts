@@ -15,22 +15,23 @@ type Measure = (kernel: Kernel, filter: Filter) => Promise<KubeObject[]>;
 /** Returns the operations get and list of nodes and pods in metrics.k8s.io, which `kubectl top` and autoscalers use. */
 export function usageOperations(collector: UsageCollector): [string, Operation][] {
   const nodes: Measure = async (kernel, filter) => {
-    const chosen = objects(kernel, "nodes", filter) as Node[];
-    const usage = await collector.read(chosen.map(({ metadata }) => metadata.name!));
+    const chosen = objects(kernel, "nodes", filter) as Stored<Node>[];
+    const usage = await collector.read(chosen.map(({ metadata }) => metadata.name));
     return chosen.flatMap((node) => {
-      const known = usage.get(node.metadata.name!);
+      const known = usage.get(node.metadata.name);
       return known ? [nodeUsage(node, known)] : [];
     });
   };
   const pods: Measure = async (kernel, filter) => {
     const running = (objects(kernel, "pods", filter) as Pod[]).filter(({ spec, status }) => spec?.nodeName && status?.phase === "Running");
-    const usage = await collector.read([...new Set(running.map(({ spec }) => spec.nodeName!))]);
+    const usage = await collector.read([...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))]);
     const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
     return running.flatMap((pod) => {
       const { name, namespace } = pod.metadata;
-      const node = pod.spec.nodeName!;
+      const node = pod.spec.nodeName;
+      if (!node) return [];
       const known = usage.get(node);
-      const measured = known && podUsage(pod, known, containers.get(node)!.get(`${namespace}/${name}`));
+      const measured = known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`));
       return measured ? [measured] : [];
     });
   };

@@ -29,15 +29,15 @@ const ERRORS_MAX = 100;
 /** The scheduler runs a selector for every device, so its estimated cost is limited. */
 const COST_MAX = 1_000_000;
 
-export interface DevicePorts {
+export interface DeviceDeps {
   namespaceOf(name: string): Namespace | undefined;
   authorize: Authorizer["authorize"];
 }
 
 /** Adds these checks to the kinds of resource.k8s.io. Other kinds are returned unchanged. */
-export function withDeviceChecks(definition: ResourceDefinition, ports: DevicePorts): ResourceDefinition {
+export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDeps): ResourceDefinition {
   if (definition.group !== "resource.k8s.io") return definition;
-  const isAdminIn = (namespace = "") => ports.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
+  const isAdminIn = (namespace = "") => deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
   const check = (object: KubeObject, errors: FieldErrors, isNew: boolean): void => {
     const { metadata, spec } = object as KubeObject & { spec?: object };
     // An update can't add admin access, because the requests of claims and templates are immutable.
@@ -49,7 +49,7 @@ export function withDeviceChecks(definition: ResourceDefinition, ports: DevicePo
   const { strategy, subresources } = definition;
   const statusChecks: UpdateStrategy["validateUpdate"] = (claim: ResourceClaim, old: ResourceClaim, errors, context) => {
     checkAdminResults(claim, old, () => isAdminIn(claim.metadata.namespace), errors);
-    checkStatusAccess(ports.authorize, claim, old, errors, context);
+    checkStatusAccess(deps.authorize, claim, old, errors, context);
   };
   return {
     ...definition,
@@ -91,7 +91,7 @@ function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, 
   const requests = (claim as ResourceClaim["spec"] | undefined)?.devices?.requests ?? [];
   requests.forEach(({ exactly, firstAvailable = [] }, index) => {
     const at = `${field}[${index}]`;
-    if (exactly?.adminAccess && denied.empty && !isAdmin()) denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELLED);
+    if (exactly?.adminAccess && denied.empty && !isAdmin()) denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELED);
     checkSelectors(exactly?.selectors, `${at}.exactly.selectors`, errors);
     firstAvailable.forEach(({ selectors }, i) => {
       checkSelectors(selectors, `${at}.firstAvailable[${i}].selectors`, errors);
@@ -99,13 +99,13 @@ function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, 
   });
 }
 
-const NOT_LABELLED = `admin access to devices requires the \`${ADMIN_ACCESS}: true\` label on the containing namespace`;
+const NOT_LABELED = `admin access to devices requires the \`${ADMIN_ACCESS}: true\` label on the containing namespace`;
 
 function checkAdminResults({ status }: ResourceClaim, old: ResourceClaim, isAdmin: () => boolean, errors: FieldErrors): void {
   const resultsOf = (of: ResourceClaim["status"]) => of?.allocation?.devices?.results ?? [];
   if (resultsOf(old.status).some(({ adminAccess }) => adminAccess)) return;
   const index = resultsOf(status).findIndex(({ adminAccess }) => adminAccess);
-  if (index >= 0 && !isAdmin()) errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELLED);
+  if (index >= 0 && !isAdmin()) errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELED);
 }
 
 function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors): void {
@@ -114,7 +114,7 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;
-    if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => refusesWhole(error, at))) return;
+    if (errors.list.length >= ERRORS_MAX || errors.list.some((error) => coversField(error, at))) return;
     const compiled = compileDeviceSelector(expression);
     const found = new FieldErrors();
     if ("error" in compiled) reportProblem(compiled, at, found);
@@ -127,7 +127,7 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
 const stepsOf = (field: string): string[] => field.match(/\w+/g) ?? [];
 
 /** Whether an error is about this field or something around it, such as a list that is too long. Then its content isn't checked. */
-function refusesWhole({ type, field }: FieldError, inner: string): boolean {
+function coversField({ type, field }: FieldError, inner: string): boolean {
   const steps = stepsOf(inner);
   return type !== "FieldValueDuplicate" && stepsOf(field).every((step, index) => step === steps[index]);
 }
@@ -137,7 +137,7 @@ function isLater({ type, field }: FieldError, expression: string): boolean {
   const [steps, others] = [stepsOf(field), stepsOf(expression)];
   const fork = steps.findIndex((step, index) => step !== others[index]);
   // Repeated items are found after all items of their list have been checked.
-  if (fork < 0 || (type === "FieldValueDuplicate" && fork === steps.length - 1)) return true;
-  const step = steps[fork]!;
+  const step = steps[fork];
+  if (step === undefined || (type === "FieldValueDuplicate" && fork === steps.length - 1)) return true;
   return /^\d/.test(step) ? Number(step) > Number(others[fork]) : !BEFORE_SELECTORS.includes(step);
 }

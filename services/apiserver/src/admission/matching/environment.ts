@@ -3,10 +3,10 @@ import type { Authorizer } from "../../authz/authorizer.ts";
 import type { User } from "../../request/call.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { admissionRequest, requestNamespace } from "./request.ts";
-import type { Shown } from "./shown.ts";
+import type { VersionedObjects } from "./shown.ts";
 
 /** Returns the values of the names that expressions of both webhooks and policies can use. */
-export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, shown: Shown): Record<string, unknown> {
+export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, shown: VersionedObjects): Record<string, unknown> {
   const { definition, subresource, name, user } = attributes;
   const namespace = requestNamespace(attributes);
   const access = accessOf(authorizer, user);

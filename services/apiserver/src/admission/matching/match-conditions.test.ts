@@ -9,7 +9,7 @@ const check = (...expressions: string[]) =>
     oldObject: null,
   }));
 /** An expression of more than 500 × 400 steps, which costs more than a single expression may. */
-const DEAR = "object.list.all(a, object.list.all(b, b < 400 || a >= 0))";
+const EXPENSIVE = "object.list.all(a, object.list.all(b, b < 400 || a >= 0))";
 
 test("all conditions must be true; a false one decides even if others fail", () => {
   for (const [expressions, wanted] of [
@@ -24,7 +24,7 @@ test("all conditions must be true; a false one decides even if others fail", () 
 });
 
 test("conditions share a cost budget", () => {
-  assert.match((check(DEAR) as { error: string }).error, /actual cost limit exceeded$/, "one alone may cost a million");
+  assert.match((check(EXPENSIVE) as { error: string }).error, /actual cost limit exceeded$/, "one alone may cost a million");
   const fair = "object.list.all(a, object.list.exists(b, b == 60))";
   assert.equal(check(fair), "match");
   const verdict = check(...Array.from({ length: 20 }, () => fair));

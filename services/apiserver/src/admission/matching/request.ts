@@ -1,13 +1,13 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { AdmissionAttributes } from "../plugin.ts";
-import type { Shown } from "./shown.ts";
+import type { VersionedObjects } from "./shown.ts";
 
 const OPTIONS: Record<string, string> = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" };
 
 /**
  * Creates an AdmissionRequest (admission.k8s.io/v1) without its uid. Webhooks get it, and CEL expressions see it as `request`.
  */
-export function admissionRequest(attributes: AdmissionAttributes, { view, object, old }: Shown): Record<string, unknown> {
+export function admissionRequest(attributes: AdmissionAttributes, { view, object, old }: VersionedObjects): Record<string, unknown> {
   const { definition, subresource, user, operation, name, dryRun } = attributes;
   const namespace = requestNamespace(attributes);
   const sub = subresource === "" ? {} : { subResource: subresource, requestSubResource: subresource };

@@ -45,15 +45,15 @@ test("matchPolicy Equivalent also matches rules for another version; Exact does 
 
 test("selectors match the labels of the old or new object, or those of its namespace", () => {
   const selector = labelSelectorMatcher({ matchLabels: { a: "b" } });
-  const labelled = { metadata: { labels: { a: "b" } } } as never;
+  const labeled = { metadata: { labels: { a: "b" } } } as never;
   const plain = { metadata: {} } as never;
-  assert.equal(objectMatches(selector, plain, labelled), true);
+  assert.equal(objectMatches(selector, plain, labeled), true);
   assert.equal(objectMatches(selector, plain, plain), false);
   assert.equal(objectMatches(selector, { kind: "PodExecOptions" } as never, undefined), false);
   const pod = attributesFor({ resource: "pods" });
-  assert.equal(namespaceMatches(selector, pod, labelled, plain, undefined), true);
-  assert.equal(namespaceMatches(selector, pod, plain, labelled, undefined), false);
+  assert.equal(namespaceMatches(selector, pod, labeled, plain, undefined), true);
+  assert.equal(namespaceMatches(selector, pod, plain, labeled, undefined), false);
   assert.equal(namespaceMatches(selector, attributesFor({ resource: "nodes" }), undefined, plain, undefined), true);
-  assert.equal(namespaceMatches(selector, attributesFor({ resource: "namespaces" }), undefined, labelled, undefined), true);
+  assert.equal(namespaceMatches(selector, attributesFor({ resource: "namespaces" }), undefined, labeled, undefined), true);
   assert.equal(namespaceMatches(selector, attributesFor({ resource: "namespaces" }), undefined, plain, undefined), false);
 });

@@ -58,13 +58,14 @@ export function matchedView(
 ): ResourceDefinition | undefined {
   const { definition } = attributes;
   if (rules.some((rule) => ruleMatches(rule, attributes, definition))) return definition;
-  if (matchPolicy === "Exact" || !definition.storage) return undefined;
+  if (matchPolicy === "Exact") return undefined;
   return viewsOf(definitions, definition).find((view) => rules.some((rule) => ruleMatches(rule, attributes, view)));
 }
 
 /** Returns the other groups and versions that serve the same stored objects. */
 function viewsOf(definitions: Definitions, definition: ResourceDefinition): ResourceDefinition[] {
-  const { group, resource } = definition.storage!;
+  if (!definition.storage) return [];
+  const { group, resource } = definition.storage;
   return definitions.all().filter((other) => other !== definition && other.storage?.group === group && other.storage.resource === resource);
 }
 

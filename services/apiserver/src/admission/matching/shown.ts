@@ -3,19 +3,19 @@ import { objectAs } from "../../storage/views.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
 /** The objects of a request in the version that a webhook or policy wants to see. */
-export interface Shown {
+export interface VersionedObjects {
   view: ResourceDefinition;
   object: KubeObject | undefined;
   old: KubeObject | undefined;
 }
 
 /** Converts the objects of a request. The bodies of subresources such as Eviction have only one version. */
-export async function shownAs(
+export async function toVersionedObjects(
   { definition, subresource }: AdmissionAttributes,
   view: ResourceDefinition,
   object: KubeObject | undefined,
   old: KubeObject | undefined,
-): Promise<Shown> {
+): Promise<VersionedObjects> {
   if (subresource !== "" || view === definition) return { view, object, old };
   const show = (one: KubeObject | undefined) => one && objectAs(one, definition, view);
   const [now, before] = await Promise.all([show(object), show(old)]);

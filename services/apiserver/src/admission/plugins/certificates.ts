@@ -41,7 +41,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
     validate(attributes, object) {
       if (!isRequest(attributes) || attributes.operation !== "CREATE" || attributes.subresource !== "" || !object) return;
       const { signerName, request } = requestOf(object).spec;
-      if (signerName !== CLIENT_SIGNER || !asksForMasters(request)) return;
+      if (signerName !== CLIENT_SIGNER || !requestsMastersGroup(request)) return;
       throw forbidden(attributes.definition, attributes.name, `use of ${CLIENT_SIGNER} signer with system:masters group is not allowed`);
     },
   };
@@ -64,7 +64,7 @@ function mayUse(authorizer: Authorizer, { user, definition, name }: AdmissionAtt
  * Looks for the group's name in the DER bytes of the request, which contain the organization as plain text. Signers skip text in
  * front of the PEM block, which shifts the groups of four characters in base64. So all four shifts are tried.
  */
-function asksForMasters(request: string): boolean {
+function requestsMastersGroup(request: string): boolean {
   const pem = Buffer.from(request, "base64").toString();
   const base64 = pem.replace(/[^A-Za-z0-9+/]/g, "");
   return [0, 1, 2, 3].some((shift) => {

@@ -5,7 +5,7 @@ import type { PodSecuritySettings } from "../pod-security/settings.ts";
 import { mutatingAdmissionPolicies } from "../policies/mutating-admission-policy.ts";
 import { validatingAdmissionPolicies } from "../policies/validating-admission-policy.ts";
 import { resourceQuota } from "../quota/resource-quota.ts";
-import type { WebhookPorts } from "../webhooks/consult.ts";
+import type { WebhookDeps } from "../webhooks/call.ts";
 import { mutatingWebhooks } from "../webhooks/mutating.ts";
 import { validatingWebhooks } from "../webhooks/validating.ts";
 import { alwaysAdmit, alwaysDeny } from "./always.ts";
@@ -32,7 +32,7 @@ import { serviceAccount } from "./service-account.ts";
 import { storageObjectInUseProtection } from "./storage-object-in-use-protection.ts";
 import { taintNodesByCondition } from "./taint-nodes-by-condition.ts";
 
-export interface AdmissionPorts extends WebhookPorts {
+export interface AdmissionDeps extends WebhookDeps {
   store: EtcdStore;
   tolerations: { notReady_seconds: number; unreachable_seconds: number };
   /** From the file of --admission-control-config-file. */
@@ -40,7 +40,7 @@ export interface AdmissionPorts extends WebhookPorts {
 }
 
 interface Registered {
-  create(ports: AdmissionPorts): AdmissionPlugin;
+  create(deps: AdmissionDeps): AdmissionPlugin;
   /** Whether the plug-in runs without --enable-admission-plugins. */
   byDefault: boolean;
 }

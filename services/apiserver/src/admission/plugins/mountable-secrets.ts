@@ -5,7 +5,7 @@ const TRUE = new Set(["1", "t", "T", "TRUE", "true", "True"]);
 
 /** A place in a pod that names a Secret, in the words of the refusal. */
 interface Use {
-  place: string;
+  location: string;
   secret: string | undefined;
 }
 
@@ -19,7 +19,7 @@ export function unlistedSecret(account: ServiceAccount, spec: PodSpec, ephemeral
   const because = `is not allowed because service account ${account.metadata.name} does not reference that`;
   const uses = ephemeral ? usesIn("ephemeral container", spec.ephemeralContainers) : usesAtStart(spec);
   const use = uses.find(({ secret }) => !lists(account.secrets, secret));
-  if (use) return `${use.place} secret.secretName="${use.secret ?? ""}" ${because} secret`;
+  if (use) return `${use.location} secret.secretName="${use.secret ?? ""}" ${because} secret`;
   const pulling = ephemeral ? [] : (spec.imagePullSecrets ?? []);
   const index = pulling.findIndex(({ name }) => !lists(account.imagePullSecrets, name));
   return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pulling[index]?.name ?? ""}" ${because} imagePullSecret`;
@@ -29,7 +29,7 @@ const lists = (references: readonly { name?: string }[] = [], secret = ""): bool
 
 /** As in upstream, Secrets in projected volumes don't count. */
 const usesAtStart = ({ volumes = [], initContainers, containers }: PodSpec): Use[] => [
-  ...volumes.flatMap(({ secret }) => (secret ? { place: "volume with", secret: secret.secretName } : [])),
+  ...volumes.flatMap(({ secret }) => (secret ? { location: "volume with", secret: secret.secretName } : [])),
   ...usesIn("init container", initContainers),
   ...usesIn("container", containers),
 ];
@@ -37,7 +37,7 @@ const usesAtStart = ({ volumes = [], initContainers, containers }: PodSpec): Use
 function usesIn(what: string, containers: readonly Pick<Container, "name" | "env" | "envFrom">[] = []): Use[] {
   return containers.flatMap(({ name, env = [], envFrom = [] }) => {
     const use = (how: string, reference: { name?: string } | undefined): Use[] =>
-      reference ? [{ place: `${what} ${name} with ${how} referencing`, secret: reference.name }] : [];
+      reference ? [{ location: `${what} ${name} with ${how} referencing`, secret: reference.name }] : [];
     return [
       ...env.flatMap((variable) => use(`envVar ${variable.name}`, variable.valueFrom?.secretKeyRef)),
       ...envFrom.flatMap(({ secretRef }) => use("envFrom", secretRef)),

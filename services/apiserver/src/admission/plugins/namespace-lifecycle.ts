@@ -1,6 +1,6 @@
 import { forbidden, notFound } from "../../request/errors.ts";
 import { type CacheReader, cachedNamespace } from "../../storage/cached.ts";
-import { type AdmissionPlugin, isReview, refusalOf } from "../plugin.ts";
+import { type AdmissionPlugin, forbiddenError, isReview } from "../plugin.ts";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
@@ -29,7 +29,7 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
       if (!found) throw notFound(NAMESPACES, namespace);
       if (!found.metadata.deletionTimestamp && found.status?.phase !== "Terminating") return;
       const why = `unable to create new content in namespace ${namespace} because it is being terminated`;
-      const error = refusalOf(attributes, object, why);
+      const error = forbiddenError(attributes, object, why);
       error.status.details = {
         ...error.status.details,
         causes: [{ reason: "NamespaceTerminating", message: `namespace ${namespace} is being terminated`, field: "metadata.namespace" }],

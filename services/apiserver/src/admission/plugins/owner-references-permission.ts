@@ -26,10 +26,10 @@ export function ownerReferencesPermission({
       if (attributes.subresource === "status" && attributes.definition.resource === "pods") return;
       const owners = ownersOf(object);
       if (!object?.metadata || jsonEqual(owners, ownersOf(old))) return;
-      const refuse = (why: string) => forbidden(attributes.definition, attributes.name, why);
-      const may = (asked: Attributes, why: string) => {
-        const decision = authorizer.authorize(asked);
-        if (!decision.allowed) throw refuse(`${why}: ${decision.reason}, <nil>`);
+      const reject = (why: string) => forbidden(attributes.definition, attributes.name, why);
+      const may = (requested: Attributes, why: string) => {
+        const decision = authorizer.authorize(requested);
+        if (!decision.allowed) throw reject(`${why}: ${decision.reason}, <nil>`);
       };
       if (attributes.operation !== "CREATE") may(deletion(attributes), "cannot set an ownerRef on a resource you can't delete");
       const blocking = newlyBlocking(owners, ownersOf(old));
@@ -39,7 +39,7 @@ export function ownerReferencesPermission({
         const kinds = kindsOf(definitions, owner);
         if (kinds.length === 0) {
           const what = `APIVersion ${owner.apiVersion} Kind ${owner.kind}`;
-          throw refuse(`cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`);
+          throw reject(`cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`);
         }
         for (const kind of kinds)
           may(

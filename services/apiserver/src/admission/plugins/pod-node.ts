@@ -18,7 +18,7 @@ interface Change {
   old: Pod;
   /** @throws ApiError Forbidden if the pod's node doesn't exist */
   node(): Node;
-  refuse(why: string, cause?: string): never;
+  reject(why: string, cause?: string): never;
 }
 
 /** Creates a plug-in that checks changes of a pod's spec once the pod is bound to a node. */
@@ -36,13 +36,13 @@ function boundPodPlugin(
       const [pod, old] = [object as Pod, before as Pod];
       const nodeName = pod.spec?.nodeName;
       if (!nodeName || jsonEqual(pod.spec, old.spec)) return;
-      const refuse = (why: string, cause?: string): never => {
+      const reject = (why: string, cause?: string): never => {
         const error = forbidden(definition, attributes.name, why);
         if (cause) (error.status.details ??= {}).causes = [{ reason: cause }];
         throw error;
       };
-      const node = () => cachedObject(store, "nodes", "", nodeName) ?? refuse(`node ${JSON.stringify(nodeName)} not found`);
-      check({ pod, old, node, refuse });
+      const node = () => cachedObject(store, "nodes", "", nodeName) ?? reject(`node ${JSON.stringify(nodeName)} not found`);
+      check({ pod, old, node, reject });
     },
   };
 }
@@ -53,13 +53,13 @@ export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }):
     "NodeDeclaredFeatureValidator",
     store,
     (subresource) => subresource === "" || subresource === "resize",
-    ({ pod, old, node, refuse }) => {
+    ({ pod, old, node, reject }) => {
       const needed = featuresToUpdate(pod.spec, old.spec);
       if (needed.length === 0) return;
       const { metadata, status } = node();
       const missing = needed.filter((feature) => !status?.declaredFeatures?.includes(feature));
       if (missing.length === 0) return;
-      refuse(`pod update requires features ${missing.join(", ")} which are not available on node ${JSON.stringify(metadata.name)}`);
+      reject(`pod update requires features ${missing.join(", ")} which are not available on node ${JSON.stringify(metadata.name)}`);
     },
   );
 
@@ -69,16 +69,16 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
     "PodResizeValidator",
     store,
     (subresource) => subresource === "resize",
-    ({ pod, node, refuse }) => {
+    ({ pod, node, reject }) => {
       const { metadata, status } = node();
       const os = metadata.labels?.["kubernetes.io/os"] ?? "linux";
       const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
-      if (os !== "linux") refuse(why, "UnsupportedPlatform");
+      if (os !== "linux") reject(why, "UnsupportedPlatform");
       const requests = podRequests(pod.spec);
       const short = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
         const [requested, allocatable] = [amount(requests[name]), amount(status?.allocatable?.[name])];
         return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];
       });
-      if (short.length > 0) refuse(`node didn't have enough allocatable resources: ${short.join("; ")}`, "NodeCapacity");
+      if (short.length > 0) reject(`node didn't have enough allocatable resources: ${short.join("; ")}`, "NodeCapacity");
     },
   );

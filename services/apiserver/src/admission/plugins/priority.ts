@@ -1,7 +1,7 @@
 import type { Pod, PriorityClass } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
 import { type CacheReader, cachedObject, cachedObjects } from "../../storage/cached.ts";
-import { type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
+import { type AdmissionPlugin, forbiddenError, isPod } from "../plugin.ts";
 
 type PodSpec = NonNullable<Pod["spec"]>;
 
@@ -25,17 +25,17 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       if (spec.priorityClassName) {
         found = cachedObject(store, "priorityclasses", "", spec.priorityClassName);
         if (!found && !SYSTEM.has(spec.priorityClassName))
-          throw refusalOf(attributes, object, `no PriorityClass with name ${spec.priorityClassName} was found`);
+          throw forbiddenError(attributes, object, `no PriorityClass with name ${spec.priorityClassName} was found`);
       } else {
         // Two default classes may have been created at the same moment. Then the one with the lowest value counts.
-        found = defaults().sort((a, b) => a.value! - b.value!)[0];
-        if (found) spec.priorityClassName = found.metadata.name!;
+        found = defaults().sort(({ value: a = 0 }, { value: b = 0 }) => a - b)[0];
+        if (found) spec.priorityClassName = found.metadata.name;
       }
       const value = found?.value ?? SYSTEM.get(spec.priorityClassName ?? "") ?? 0;
       const refuseOther = (what: string, given: unknown, computed: unknown) => {
         if (given === undefined || given === computed) return;
-        const plea = `priority admission controller computed ${computed} from the given PriorityClass name`;
-        throw refusalOf(attributes, object, `the ${what} (${given}) must not be provided in pod spec; ${plea}`);
+        const detail = `priority admission controller computed ${computed} from the given PriorityClass name`;
+        throw forbiddenError(attributes, object, `the ${what} (${given}) must not be provided in pod spec; ${detail}`);
       };
       refuseOther("integer value of priority", spec.priority, value);
       spec.priority = value;

@@ -19,7 +19,7 @@ export function rbacEscalation({ store, authorizer }: { store: EtcdStore; author
       if (given.definition.group !== GROUP) return;
       // A webhook may have named the object. A generated name doesn't exist yet.
       const attributes = { ...given, name: old ? given.name : (object.metadata.name ?? "") };
-      if (old && onlyLetsGo(object, old)) return;
+      if (old && isOnlyMutatingGcFields(object, old)) return;
       const { resource } = attributes.definition;
       if (resource === "roles" || resource === "clusterroles") checkRole(authorizer, attributes, object, old);
       if (resource === "rolebindings" || resource === "clusterrolebindings")
@@ -32,7 +32,7 @@ export function rbacEscalation({ store, authorizer }: { store: EtcdStore; author
  * Whether an update changes nothing but owner references and finalizers. The garbage collector does that to roles that it couldn't
  * grant.
  */
-function onlyLetsGo(object: KubeObject, old: KubeObject): boolean {
+function isOnlyMutatingGcFields(object: KubeObject, old: KubeObject): boolean {
   const rest = ({ metadata, ...body }: KubeObject) => {
     const { ownerReferences: _, finalizers: __, managedFields: ___, resourceVersion: ____, ...meta } = metadata;
     return { ...body, metadata: meta };
@@ -46,13 +46,13 @@ function checkRole(authorizer: Authorizer, attributes: AdmissionAttributes, obje
   // A request to create a role has no name in its path, so permissions for certain names don't apply to it.
   if (may(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) return;
   checkCovered(authorizer, attributes, rulesOf(object));
-  if (!gathers(object) && !(old && gathers(old))) return;
+  if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
   const missing = uncovered(authorizer.rulesFor(attributes.user, attributes.namespace), ALL_RULES);
   if (missing.length > 0) throw forbidden(definition, name, "must have cluster-admin privileges to use the aggregationRule");
 }
 
-const gathers = (role: KubeObject): boolean => ((role as ClusterRole).aggregationRule?.clusterRoleSelectors ?? []).length > 0;
+const isAggregated = (role: KubeObject): boolean => ((role as ClusterRole).aggregationRule?.clusterRoleSelectors ?? []).length > 0;
 
 async function checkBinding(
   store: EtcdStore,
@@ -75,7 +75,7 @@ async function checkBinding(
   if (!role) throw notFound(attributes.definition, name);
   // The rules of an aggregated role count even before a controller has written them into it, since the authorizer grants them
   // already.
-  const all = gathers(role) ? cachedObjects(store, "clusterroles", "") : [];
+  const all = isAggregated(role) ? cachedObjects(store, "clusterroles", "") : [];
   checkCovered(authorizer, attributes, effectiveRules(role as ClusterRole, all));
 }
 

@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import { invalidName } from "../../request/errors.ts";
 import { type CacheReader, cachedObject } from "../../storage/cached.ts";
-import { type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
+import { type AdmissionPlugin, forbiddenError, isPod } from "../plugin.ts";
 import { mergeTolerations } from "./merge-tolerations.ts";
 
 const NO_OVERHEAD = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
@@ -31,17 +31,17 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (problems.length > 0) throw errorWithoutReason(invalidName(name, problems));
       if (!find(name)) await store.fresh();
       const found = find(name);
-      if (!found) throw refusalOf(attributes, object, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
+      if (!found) throw forbiddenError(attributes, object, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
       const conflict = conflictOf(spec, found);
-      if (conflict) throw refusalOf(attributes, object, conflict);
+      if (conflict) throw forbiddenError(attributes, object, conflict);
       copyClass(spec, found);
     },
     validate(attributes, object) {
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
-      if (overhead && !sameAmounts(spec.overhead, overhead.podFixed)) throw refusalOf(attributes, object, OTHER_OVERHEAD);
-      if (!overhead && isSent(spec, "overhead")) throw refusalOf(attributes, object, NO_OVERHEAD);
+      if (overhead && !sameAmounts(spec.overhead, overhead.podFixed)) throw forbiddenError(attributes, object, OTHER_OVERHEAD);
+      if (!overhead && isSent(spec, "overhead")) throw forbiddenError(attributes, object, NO_OVERHEAD);
     },
   };
 }

@@ -3,7 +3,7 @@ import { type Random, randomName } from "@flotilla/base";
 import { invalidName } from "../../request/errors.ts";
 import { cachedObject } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { type AdmissionAttributes, type AdmissionPlugin, isPod, refusalOf } from "../plugin.ts";
+import { type AdmissionAttributes, type AdmissionPlugin, forbiddenError, isPod } from "../plugin.ts";
 import { unlistedSecret } from "./mountable-secrets.ts";
 
 const VOLUME_PREFIX = "kube-api-access-";
@@ -26,11 +26,11 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
     if (account) return account;
     const problems = pathSegmentErrors(name);
     const why = problems.length > 0 ? invalidName(name, problems) : `serviceaccount ${JSON.stringify(name)} not found`;
-    throw refusalOf(attributes, pod, `error looking up service account ${attributes.namespace}/${name}: ${why}`);
+    throw forbiddenError(attributes, pod, `error looking up service account ${attributes.namespace}/${name}: ${why}`);
   };
   const checkAccount = async (attributes: AdmissionAttributes, pod: Pod, ephemeral: boolean) => {
     const name = pod.spec?.serviceAccountName;
-    if (!name) throw refusalOf(attributes, pod, `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`);
+    if (!name) throw forbiddenError(attributes, pod, `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`);
     checkSecrets(attributes, pod, await accountOf(attributes, pod, name), ephemeral);
   };
   return {
@@ -64,15 +64,15 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
 
 function checkSecrets(attributes: AdmissionAttributes, pod: Pod, account: ServiceAccount, ephemeral: boolean): void {
   const problem = unlistedSecret(account, pod.spec, ephemeral);
-  if (problem) throw refusalOf(attributes, pod, problem);
+  if (problem) throw forbiddenError(attributes, pod, problem);
 }
 
 function checkMirror(attributes: AdmissionAttributes, pod: Pod): void {
-  const refuse = (what: string) => refusalOf(attributes, pod, `a mirror pod may not ${what}`);
-  if (pod.spec?.serviceAccountName) throw refuse("reference service accounts");
-  if (pod.spec && secretNamesOf(pod.spec).length > 0) throw refuse("reference secrets");
+  const reject = (what: string) => forbiddenError(attributes, pod, `a mirror pod may not ${what}`);
+  if (pod.spec?.serviceAccountName) throw reject("reference service accounts");
+  if (pod.spec && secretNamesOf(pod.spec).length > 0) throw reject("reference secrets");
   const sources = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
-  if (sources.some(({ serviceAccountToken }) => serviceAccountToken)) throw refuse("use ServiceAccountToken volume projections");
+  if (sources.some(({ serviceAccountToken }) => serviceAccountToken)) throw reject("use ServiceAccountToken volume projections");
 }
 
 function mountToken(pod: Pod, random: Random): void {

@@ -46,7 +46,7 @@ export function podSecurity({
         return;
       }
       const { policy } = policyOf(cachedNamespace(store, namespace)?.metadata.labels, own.defaults);
-      judge(attributes, policy, subject, isPodWrite);
+      evaluatePod(attributes, policy, subject, isPodWrite);
     },
   };
 }
@@ -55,7 +55,7 @@ export function podSecurity({
  * Reports violations as warnings and audit annotations.
  * @throws ApiError Forbidden if `enforced` is set and the pod violates the level of `enforce`.
  */
-function judge(attributes: AdmissionAttributes, policy: Policy, subject: Subject, enforced: boolean): void {
+function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: Subject, enforced: boolean): void {
   const { enforce, audit, warn } = policy;
   const { annotations } = attributes;
   if (enforced) annotations[`${AUDIT}enforce-policy`] = showLevel(enforce);

@@ -13,12 +13,12 @@ import { cachedNamespace } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { bindingsOf } from "../matching/environment.ts";
 import { matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
-import { shownAs } from "../matching/shown.ts";
+import { toVersionedObjects } from "../matching/shown.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { type CompiledMatch, type Constraints, constraintsOf } from "./compiled.ts";
 import { paramDefinition, paramsOf } from "./params.ts";
 
-export interface PolicyPorts {
+export interface PolicyDeps {
   store: EtcdStore;
   definitions: Definitions;
   authorizer: Authorizer;
@@ -62,7 +62,7 @@ export function compiledOnce<P extends object, C>(compile: (policy: P) => C): (p
 }
 
 export async function applicationsOf<P extends Policy, B extends Binding, C extends CompiledMatch>(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   { policies, bindings, compile }: { policies: readonly P[]; bindings: readonly B[]; compile: (policy: P) => C },
   request: PolicyRequest,
 ): Promise<(Application<P, B, C> | Misconfigured<P, B>)[]> {
@@ -71,18 +71,18 @@ export async function applicationsOf<P extends Policy, B extends Binding, C exte
     const bound = bindings.filter(({ spec }) => spec?.policyName === policy.metadata.name);
     if (bound.length === 0) continue;
     const compiled = compile(policy);
-    const view = viewOfMatch(ports, compiled.constraints, request);
+    const view = viewOfMatch(deps, compiled.constraints, request);
     if (!view) continue;
-    const kind = policy.spec?.paramKind && paramDefinition(ports.definitions, policy.spec.paramKind);
+    const kind = policy.spec?.paramKind && paramDefinition(deps.definitions, policy.spec.paramKind);
     if (typeof kind === "string") {
       found.push({ policy, binding: undefined, error: `failed to configure policy: ${kind}` });
       continue;
     }
     for (const binding of bound) {
       const resources = binding.spec?.matchResources;
-      if (resources && !viewOfMatch(ports, constraintsOf(resources), request)) continue;
+      if (resources && !viewOfMatch(deps, constraintsOf(resources), request)) continue;
       try {
-        const params = await paramsOf(ports.store, kind, binding.spec?.paramRef, request.attributes);
+        const params = await paramsOf(deps.store, kind, binding.spec?.paramRef, request.attributes);
         found.push(...params.map((param) => ({ policy, binding, compiled, view, param })));
       } catch (error) {
         found.push({ policy, binding, error: `failed to configure binding: ${(error as Error).message}` });
@@ -97,28 +97,28 @@ export async function applicationsOf<P extends Policy, B extends Binding, C exte
  * constraints may have no rules. Then they match every resource.
  */
 function viewOfMatch(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   constraints: Constraints,
   { attributes, object, old }: PolicyRequest,
 ): ResourceDefinition | undefined {
   const { rules, excluded, matchPolicy, namespaceSelector, objectSelector } = constraints;
-  if (excluded.length > 0 && matchedView(ports.definitions, excluded, matchPolicy, attributes)) return undefined;
-  const view = rules.length === 0 ? attributes.definition : matchedView(ports.definitions, rules, matchPolicy, attributes);
+  if (excluded.length > 0 && matchedView(deps.definitions, excluded, matchPolicy, attributes)) return undefined;
+  const view = rules.length === 0 ? attributes.definition : matchedView(deps.definitions, rules, matchPolicy, attributes);
   if (!view || !objectMatches(objectSelector, object, old)) return undefined;
-  return namespaceMatches(namespaceSelector, attributes, namespaceOf(ports, attributes), object, old) ? view : undefined;
+  return namespaceMatches(namespaceSelector, attributes, namespaceOf(deps, attributes), object, old) ? view : undefined;
 }
 
-const namespaceOf = ({ store }: PolicyPorts, { definition, namespace }: AdmissionAttributes) =>
+const namespaceOf = ({ store }: PolicyDeps, { definition, namespace }: AdmissionAttributes) =>
   definition.namespaced ? cachedNamespace(store, namespace) : undefined;
 
 /** Returns the values of the names that a policy's expressions can use, except for the policy's own variables. */
 export async function namesFor(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   { attributes, object, old }: PolicyRequest,
   { view, param }: { view: ResourceDefinition; param: KubeObject | null },
 ): Promise<Record<string, unknown>> {
-  const names = bindingsOf(ports.authorizer, attributes, await shownAs(attributes, view, object, old));
-  const namespace = namespaceOf(ports, attributes);
+  const names = bindingsOf(deps.authorizer, attributes, await toVersionedObjects(attributes, view, object, old));
+  const namespace = namespaceOf(deps, attributes);
   return { ...names, namespaceObject: namespace ? shownNamespace(namespace) : null, params: param };
 }
 

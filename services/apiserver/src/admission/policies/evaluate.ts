@@ -28,7 +28,7 @@ export function evaluatePolicy(policy: CompiledValidation, names: Record<string,
   try {
     return findingsOf(policy, names, { left: POLICY_COST_MAX });
   } catch (error) {
-    if (!(error instanceof BudgetSpent)) throw error;
+    if (!(error instanceof CostBudgetError)) throw error;
     return { failures: [{ index: -1, message: error.message, reason: undefined, errored: true }], annotations: [] };
   }
 }
@@ -43,12 +43,12 @@ export function evaluatePatch(policy: CompiledMatch, patch: Compiled, names: Rec
   try {
     return run(patch, withVariables(policy, names, budget), budget);
   } catch (error) {
-    throw error instanceof BudgetSpent ? error : new Error(failed(patch, error));
+    throw error instanceof CostBudgetError ? error : new Error(failed(patch, error));
   }
 }
 
 /** The policy has used up its cost budget, so its other expressions aren't evaluated. */
-class BudgetSpent extends Error {
+class CostBudgetError extends Error {
   override name = "BudgetSpent";
   constructor() {
     super("validation failed due to running out of cost budget, no further validation rules will be run");
@@ -66,7 +66,7 @@ function findingsOf(policy: CompiledValidation, names: Record<string, unknown>, 
       const found = run(value, bindings, budget);
       if (typeof found === "string" && found.trim() !== "") annotations.push({ key, value: found.trim().slice(0, ANNOTATION_LENGTH_MAX) });
     } catch (error) {
-      if (error instanceof BudgetSpent) throw error;
+      if (error instanceof CostBudgetError) throw error;
       failures.push({ index: -1, message: failed(value, error), reason: undefined, errored: true, denies: true });
     }
   }
@@ -94,7 +94,7 @@ function validate(validation: Validation, index: number, bindings: Record<string
     if (run(check, bindings, budget) === true) return undefined;
     return { index, message: messageOf(validation, bindings, budget), reason, errored: false };
   } catch (error) {
-    if (error instanceof BudgetSpent) throw error;
+    if (error instanceof CostBudgetError) throw error;
     return { index, message: failed(check, error), reason: undefined, errored: true };
   }
 }
@@ -104,7 +104,7 @@ function run(compiled: Compiled, bindings: Record<string, unknown>, budget: Budg
   try {
     return compiled.program.evaluate(bindings, { budget });
   } catch (error) {
-    throw error instanceof CostError && budget.left <= 0 ? new BudgetSpent() : error;
+    throw error instanceof CostError && budget.left <= 0 ? new CostBudgetError() : error;
   }
 }
 

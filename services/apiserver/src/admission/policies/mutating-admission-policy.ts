@@ -2,34 +2,34 @@ import { ApiError, type KubeObject, type MutatingAdmissionPolicy, type MutatingA
 import { cachedObjects } from "../../storage/cached.ts";
 import { changeAs } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
-import { type AdmissionPlugin, refusalOf } from "../plugin.ts";
+import { type AdmissionPlugin, forbiddenError } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
-import { applicationsOf, compiledOnce, namesFor, type PolicyPorts, type PolicyRequest } from "./applications.ts";
+import { applicationsOf, compiledOnce, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
 import { type CompiledMutation, compileMutation, type Mutation } from "./compiled.ts";
 import { evaluatePatch } from "./evaluate.ts";
 import { patched } from "./patch.ts";
 
 /** Runs the policies in CEL that change objects (KEP-3962). Each sees the changes of those before it. */
-export function mutatingAdmissionPolicies(ports: PolicyPorts): AdmissionPlugin {
+export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
   const compile = compiledOnce(compileMutation);
   return {
     name: "MutatingAdmissionPolicy",
     mutate(attributes, object, old) {
-      const bindings = cachedObjects(ports.store, "mutatingadmissionpolicybindings", "");
+      const bindings = cachedObjects(deps.store, "mutatingadmissionpolicybindings", "");
       if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
-      const policies = cachedObjects(ports.store, "mutatingadmissionpolicies", "");
-      return mutateAll(ports, { policies, bindings, compile }, { attributes, object, old });
+      const policies = cachedObjects(deps.store, "mutatingadmissionpolicies", "");
+      return mutateAll(deps, { policies, bindings, compile }, { attributes, object, old });
     },
   };
 }
 
 async function mutateAll(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   configured: Parameters<typeof applicationsOf<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, CompiledMutation>>[1],
   request: MutatedRequest,
 ): Promise<void> {
   const { attributes, object } = request;
-  const applications = await applicationsOf(ports, configured, request);
+  const applications = await applicationsOf(deps, configured, request);
   if (applications.length === 0) return;
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionPolicy");
   reinvocation.begin(object);
@@ -37,7 +37,7 @@ async function mutateAll(
   let isPatched = false;
   for (const application of applications) {
     const { policy, binding } = application;
-    const { found, applied } = await mutate(ports, application, request, reinvocation);
+    const { found, applied } = await mutate(deps, application, request, reinvocation);
     isPatched ||= applied > 0;
     if (policy.spec?.failurePolicy === "Ignore") continue;
     const by = binding ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'` : `policy "${policy.metadata.name}"`;
@@ -47,7 +47,7 @@ async function mutateAll(
   if (isPatched) reinvocation.repeat();
   reinvocation.end(object);
   const [first, ...others] = problems;
-  if (first) throw refusal(request, [first, ...others]);
+  if (first) throw rejection(request, [first, ...others]);
 }
 
 type Applied = Awaited<
@@ -64,14 +64,14 @@ type MutatedRequest = PolicyRequest & { object: KubeObject };
 
 /** Applies a policy's mutations one after the other, and counts those that don't fail. They change the request's object in place. */
 async function mutate(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   application: Applied,
   request: MutatedRequest,
   reinvocation: Reinvocation,
 ): Promise<{ found: Problem[]; applied: number }> {
   if ("error" in application) return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
   const { policy, binding, compiled, param } = application;
-  const names = compiled.conditions.empty ? {} : await namesFor(ports, request, application);
+  const names = compiled.conditions.empty ? {} : await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return { found: [], applied: 0 };
   if (verdict !== "match") return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
@@ -81,7 +81,7 @@ async function mutate(
   let changed = false;
   for (const mutation of compiled.mutations) {
     try {
-      changed = (await applyMutation(ports, application, mutation, request)) || changed;
+      changed = (await applyMutation(deps, application, mutation, request)) || changed;
     } catch (error) {
       if (error instanceof ApiError) throw error;
       problems.push({ message: (error as Error).message, reason: "Invalid" });
@@ -93,22 +93,22 @@ async function mutate(
 
 /** Returns whether the mutation has changed the object. */
 async function applyMutation(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   application: Exclude<Applied, { error: string }>,
   { patchType, patch }: Mutation,
   request: MutatedRequest,
 ): Promise<boolean> {
   const { attributes, object } = request;
   const { shown, definition } = attributes;
-  const value = evaluatePatch(application.compiled, patch, await namesFor(ports, request, application));
+  const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
   const view = shown ?? application.view;
   return changeAs(shown ?? definition, view, object, (seen) => patched(patchType, view, seen, value));
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */
-function refusal({ attributes, object }: PolicyRequest, problems: readonly [Problem, ...Problem[]]): ApiError {
+function rejection({ attributes, object }: PolicyRequest, problems: readonly [Problem, ...Problem[]]): ApiError {
   const [{ message, reason }] = problems;
-  const { status } = refusalOf(attributes, object, "");
+  const { status } = forbiddenError(attributes, object, "");
   return new ApiError({
     ...status,
     message,

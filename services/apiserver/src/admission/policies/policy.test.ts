@@ -100,17 +100,22 @@ const LIST = {
   metadata: { name: "x", namespace: "ns", annotations: {} },
   spec: { replicas: 1, list: Array.from({ length: 400 }, (_, i) => i) },
 };
-const DEAR = "object.spec.list.all(a, object.spec.list.exists(b, b == 320))";
+const EXPENSIVE = "object.spec.list.all(a, object.spec.list.exists(b, b == 320))";
 check(
   "a single expression may cost at most a million",
   { validations: [{ expression: "object.spec.list.all(a, object.spec.list.all(b, b >= 0 && a >= 0))" }] },
   LIST,
   "expression 'object.spec.list.all(a, object.spec.list.all(b, b >= 0 && a >= 0))' resulted in error: operation cancelled: actual cost limit exceeded",
 );
-check("several expressions may cost more than a million together", { validations: [{ expression: DEAR }, { expression: DEAR }] }, LIST, "");
+check(
+  "several expressions may cost more than a million together",
+  { validations: [{ expression: EXPENSIVE }, { expression: EXPENSIVE }] },
+  LIST,
+  "",
+);
 check(
   "all expressions of a policy may cost at most ten million",
-  { validations: Array.from({ length: 25 }, () => ({ expression: DEAR })) },
+  { validations: Array.from({ length: 25 }, () => ({ expression: EXPENSIVE })) },
   LIST,
   "validation failed due to running out of cost budget, no further validation rules will be run",
 );

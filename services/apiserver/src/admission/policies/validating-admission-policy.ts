@@ -9,7 +9,7 @@ import { forbidden } from "../../request/errors.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
-import { applicationsOf, compiledOnce, namesFor, type PolicyPorts, type PolicyRequest } from "./applications.ts";
+import { applicationsOf, compiledOnce, namesFor, type PolicyDeps, type PolicyRequest } from "./applications.ts";
 import { type CompiledValidation, compileValidation } from "./compiled.ts";
 import { evaluatePolicy, type Failure } from "./evaluate.ts";
 
@@ -26,29 +26,29 @@ interface Decision extends Failure {
 type Notes = Map<string, Set<string>>;
 
 /** Runs the policies in CEL that validate objects (KEP-3488). */
-export function validatingAdmissionPolicies(ports: PolicyPorts): AdmissionPlugin {
+export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
   const compile = compiledOnce(compileValidation);
   return {
     name: "ValidatingAdmissionPolicy",
     validate(attributes, object, old) {
-      const bindings = cachedObjects(ports.store, "validatingadmissionpolicybindings", "");
+      const bindings = cachedObjects(deps.store, "validatingadmissionpolicybindings", "");
       if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
-      const policies = cachedObjects(ports.store, "validatingadmissionpolicies", "");
-      return validateAll(ports, { policies, bindings, compile }, { attributes, object, old });
+      const policies = cachedObjects(deps.store, "validatingadmissionpolicies", "");
+      return validateAll(deps, { policies, bindings, compile }, { attributes, object, old });
     },
   };
 }
 
 async function validateAll(
-  ports: PolicyPorts,
+  deps: PolicyDeps,
   configured: Parameters<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>[1],
   request: PolicyRequest,
 ): Promise<void> {
   const decisions: Decision[] = [];
   const notes: Notes = new Map();
-  for (const application of await applicationsOf(ports, configured, request)) {
+  for (const application of await applicationsOf(deps, configured, request)) {
     const { policy, binding } = application;
-    const counted = (await failuresOf(ports, application, request, notes)).filter(
+    const counted = (await failuresOf(deps, application, request, notes)).filter(
       ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
     );
     for (const failure of counted) {
@@ -64,11 +64,11 @@ type Applied = Awaited<
   ReturnType<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
 >[number];
 
-async function failuresOf(ports: PolicyPorts, application: Applied, request: PolicyRequest, notes: Notes): Promise<Failure[]> {
+async function failuresOf(deps: PolicyDeps, application: Applied, request: PolicyRequest, notes: Notes): Promise<Failure[]> {
   const errored = (message: string): Failure => ({ index: -1, message, reason: undefined, errored: true });
   if ("error" in application) return [{ ...errored(application.error), denies: true }];
   const { policy, compiled } = application;
-  const names = await namesFor(ports, request, application);
+  const names = await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return [];
   if (verdict !== "match") return [errored(verdict.error)];
@@ -102,10 +102,10 @@ function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]
     attributes.annotations[AUDIT_KEY] = JSON.stringify(notes);
   }
   const denied = decisions.find(({ actions }) => actions.includes("Deny"));
-  if (denied) throw refusal(attributes, denied);
+  if (denied) throw rejection(attributes, denied);
 }
 
-function refusal({ definition, name }: AdmissionAttributes, { policy, binding, message, reason = "Invalid" }: Decision): ApiError {
+function rejection({ definition, name }: AdmissionAttributes, { policy, binding, message, reason = "Invalid" }: Decision): ApiError {
   const through = binding === undefined ? "" : ` with binding '${binding}'`;
   const why = `ValidatingAdmissionPolicy '${policy}'${through} denied request: ${message}`;
   const { status } = forbidden(definition, name, why);

@@ -4,12 +4,12 @@ import { type Entry, encodeForStorage } from "../../storage/entry.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 
 /** Why a charge was refused. Undefined if it was accepted, or if the quota has been deleted. */
-export type Refusal = string | undefined;
+export type Rejection = string | undefined;
 
-interface Posting {
+interface QuotaChange {
   delta: ResourceList;
   kind: "charge" | "overdraft" | "refund";
-  settle(refusal: Refusal): void;
+  settle(rejection: Rejection): void;
   fail(error: unknown): void;
 }
 
@@ -21,18 +21,18 @@ interface Posting {
  */
 export class QuotaLedger {
   private readonly store: Pick<EtcdStore, "cache" | "read" | "swap">;
-  private readonly waiting = new Map<string, Posting[]>();
+  private readonly waiting = new Map<string, QuotaChange[]>();
 
   constructor(store: Pick<EtcdStore, "cache" | "read" | "swap">) {
     this.store = store;
   }
 
-  charge(key: string, delta: ResourceList): Promise<Refusal> {
+  charge(key: string, delta: ResourceList): Promise<Rejection> {
     return this.post(key, delta, "charge");
   }
 
   /** Charges the quota even if that exceeds its limit. */
-  overdraw(key: string, delta: ResourceList): Promise<Refusal> {
+  overdraw(key: string, delta: ResourceList): Promise<Rejection> {
     return this.post(key, delta, "overdraft");
   }
 
@@ -40,18 +40,18 @@ export class QuotaLedger {
     await this.post(key, delta, "refund");
   }
 
-  private post(key: string, delta: ResourceList, kind: Posting["kind"]): Promise<Refusal> {
-    return new Promise((settle, fail) => {
-      const posting = { delta, kind, settle, fail };
+  private post(key: string, delta: ResourceList, kind: QuotaChange["kind"]): Promise<Rejection> {
+    return new Promise((resolve, reject) => {
+      const change = { delta, kind, settle: resolve, fail: reject };
       const queue = this.waiting.get(key);
-      if (queue) return void queue.push(posting);
-      this.waiting.set(key, [posting]);
-      void this.run(key);
+      if (queue) return void queue.push(change);
+      const created = [change];
+      this.waiting.set(key, created);
+      void this.run(key, created);
     });
   }
 
-  private async run(key: string): Promise<void> {
-    const queue = this.waiting.get(key)!;
+  private async run(key: string, queue: QuotaChange[]): Promise<void> {
     // Waits, so that requests of the same turn of the event loop go into one write.
     await undefined;
     while (queue.length > 0) {
@@ -59,40 +59,40 @@ export class QuotaLedger {
       try {
         await this.write(key, batch);
       } catch (error) {
-        for (const posting of batch) posting.fail(error);
+        for (const change of batch) change.fail(error);
       }
     }
     this.waiting.delete(key);
   }
 
-  private async write(key: string, batch: Posting[]): Promise<void> {
-    const attempt = async (entry: Entry | undefined): Promise<Attempt<Refusal[]>> => {
+  private async write(key: string, batch: QuotaChange[]): Promise<void> {
+    const attempt = async (entry: Entry | undefined): Promise<Attempt<Rejection[]>> => {
       if (!entry) return { result: [] };
-      const { object, refusals, changed } = apply(entry, batch);
-      if (!changed) return { result: refusals, unchanged: refusals.some((refusal) => refusal !== undefined) };
+      const { object, refusals: rejections, changed } = apply(entry, batch);
+      if (!changed) return { result: rejections, unchanged: rejections.some((rejection) => rejection !== undefined) };
       const written = await this.store.swap(key, entry.revision, encodeForStorage(object), entry.lease);
-      return written.ok ? { result: refusals } : { newer: written.current };
+      return written.ok ? { result: rejections } : { newer: written.current };
     };
-    const refusals = await compareAndSwap(this.store, key, attempt, () => new Error(`quota ${key} changes too often`));
-    for (const [i, posting] of batch.entries()) posting.settle(refusals[i]);
+    const rejections = await compareAndSwap(this.store, key, attempt, () => new Error(`quota ${key} changes too often`));
+    for (const [i, change] of batch.entries()) change.settle(rejections[i]);
   }
 }
 
 /** Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are refused. */
-function apply(entry: Entry, batch: Posting[]): { object: KubeObject; refusals: Refusal[]; changed: boolean } {
+function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; refusals: Rejection[]; changed: boolean } {
   const quota = entry.object as ResourceQuota;
   const hard = quota.status?.hard ?? {};
   let used = quota.status?.used ?? {};
   let changed = false;
-  const refusals = batch.map(({ delta, kind }): Refusal => {
+  const rejections = batch.map(({ delta, kind }): Rejection => {
     const result =
       kind === "charge"
-        ? chargeQuota(quota.metadata.name!, hard, used, delta)
+        ? chargeQuota(entry.name, hard, used, delta)
         : { ok: true as const, used: (kind === "refund" ? refundQuota : overdrawQuota)(used, delta) };
     if (!result.ok) return result.message;
     changed = true;
     used = result.used;
     return undefined;
   });
-  return { object: { ...entry.object, status: { ...quota.status, used } } as KubeObject, refusals, changed };
+  return { object: { ...entry.object, status: { ...quota.status, used } } as KubeObject, refusals: rejections, changed };
 }

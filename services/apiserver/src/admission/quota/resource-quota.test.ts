@@ -51,8 +51,8 @@ test("a dry run charges nothing", async () => {
 
 test("of many pods at the same time exactly as many as fit are admitted, with few writes", async () => {
   const { plugin, store, usedOf } = rig(quota({ pods: "10" }, { pods: "3" }));
-  const answers = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
-  assert.equal(answers.filter((answer) => answer === "").length, 7);
+  const responses = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
+  assert.equal(responses.filter((answer) => answer === "").length, 7);
   assert.deepEqual(usedOf("q"), { pods: "10" });
   assert.ok(store.writes <= 3, `${store.writes} writes`);
 });
@@ -60,10 +60,10 @@ test("of many pods at the same time exactly as many as fit are admitted, with fe
 test("two servers together never admit more than the quota allows", async () => {
   const { plugin, store, usedOf } = rig(quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }));
   const other = resourceQuota({ store, clock: new FakeClock() });
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 60 }, (_, i) => admit(i % 2 ? plugin : other, { resource: "configmaps" }, { metadata: {} })),
   );
-  assert.equal(answers.filter((answer) => answer === "").length, 25);
+  assert.equal(responses.filter((answer) => answer === "").length, 25);
   assert.deepEqual(usedOf("q"), { "count/configmaps": "25" });
 });
 
@@ -78,7 +78,7 @@ test("if the write fails after admission, the quota is refunded", async () => {
   const attributes = attributesFor(PODS);
   await plugin.validate!(attributes, pod() as never, undefined);
   assert.deepEqual(usedOf("q"), { pods: "2" });
-  await attributes.reservation.giveBack();
+  await attributes.reservation.release();
   assert.deepEqual(usedOf("q"), { pods: "1" });
 });
 

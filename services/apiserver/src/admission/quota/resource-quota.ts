@@ -17,7 +17,7 @@ import type { Clock } from "@flotilla/base";
 import { forbidden } from "../../request/errors.ts";
 import { cachedObject, cachedObjects } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { folderPrefix } from "../../storage/keys.ts";
+import { resourcePrefix } from "../../storage/keys.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { QuotaLedger } from "./ledger.ts";
 
@@ -55,7 +55,7 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
       const due = dueOf(attributes, quotas, object, old, clock.now(), devices);
       if (due.length === 0) return;
       if (!attributes.dryRun) return reserve(ledger, attributes, due);
-      if (!isClaimStatus(attributes)) foresee(attributes, due);
+      if (!isClaimStatus(attributes)) checkDryRun(attributes, due);
     },
   };
 }
@@ -113,7 +113,7 @@ function dueOf(
 }
 
 /** Checks the request of a dry run against the quotas without charging them. */
-function foresee({ definition, name }: AdmissionAttributes, due: readonly Due[]): void {
+function checkDryRun({ definition, name }: AdmissionAttributes, due: readonly Due[]): void {
   for (const { quota, delta } of due) {
     const result = chargeQuota(quota.metadata.name!, quota.status?.hard ?? {}, quota.status?.used ?? {}, delta);
     if (!result.ok) throw forbidden(definition, name, result.message);
@@ -123,9 +123,9 @@ function foresee({ definition, name }: AdmissionAttributes, due: readonly Due[])
 /** Charges all quotas. If one refuses, the caller gives back what the others were charged (see reservation.ts). */
 async function reserve(ledger: QuotaLedger, attributes: AdmissionAttributes, due: readonly Due[]): Promise<void> {
   for (const { quota, delta } of due) {
-    const key = folderPrefix("resourcequotas", attributes.namespace) + quota.metadata.name;
-    const refusal = await (isClaimStatus(attributes) ? ledger.overdraw(key, delta) : ledger.charge(key, delta));
-    if (refusal !== undefined) throw forbidden(attributes.definition, attributes.name, refusal);
+    const key = resourcePrefix("resourcequotas", attributes.namespace) + quota.metadata.name;
+    const rejection = await (isClaimStatus(attributes) ? ledger.overdraw(key, delta) : ledger.charge(key, delta));
+    if (rejection !== undefined) throw forbidden(attributes.definition, attributes.name, rejection);
     attributes.reservation.add(() => ledger.refund(key, delta));
   }
 }

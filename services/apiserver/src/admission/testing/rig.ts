@@ -36,7 +36,7 @@ export async function admit(plugin: AdmissionPlugin, what: What, object?: object
     await plugin.validate?.(attributes, object as KubeObject | undefined, old as KubeObject | undefined);
     return "";
   } catch (error) {
-    await attributes.reservation.giveBack();
+    await attributes.reservation.release();
     return (error as Error).message;
   }
 }
@@ -51,7 +51,7 @@ export const podOf = (spec: object, metadata: object = {}) => ({
 /** Returns the spec of a new pod with what the plug-in adds to it. */
 export async function filledPod(plugin: AdmissionPlugin, spec: object): Promise<Record<string, any>> {
   const pod = podOf(spec);
-  const refusal = await admit(plugin, PODS, pod);
-  if (refusal !== "") throw new Error(refusal);
+  const rejection = await admit(plugin, PODS, pod);
+  if (rejection !== "") throw new Error(rejection);
   return pod.spec;
 }

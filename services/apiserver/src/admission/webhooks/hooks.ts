@@ -10,7 +10,7 @@ import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/
 import { bindingsOf } from "../matching/environment.ts";
 import { MatchConditions, type Verdict } from "../matching/match-conditions.ts";
 import { isExempt, matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
-import { type Shown, shownAs } from "../matching/shown.ts";
+import { toVersionedObjects, type VersionedObjects } from "../matching/shown.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
 /** Validating webhooks have the same fields except for reinvocationPolicy. */
@@ -74,7 +74,7 @@ export interface Subject {
 
 export interface Selection {
   /** The request's objects, in the version in which the webhook gets them. */
-  shown: Shown;
+  shown: VersionedObjects;
   /** Result of the match conditions: "match", or the error of a condition that couldn't be evaluated. */
   verdict: Exclude<Verdict, "no match">;
 }
@@ -84,18 +84,18 @@ export interface Selection {
  * @throws ApiError if the objects can't be converted into the webhook's version
  */
 export function selects(
-  ports: { store: CacheReader; definitions: Definitions; authorizer: Authorizer },
+  deps: { store: CacheReader; definitions: Definitions; authorizer: Authorizer },
   hook: Hook,
   { attributes, object, old }: Subject,
 ): Promise<Selection | undefined> | undefined {
   if (isExempt(attributes)) return undefined;
   const { webhook } = hook;
-  const view = matchedView(ports.definitions, webhook.rules ?? [], webhook.matchPolicy, attributes);
+  const view = matchedView(deps.definitions, webhook.rules ?? [], webhook.matchPolicy, attributes);
   if (!view || !objectMatches(hook.objectSelector, object, old)) return undefined;
-  const namespace = attributes.definition.namespaced ? cachedNamespace(ports.store, attributes.namespace) : undefined;
+  const namespace = attributes.definition.namespaced ? cachedNamespace(deps.store, attributes.namespace) : undefined;
   if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old)) return undefined;
-  return shownAs(attributes, view, object, old).then((shown) => {
-    const verdict = hook.conditions.check(() => bindingsOf(ports.authorizer, attributes, shown));
+  return toVersionedObjects(attributes, view, object, old).then((shown) => {
+    const verdict = hook.conditions.check(() => bindingsOf(deps.authorizer, attributes, shown));
     return verdict === "no match" ? undefined : { shown, verdict };
   });
 }

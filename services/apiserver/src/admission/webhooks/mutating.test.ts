@@ -33,11 +33,11 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
       return { kind: "AdmissionReview", apiVersion: "admission.k8s.io/v1", response: { uid: request.uid, allowed: true } };
     },
   };
-  const ports = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, definitions };
+  const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, definitions };
   const authorizer: Authorizer = { authorize: () => ({ allowed: true, reason: "" }), rulesFor: () => [] };
   const admission = createAdmission([
     mutatingWebhooks({
-      ...ports,
+      ...deps,
       authorizer,
       webhooks: webhooks as never,
       webhookMetrics: new WebhookMetrics(new Registry()),

@@ -2,36 +2,36 @@ import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefiniti
 import { changeAs } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
-import { noteMutation, notePatch, type Turn } from "./annotations.ts";
-import { consult, internalError, type WebhookPorts } from "./consult.ts";
+import { annotateMutation, annotatePatch, type Invocation } from "./annotations.ts";
+import { callWebhook, internalError, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
  * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one changes the object, the
  * earlier plug-ins and the earlier webhooks with the reinvocationPolicy IfNeeded run once more.
  */
-export function mutatingWebhooks(ports: WebhookPorts): AdmissionPlugin {
-  const hooks = new Hooks(ports.store, "mutatingwebhookconfigurations");
+export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
+  const hooks = new Hooks(deps.store, "mutatingwebhookconfigurations");
   return {
     name: "MutatingAdmissionWebhook",
     mutate(attributes, object, old) {
       const all = hooks.list();
-      return all.length === 0 ? undefined : mutateAll(ports, all, attributes, object, old);
+      return all.length === 0 ? undefined : mutateAll(deps, all, attributes, object, old);
     },
     async validate(attributes, object, old) {
       // `mutate` doesn't run for deletions, but mutating webhooks are called for them, too.
       if (attributes.operation !== "DELETE") return;
       for (const [index, hook] of hooks.list().entries()) {
         const subject = { attributes, object, old };
-        const selection = await selects(ports, hook, subject);
-        if (selection) await mutateBy(ports, { type: "admit", hook, index }, selection, subject);
+        const selection = await selects(deps, hook, subject);
+        if (selection) await mutateBy(deps, { type: "admit", hook, index }, selection, subject);
       }
     },
   };
 }
 
 async function mutateAll(
-  ports: WebhookPorts,
+  deps: WebhookDeps,
   hooks: readonly Hook[],
   attributes: AdmissionAttributes,
   object: KubeObject,
@@ -42,31 +42,31 @@ async function mutateAll(
   for (const [index, hook] of hooks.entries()) {
     if (!reinvocation.isDue(hook.id)) continue;
     const subject = { attributes, object, old };
-    const selection = await selects(ports, hook, subject);
+    const selection = await selects(deps, hook, subject);
     if (!selection) continue;
-    const changed = await mutateBy(ports, { type: "admit", hook, index }, selection, subject);
+    const changed = await mutateBy(deps, { type: "admit", hook, index }, selection, subject);
     reinvocation.done(hook.id, changed, hook.webhook.reinvocationPolicy);
   }
   reinvocation.end(object);
 }
 
 /** Calls one webhook and applies its patch. Returns whether the object has changed. */
-async function mutateBy(ports: WebhookPorts, turn: Turn, selection: Selection, subject: Subject): Promise<boolean> {
+async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Selection, subject: Subject): Promise<boolean> {
   const { attributes, object } = subject;
   let changed = false;
   try {
-    const patch = (await consult(ports, turn, selection, subject))?.patch;
+    const patch = (await callWebhook(deps, invocation, selection, subject))?.patch;
     if (!patch) return false;
     if (!object) {
-      const name = JSON.stringify(turn.hook.name);
+      const name = JSON.stringify(invocation.hook.name);
       throw internalError(`admission webhook ${name} attempted to modify the object, which is not supported for this operation`);
     }
     changed = await patchInPlace(attributes, selection.shown.view, object, patch);
-    notePatch(attributes, turn, patch);
+    annotatePatch(attributes, invocation, patch);
     return changed;
   } finally {
     // A webhook whose match conditions have failed wasn't called.
-    if (selection.verdict === "match") noteMutation(attributes, turn, changed);
+    if (selection.verdict === "match") annotateMutation(attributes, invocation, changed);
   }
 }
 

@@ -2,7 +2,7 @@ import { ApiError, isObject, type Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
 /** A webhook's answer, after its form has been checked. */
-export interface ReviewAnswer {
+export interface AdmissionResponse {
   allowed: boolean;
   /** Operations of a JSON Patch (RFC 6902). */
   patch: unknown[] | undefined;
@@ -38,11 +38,12 @@ export function reviewBody(version: ReviewVersion, uid: string, request: Record<
  * Reads the answer to the review with this uid.
  * @throws Error with upstream's message if the answer is malformed or belongs to another review.
  */
-export function readReview(version: ReviewVersion, uid: string, mutating: boolean, answer: unknown): ReviewAnswer {
-  const review = (answer ?? {}) as RawReview;
-  const problem = problemOf(version, uid, mutating, review);
+export function readReview(version: ReviewVersion, uid: string, mutating: boolean, body: unknown): AdmissionResponse {
+  const review = (body ?? {}) as RawReview;
+  const { response } = review;
+  if (typeof response !== "object" || response === null) throw new Error("received invalid webhook response: webhook response was absent");
+  const problem = problemOf(version, uid, mutating, review, response);
   if (problem) throw new Error(`received invalid webhook response: ${problem}`);
-  const response = review.response!;
   const allowed = response.allowed === true;
   return {
     allowed,
@@ -54,8 +55,13 @@ export function readReview(version: ReviewVersion, uid: string, mutating: boolea
   };
 }
 
-function problemOf(version: ReviewVersion, uid: string, mutating: boolean, { kind, apiVersion, response }: RawReview): string | undefined {
-  if (typeof response !== "object" || response === null) return "webhook response was absent";
+function problemOf(
+  version: ReviewVersion,
+  uid: string,
+  mutating: boolean,
+  { kind, apiVersion }: RawReview,
+  response: RawResponse,
+): string | undefined {
   if (version === "v1beta1") return undefined;
   if (response.uid !== uid) return `expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? "")}`;
   if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {

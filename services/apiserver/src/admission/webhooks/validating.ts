@@ -1,34 +1,34 @@
 import { zip } from "@flotilla/base";
 import type { AdmissionPlugin } from "../plugin.ts";
-import { consult, type WebhookPorts } from "./consult.ts";
+import { callWebhook, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
  * Calls all validating webhooks at the same time. If several refuse, the client gets the answer of the first one in their order.
  */
-export function validatingWebhooks(ports: WebhookPorts): AdmissionPlugin {
-  const hooks = new Hooks(ports.store, "validatingwebhookconfigurations");
+export function validatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
+  const hooks = new Hooks(deps.store, "validatingwebhookconfigurations");
   return {
     name: "ValidatingAdmissionWebhook",
     validate(attributes, object, old) {
       const all = hooks.list();
       if (all.length === 0) return;
       const subject = { attributes, object, old };
-      const selecting = all.map((hook) => selects(ports, hook, subject));
-      return selecting.some(Boolean) ? consultAll(ports, all, selecting, subject) : undefined;
+      const selecting = all.map((hook) => selects(deps, hook, subject));
+      return selecting.some(Boolean) ? callAll(deps, all, selecting, subject) : undefined;
     },
   };
 }
 
-async function consultAll(
-  ports: WebhookPorts,
+async function callAll(
+  deps: WebhookDeps,
   hooks: readonly Hook[],
   selecting: (Promise<Selection | undefined> | undefined)[],
   subject: Subject,
 ): Promise<void> {
   const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) => (selection ? [{ hook, selection }] : []));
-  const answers = called.map(({ hook, selection }, index) => consult(ports, { type: "validating", hook, index }, selection, subject));
-  const settled = await Promise.allSettled(answers);
+  const responses = called.map(({ hook, selection }, index) => callWebhook(deps, { type: "validating", hook, index }, selection, subject));
+  const settled = await Promise.allSettled(responses);
   const refused = settled.find((one) => one.status === "rejected");
   if (refused) throw refused.reason;
 }

@@ -24,8 +24,8 @@ interface Provider {
 }
 
 /** Authenticates tokens of OpenID Connect issuers, and knows where no credentials are needed (KEP-3331, KEP-4633). */
-export class IssuedTokens {
-  private readonly ports: { clock: Clock; log: Logger; getJson: GetJson };
+export class JwtAuthenticator {
+  private readonly deps: { clock: Clock; log: Logger; getJson: GetJson };
   private readonly settings: AuthenticationSettings;
   private readonly ownIssuers: readonly string[];
   private readonly reload: FileReload | undefined;
@@ -33,19 +33,19 @@ export class IssuedTokens {
   private anonymous: AuthenticationDocument["anonymous"];
 
   /** @throws ConfigFileError if the configuration is wrong */
-  constructor(ports: { clock: Clock; log: Logger; getJson?: GetJson }, settings: AuthenticationSettings, ownIssuers: readonly string[]) {
-    this.ports = { getJson, ...ports };
+  constructor(deps: { clock: Clock; log: Logger; getJson?: GetJson }, settings: AuthenticationSettings, ownIssuers: readonly string[]) {
+    this.deps = { getJson, ...deps };
     this.settings = settings;
     this.ownIssuers = ownIssuers;
     const { file, oidc } = settings;
     this.use(file ? parseAuthenticationDocument(file.text) : (oidc?.document ?? {}));
     if (!file) return;
-    this.reload = new FileReload(ports.clock, [file.path], [file.text], {
+    this.reload = new FileReload(deps.clock, [file.path], [file.text], {
       use: ([text = ""]) => {
         this.use(parseAuthenticationDocument(text));
-        ports.log.info("loaded new authentication config");
+        deps.log.info("loaded new authentication config");
       },
-      refused: (error) => ports.log.error("could not reload the authentication config, the old one stays", { error }),
+      refused: (error) => deps.log.error("could not reload the authentication config, the old one stays", { error }),
     });
   }
 
@@ -69,7 +69,7 @@ export class IssuedTokens {
       try {
         return userOf(await issuer.verify(token));
       } catch (error) {
-        this.ports.log.warn("unable to authenticate a token", { error: (error as Error).message });
+        this.deps.log.warn("unable to authenticate a token", { error: (error as Error).message });
       }
     }
     return undefined;
@@ -85,7 +85,7 @@ export class IssuedTokens {
     if (!errors.empty) throw new ConfigFileError(WHAT, errors);
     const algorithms = this.settings.oidc?.algorithms ?? ALGORITHMS;
     this.providers = (document.jwt ?? []).map((one) => ({
-      issuer: new Issuer(this.ports.clock, this.ports.getJson, one.issuer, algorithms),
+      issuer: new Issuer(this.deps.clock, this.deps.getJson, one.issuer, algorithms),
       userOf: userMapper(one),
     }));
     this.anonymous = document.anonymous;

@@ -9,7 +9,7 @@ import { parseFlags, systemRandom } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 import { SignJWT } from "jose";
 import { AUTHENTICATION_FLAGS, authenticationSettings } from "../../flags/authentication.ts";
-import { IssuedTokens } from "./create.ts";
+import { JwtAuthenticator } from "./create.ts";
 
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n";
 
@@ -49,7 +49,7 @@ function accepting(text: string, anonymous?: boolean) {
   const refusals: string[] = [];
   const log = { ...silentLogger, warn: (_: string, keys = {}) => void refusals.push(String((keys as { error?: string }).error)) };
   const file = { path: "", text: HEAD + text };
-  const tokens = new IssuedTokens({ clock: new FakeClock(Date.now()), log }, { file, oidc: undefined, anonymous }, ["https://own"]);
+  const tokens = new JwtAuthenticator({ clock: new FakeClock(Date.now()), log }, { file, oidc: undefined, anonymous }, ["https://own"]);
   return { tokens, refusals };
 }
 

@@ -14,16 +14,16 @@ export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, now
   if (!bound?.namespace || !bound.serviceaccount) return undefined;
   const { namespace, serviceaccount, pod, secret, node } = bound;
   /** Whether the object still exists. A pod that is being deleted may need its token while it shuts down. */
-  const stands = (resource: BoundKind, within: string, { name, uid }: Reference): boolean => {
+  const exists = (resource: BoundKind, within: string, { name, uid }: Reference): boolean => {
     const metadata = cachedObject(store, resource, within, name)?.metadata;
     if (!metadata || metadata.uid !== uid) return false;
     return metadata.deletionTimestamp === undefined || Date.parse(metadata.deletionTimestamp) + DELETED_LEEWAY_MS >= now_ms;
   };
-  if (!stands("serviceaccounts", namespace, serviceaccount)) return undefined;
-  if (secret && !stands("secrets", namespace, secret)) return undefined;
-  if (pod && !stands("pods", namespace, pod)) return undefined;
+  if (!exists("serviceaccounts", namespace, serviceaccount)) return undefined;
+  if (secret && !exists("secrets", namespace, secret)) return undefined;
+  if (pod && !exists("pods", namespace, pod)) return undefined;
   // If the token is bound to a pod, the node only tells where the pod runs.
-  if (node && !pod && !stands("nodes", "", node)) return undefined;
+  if (node && !pod && !exists("nodes", "", node)) return undefined;
   return serviceAccountUser(namespace, serviceaccount, extraOf(claims, bound));
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Remarks } from "../authenticator.ts";
+import type { AuthenticationOutput } from "../authenticator.ts";
 import { signed, tokenRig } from "./testing/rig.ts";
 
 const CLAIM = "kubernetes.io/serviceaccount";
@@ -20,9 +20,9 @@ async function use(secret: object, { account = {}, claims = {} }: { account?: ob
   const metadata = { name: "old", namespace: "ns", uid: "s2", ...secret };
   store.seed("secrets", { metadata, data: { token: Buffer.from(token).toString("base64") } });
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" }, ...account });
-  const remarks: Remarks = { annotations: {}, warnings: [] };
-  const user = await ask(make(), token, remarks);
-  return { user: user?.name, used, notes: remarks.annotations, warnings: remarks.warnings.length };
+  const output: AuthenticationOutput = { annotations: {}, warnings: [] };
+  const user = await ask(make(), token, output);
+  return { user: user?.name, used, notes: output.annotations, warnings: output.warnings.length };
 }
 
 const NOTE = "authentication.k8s.io/legacy-token";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { User } from "../../request/call.ts";
-import type { Remarks } from "../authenticator.ts";
+import type { AuthenticationOutput } from "../authenticator.ts";
 import { tokenRig } from "./testing/rig.ts";
 
 const SPEC = { namespace: "ns", serviceAccount: { name: "default", uid: "a1" }, audiences: ["api"], expiration_seconds: 3600 };
@@ -73,14 +73,14 @@ test("a token that should have been replaced is accepted, noted in the audit log
     );
     return values.map((metric) => metric.values[0]!.value);
   };
-  const remarks: Remarks = { annotations: {}, warnings: [] };
+  const output: AuthenticationOutput = { annotations: {}, warnings: [] };
   clock.advance(3_607_000);
-  assert.ok(await ask(tokens, token, remarks));
-  assert.deepEqual([remarks.annotations, await counted()], [{}, [1, 0]]);
+  assert.ok(await ask(tokens, token, output));
+  assert.deepEqual([output.annotations, await counted()], [{}, [1, 0]]);
   clock.advance(5_000);
-  assert.ok(await ask(tokens, token, remarks));
+  assert.ok(await ask(tokens, token, output));
   const text = "subject: system:serviceaccount:ns:default, seconds after warning threshold: 5";
-  assert.deepEqual([remarks.annotations, await counted()], [{ "authentication.k8s.io/stale-token": text }, [1, 1]]);
+  assert.deepEqual([output.annotations, await counted()], [{ "authentication.k8s.io/stale-token": text }, [1, 1]]);
   clock.advance(100_000_000);
   assert.equal(await ask(tokens, token), undefined);
 });

@@ -3,7 +3,7 @@ import { type Clock, type Random, readJson } from "@flotilla/base";
 import { CompactSign, compactVerify, decodeProtectedHeader } from "jose";
 import type { User } from "../../request/call.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import type { Remarks, TokenAuthenticator } from "../authenticator.ts";
+import type { AuthenticationOutput, TokenAuthenticator } from "../authenticator.ts";
 import { boundUser } from "./bound.ts";
 import { type Claims, claimsOf, LEGACY_ISSUER, type TokenSpec } from "./claims.ts";
 import { signingKey, type TokenKey, verifyingKey } from "./keys.ts";
@@ -23,7 +23,7 @@ export interface ServiceAccountKeys {
   audiences: string[];
 }
 
-export interface TokenPorts {
+export interface TokenDeps {
   store: Pick<EtcdStore, "cache" | "fresh">;
   clock: Clock;
   random: Random;
@@ -34,7 +34,7 @@ export interface TokenPorts {
 
 /** Issues and checks service account tokens: those of the TokenRequest API, and the older kind that is kept in Secrets. */
 export class ServiceAccountTokens {
-  private readonly ports: TokenPorts;
+  private readonly deps: TokenDeps;
   private readonly keys: TokenKey[];
   private readonly signer: TokenKey | undefined;
   private readonly verified = new Map<string, Claims>();
@@ -42,8 +42,8 @@ export class ServiceAccountTokens {
   private readonly issuers: readonly string[];
   readonly audiences: string[];
 
-  constructor(ports: TokenPorts, { verify, sign, issuers, audiences }: ServiceAccountKeys) {
-    this.ports = ports;
+  constructor(deps: TokenDeps, { verify, sign, issuers, audiences }: ServiceAccountKeys) {
+    this.deps = deps;
     this.keys = verify.map(verifyingKey);
     this.signer = sign === undefined ? undefined : signingKey(sign);
     if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) this.keys.push(verifyingKey(sign));
@@ -55,7 +55,7 @@ export class ServiceAccountTokens {
   /** Returns the token and its ID. @throws Error when no signing key is configured. */
   async issue(spec: TokenSpec): Promise<{ token: string; id: string }> {
     if (!this.signer) throw new Error("no --service-account-signing-key-file");
-    const claims = claimsOf(spec, this.issuer, this.ports.clock.now(), this.ports.random);
+    const claims = claimsOf(spec, this.issuer, this.deps.clock.now(), this.deps.random);
     const header = { alg: this.signer.algorithm, kid: this.signer.id };
     const token = await new CompactSign(Buffer.from(JSON.stringify(claims))).setProtectedHeader(header).sign(this.signer.key);
     return { token, id: claims.jti };
@@ -77,10 +77,10 @@ export class ServiceAccountTokens {
     };
   }
 
-  readonly authenticate: TokenAuthenticator = async (token, wanted, remarks) => {
+  readonly authenticate: TokenAuthenticator = async (token, wanted, output) => {
     const claims = await this.verify(token);
     if (!claims) return undefined;
-    const now = this.ports.clock.now() / 1000;
+    const now = this.deps.clock.now() / 1000;
     if (claims.exp !== undefined && claims.exp + LEEWAY_SECONDS < now) return undefined;
     if (claims.nbf !== undefined && claims.nbf - LEEWAY_SECONDS > now) return undefined;
     const legacy = claims.iss === LEGACY_ISSUER;
@@ -88,7 +88,7 @@ export class ServiceAccountTokens {
     const given = legacy ? this.audiences : [claims.aud ?? []].flat();
     const audiences = wanted.filter((audience) => given.includes(audience));
     if (audiences.length === 0) return undefined;
-    const user = legacy ? await this.legacyUser(claims, token, remarks) : await this.boundUser(claims, remarks);
+    const user = legacy ? await this.legacyUser(claims, token, output) : await this.boundUser(claims, output);
     return user && { user, audiences };
   };
 
@@ -117,35 +117,35 @@ export class ServiceAccountTokens {
     return undefined;
   }
 
-  private async boundUser(claims: Claims, remarks: Remarks): Promise<User | undefined> {
-    const { store, clock, metrics } = this.ports;
+  private async boundUser(claims: Claims, output: AuthenticationOutput): Promise<User | undefined> {
+    const { store, clock, metrics } = this.deps;
     const user = await this.find(() => boundUser(store, claims, clock.now()));
     const warnAfter = claims["kubernetes.io"]?.warnafter;
     if (!user || !warnAfter) return user;
     const late_seconds = Math.floor(clock.now() / 1000) - warnAfter;
     if (late_seconds > 0) {
       const text = `subject: ${claims.sub}, seconds after warning threshold: ${late_seconds}`;
-      remarks.annotations["authentication.k8s.io/stale-token"] = text;
+      output.annotations["authentication.k8s.io/stale-token"] = text;
       metrics.stale.inc();
     } else metrics.valid.inc();
     return user;
   }
 
-  private async legacyUser(claims: Claims, token: string, remarks: Remarks): Promise<User | undefined> {
-    const { store, metrics, used } = this.ports;
-    remarks.annotations["authentication.k8s.io/legacy-token"] = claims.sub;
+  private async legacyUser(claims: Claims, token: string, output: AuthenticationOutput): Promise<User | undefined> {
+    const { store, metrics, used } = this.deps;
+    output.annotations["authentication.k8s.io/legacy-token"] = claims.sub;
     metrics.legacy.inc();
     const found = await this.find(() => findLegacy(store, claims, token));
     if (!found) return undefined;
     used(found.secret);
-    return acceptLegacy(found, remarks, metrics);
+    return acceptLegacy(found, output, metrics);
   }
 
   /** Looks again after a moment, since the objects may have been created just now through another server. */
-  private async find<T>(look: () => T | undefined): Promise<T | undefined> {
-    const found = look();
+  private async find<T>(lookup: () => T | undefined): Promise<T | undefined> {
+    const found = lookup();
     if (found) return found;
-    await this.ports.store.fresh();
-    return look();
+    await this.deps.store.fresh();
+    return lookup();
   }
 }

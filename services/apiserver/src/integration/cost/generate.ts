@@ -4,7 +4,7 @@ import { builtinDefinitions, encodeProtobuf, groupVersion, type ResourceDefiniti
 import { type Field, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { parseAllDocuments } from "yaml";
-import { type Path, withValueAt } from "../../admission/testing/odd-bodies.ts";
+import { type Path, withValueAt } from "../../admission/testing/malformed-values.ts";
 import { type Input, MEDIA, mapOf, nameOf, pump, type Request, times } from "./input.ts";
 import { THINGS } from "./measure.ts";
 

@@ -3,8 +3,8 @@ import { builtinDefinitions, type CustomResourceDefinition, customDefinitions } 
 import { type Logger, silentLogger } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import { createAdmission } from "../../admission/admission.ts";
-import { chosenPlugins } from "../../admission/choose.ts";
-import type { AdmissionPorts } from "../../admission/plugins/index.ts";
+import { enabledPlugins } from "../../admission/choose.ts";
+import type { AdmissionDeps } from "../../admission/plugins/index.ts";
 import { withExpressionChecks } from "../../admission/policies/expression-check.ts";
 import { compileRules } from "../../extensions/rules.ts";
 import { withRuleChecks } from "../../extensions/schema-check.ts";
@@ -75,8 +75,8 @@ function createKernel(): Kernel {
   const custom = customDefinitions(crd as CustomResourceDefinition, { rules: compileRules, converter: () => async (objects) => objects });
   for (const definition of custom) definitions.add(definition);
   // The plugins that are left in need no network and no metrics.
-  const ports = { ...kernel, definitions, tolerations: {} } as unknown as AdmissionPorts;
-  const admission = createAdmission(chosenPlugins(ports, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
+  const ports = { ...kernel, definitions, tolerations: {} } as unknown as AdmissionDeps;
+  const admission = createAdmission(enabledPlugins(ports, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
   return { ...kernel, definitions, admission };
 }
 

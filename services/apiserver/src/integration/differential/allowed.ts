@@ -13,13 +13,13 @@ export const DESCRIPTIONS = "descriptions of table columns";
 export const CRASHES = "requests that make upstream's server panic";
 
 /** Upstream's answers depend on its clock and on how far its caches are. The referee finds this out by repeating the whole case. */
-export const UNSTEADY = "answers that upstream also gives when the case is repeated";
+export const NONDETERMINISTIC = "answers that upstream also gives when the case is repeated";
 
 /** Differences that are meant to be, with their reasons. The referee counts them, but does not report them. */
 export const ALLOWED: readonly AllowedDifference[] = [
   { name: DESCRIPTIONS, difference: /columnDefinitions\[\d+\]\.description: /, why: "descriptions are in our own words" },
   { name: CRASHES, difference: /^\.body: theirs="no answer"/, why: "our server says what is wrong with the object" },
-  { name: UNSTEADY, why: "our answer is one of those that upstream gives to the same requests" },
+  { name: NONDETERMINISTIC, why: "our answer is one of those that upstream gives to the same requests" },
   {
     name: "a last update of pods that are removed",
     // Other changes of the pod may come first. The update in question is the last one before the pod is gone.

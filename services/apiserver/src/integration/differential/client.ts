@@ -16,8 +16,8 @@ export class Client {
   private readonly port: number;
   private readonly agent: Agent;
 
-  constructor(folder: string, port: number) {
-    const file = (name: string) => readFileSync(join(folder, name));
+  constructor(dir: string, port: number) {
+    const file = (name: string) => readFileSync(join(dir, name));
     this.port = port;
     this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") });
   }

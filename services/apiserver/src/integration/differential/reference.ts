@@ -21,14 +21,14 @@ export class Reference {
   private child: ChildProcess | undefined;
   port = 0;
 
-  get folder(): string {
-    return this.harness.folder;
+  get dir(): string {
+    return this.harness.dir;
   }
 
   async start(program: string): Promise<void> {
     await this.harness.start(0);
     this.port = await freePort();
-    const file = (name: string) => join(this.folder, name);
+    const file = (name: string) => join(this.dir, name);
     const log = openSync(file("kube-apiserver.log"), "a");
     const flags = [
       `--etcd-servers=${this.harness.storeUrl}`,
@@ -47,7 +47,7 @@ export class Reference {
       "--enable-bootstrap-token-auth",
       "--allow-privileged=true",
     ];
-    this.child = spawn(program, flags, { stdio: ["ignore", log, log], cwd: this.folder });
+    this.child = spawn(program, flags, { stdio: ["ignore", log, log], cwd: this.dir });
     // This ends the server even if the comparison crashes.
     process.once("exit", () => this.stop());
   }

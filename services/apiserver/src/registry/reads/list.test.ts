@@ -4,7 +4,7 @@ import { apiRig, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts";
-const FOLDER = "example.com.hosts";
+const PREFIX = "example.com.hosts";
 
 const map = (name: string, labels = {}, namespace = "ns") => ({
   kind: "ConfigMap",
@@ -96,12 +96,12 @@ test("a token expires with its revision, also if no object has changed, and the 
 test("an object that is written while a webhook converts a list keeps its spec", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
-  rig.store.seed(FOLDER, host("a"), host("b"));
+  rig.store.seed(PREFIX, host("a"), host("b"));
   webhook.open = false;
   const listing = rig.send("GET", HOSTS);
   await new Promise(setImmediate);
   const revision = rig.store.revision;
-  rig.store.seed(FOLDER, host("a", 81), host("c"));
+  rig.store.seed(PREFIX, host("a", 81), host("c"));
   webhook.answer();
   const reply = await listing;
   assert.ok(reply.type === "list");
@@ -122,7 +122,7 @@ test("an object that is written while a webhook converts a list keeps its spec",
 test("only the objects of a page are converted, and only once", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
-  rig.store.seed(FOLDER, ...Array.from({ length: 20 }, (_, i) => host(`h${i}`)));
+  rig.store.seed(PREFIX, ...Array.from({ length: 20 }, (_, i) => host(`h${i}`)));
   await rig.ask("GET", `${HOSTS}?limit=5`);
   await rig.ask("GET", `${HOSTS}?limit=6`);
   await rig.ask("GET", "/apis/example.com/v1/namespaces/ns/hosts");
@@ -132,7 +132,7 @@ test("only the objects of a page are converted, and only once", async () => {
 test("after a failure of the webhook the next request asks it again", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
-  rig.store.seed(FOLDER, host("a"));
+  rig.store.seed(PREFIX, host("a"));
   const { convert } = webhook;
   webhook.convert = () => Promise.reject(new Error("no answer"));
   await assert.rejects(rig.send("GET", HOSTS), /no answer/);

@@ -14,7 +14,7 @@ import { parseRevision } from "./revision.ts";
  * The store is asked for at least this many objects at once. If a selector
  * matches only a few, smaller pages would cost a request for each match.
  */
-const STORE_PAGE_MIN = 500;
+const ETCD_PAGE_MIN = 500;
 
 interface Plan {
   /** 0 means any revision that is cached. */
@@ -34,7 +34,7 @@ export async function list(kernel: Kernel, call: Call, def: ResourceDefinition):
   const read = async () => {
     if (plan.exact && isCached()) await kernel.store.checkKept(plan.revision);
     // An object may have changed while the store was asked, so the cache is looked at again.
-    return isCached() ? cachePage(kernel, def, filter, plan) : storePage(kernel, def, filter, plan);
+    return isCached() ? cachePage(kernel, def, filter, plan) : etcdPage(kernel, def, filter, plan);
   };
   const revision = plan.exact ? plan.revision : kernel.store.revision;
   const page = await read().catch((error) => {
@@ -137,19 +137,21 @@ async function cachePage(kernel: Kernel, def: ResourceDefinition, filter: Filter
 /** Returns the first objects that match, at most `plan.limit`, and whether there are more. */
 function choosePage(candidates: Iterable<Entry>, filter: Filter, plan: Plan): Page {
   const entries: Entry[] = [];
+  let last = "";
   for (const entry of candidates) {
     if (!filter.empty && !filter.matches(entry)) continue;
-    if (plan.limit > 0 && entries.length === plan.limit) return { entries, more: true, last: entries.at(-1)!.key };
+    if (plan.limit > 0 && entries.length === plan.limit) return { entries, more: true, last };
     entries.push(entry);
+    last = entry.key;
   }
   return { entries, more: false, last: "" };
 }
 
-async function storePage(kernel: Kernel, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
+async function etcdPage(kernel: Kernel, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
   const entries: Entry[] = [];
   let after = plan.after;
   for (;;) {
-    const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : STORE_PAGE_MIN) : STORE_PAGE_MIN;
+    const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : ETCD_PAGE_MIN) : ETCD_PAGE_MIN;
     const page = await kernel.store.readPage(filter.prefix, after, size, plan.revision);
     const views = [...(await viewsOf(def, page.entries))];
     for (const [index, entry] of views.entries()) {

@@ -4,7 +4,7 @@ import { apiRig, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps?watch=true";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts?watch=true";
-const FOLDER = "example.com.hosts";
+const PREFIX = "example.com.hosts";
 
 const map = (name: string, app = "x") => ({
   kind: "ConfigMap",
@@ -83,11 +83,11 @@ test("with a selector, an object that begins or ceases to match is added or dele
 test("while a webhook converts an object, later changes wait and keep their order", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
-  rig.store.seed(FOLDER, host("a"));
+  rig.store.seed(PREFIX, host("a"));
   webhook.open = false;
   const { seen } = await rig.watch(HOSTS, address);
-  rig.store.seed(FOLDER, host("b"), host("a", 81), host("c"));
-  rig.store.unseed(FOLDER, "b", "ns");
+  rig.store.seed(PREFIX, host("b"), host("a", 81), host("c"));
+  rig.store.unseed(PREFIX, "b", "ns");
   assert.deepEqual(seen, []);
   for (let i = 0; i < 2; i++) {
     webhook.answer();
@@ -102,7 +102,7 @@ test("a bookmark never promises events that the client hasn't got yet", async ()
   const webhook = serveHosts(rig);
   const { seen } = await rig.watch(`${HOSTS}&resourceVersion=${rig.store.revision}&allowWatchBookmarks=true&timeoutSeconds=600`, address);
   webhook.open = false;
-  rig.store.seed(FOLDER, host("a"));
+  rig.store.seed(PREFIX, host("a"));
   await rig.clock.advanceAsync(60_000);
   assert.deepEqual(seen, []);
   webhook.answer();
@@ -116,9 +116,9 @@ test("a watch whose objects can't be converted ends", async () => {
   const webhook = serveHosts(rig);
   const { seen, sink } = await rig.watch(HOSTS, address);
   webhook.convert = () => Promise.reject(new Error("no answer"));
-  rig.store.seed(FOLDER, host("a"), host("b"));
+  rig.store.seed(PREFIX, host("a"), host("b"));
   await settle();
-  assert.deepEqual([seen, sink.ended, rig.store.cache(FOLDER).watchers], [[], true, 0]);
+  assert.deepEqual([seen, sink.ended, rig.store.cache(PREFIX).watchers], [[], true, 0]);
 });
 
 test("if a client reads too slowly while it gets the changes that it missed, nothing of its watch stays", async () => {

@@ -5,7 +5,7 @@ import type { EventType, Reply, WatchSink } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
 import { type Entry, entryAt } from "../../storage/entry.ts";
 import { cacheOf, storageName } from "../../storage/keys.ts";
-import type { Change } from "../../storage/resource-cache.ts";
+import type { Change } from "../../storage/watch-cache.ts";
 import type { Kernel } from "../kernel.ts";
 import { integerOf, invalidOptions } from "../options.ts";
 import { type Filter, filterOf } from "./filter.ts";

@@ -129,8 +129,8 @@ export function serveHosts({ kernel }: Pick<ReturnType<typeof kernelRig>, "kerne
       versions: [version("v1", true, { host: text, port: { type: "integer" } }), version("v2", false, { address: text })],
     },
   };
-  const ports = { rules: () => undefined, converter: (): Convert => (objects, version) => webhook.convert(objects, version) };
-  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, ports)) kernel.definitions.add(definition);
+  const deps = { rules: () => undefined, converter: (): Convert => (objects, version) => webhook.convert(objects, version) };
+  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps)) kernel.definitions.add(definition);
   return webhook;
 }
 

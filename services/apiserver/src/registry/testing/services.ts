@@ -7,7 +7,7 @@ import { Allocator } from "../../network/allocator.ts";
 import { ServiceAddresses } from "../../network/service-addresses.ts";
 import { serviceHook } from "../../network/service-hook.ts";
 import { cachedObject } from "../../storage/cached.ts";
-import { folderPrefix } from "../../storage/keys.ts";
+import { resourcePrefix } from "../../storage/keys.ts";
 import { apiRig } from "./api.ts";
 
 export interface ServicesOptions {
@@ -35,7 +35,7 @@ export function servicesRig({ random, hard, cidr, ports, before = [], after = []
     hooks: new Map([["services", hook]]),
   });
   const recorded = (folder: string, pool = "") =>
-    Array.from(store.cache(folder).scan(folderPrefix(folder, pool)), ({ name }) => name).sort();
+    Array.from(store.cache(folder).scan(resourcePrefix(folder, pool)), ({ name }) => name).sort();
   /** Everything that is reserved for Services at the moment. */
   const reserved = () => ({
     ports: recorded("allocations", "node-ports"),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
-import { folderPrefix } from "../../storage/keys.ts";
+import { resourcePrefix } from "../../storage/keys.ts";
 import { apiRig } from "../testing/api.ts";
 
 const SECRETS = "/api/v1/namespaces/ns/secrets";
@@ -14,7 +14,7 @@ function rig() {
   const { store } = api;
   store.seed("secrets", secret("good"), secret("bad"));
   const cache = store.cache("secrets");
-  const key = `${folderPrefix("secrets", "ns")}bad`;
+  const key = `${resourcePrefix("secrets", "ns")}bad`;
   const kv = KeyValue.create({ key: Buffer.from(key), modRevision: cache.get(key)!.revision });
   cache.markUnreadable(key, { reason: `unable to transform key "${key}"`, kv });
   return api;

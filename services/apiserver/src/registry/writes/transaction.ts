@@ -1,7 +1,7 @@
 import { apiError, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { isTooLarge, isUnanswered } from "../../storage/etcd/client.ts";
+import { isOutcomeUnknown, isTooLarge } from "../../storage/etcd/client.ts";
 import type { Companion, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
@@ -11,7 +11,7 @@ import type { Kernel } from "../kernel.ts";
 /** etcd allows 128 changes in a transaction by default. Only Services with very many node ports need more. */
 const COMPANIONS_MAX = 100;
 /** How often other servers may take the chosen addresses or ports first. */
-const RACES_MAX = 50;
+const CONFLICT_RETRIES_MAX = 50;
 
 interface Write {
   /** The version that the object replaces, or undefined to create it. */
@@ -49,7 +49,7 @@ export async function writeObject(
     return withCompanions(store, companions, (together) => (reservation ? confirming(reservation, write(together)) : write(together)));
   };
   try {
-    return await untilSettled(store, revision, attempt);
+    return await retryOnRecordConflict(store, revision, attempt);
   } catch (error) {
     const { managedFields, ...metadata } = object.metadata;
     if (!mayDropManagers || !managedFields || !isTooLarge(error)) throw error;
@@ -69,7 +69,7 @@ export function removeObject(
   object: KubeObject,
 ): ReturnType<EtcdStore["remove"]> {
   const { store } = kernel;
-  return untilSettled(store, revision, async () => {
+  return retryOnRecordConflict(store, revision, async () => {
     const companions = (await hookOf(kernel.hooks, def)?.beforeRemove?.(object)) ?? [];
     return withCompanions(store, companions, (together) => store.remove(key, revision, together));
   });
@@ -78,8 +78,12 @@ export function removeObject(
 type Outcome = { ok: true } | { ok: false; current: Entry | undefined };
 
 /** Repeats a write that failed because one of the object's records has changed, not the object itself. */
-async function untilSettled<T extends Outcome>(store: EtcdStore, revision: number, write: () => Promise<T | undefined>): Promise<T> {
-  for (let race = 0; race < RACES_MAX; race++) {
+async function retryOnRecordConflict<T extends Outcome>(
+  store: EtcdStore,
+  revision: number,
+  write: () => Promise<T | undefined>,
+): Promise<T> {
+  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
     const result = await write();
     if (result && (result.ok || (result.current?.revision ?? 0) !== revision)) return result;
     // The cache didn't show the change yet.
@@ -96,7 +100,7 @@ async function confirming<T extends Outcome>(reservation: Reservation, write: Pr
     return result;
   } catch (error) {
     // Only the answer may have been lost.
-    if (isUnanswered(error)) reservation.confirm();
+    if (isOutcomeUnknown(error)) reservation.confirm();
     throw error;
   }
 }

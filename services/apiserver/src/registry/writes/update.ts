@@ -25,7 +25,7 @@ import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { hookOf } from "../../storage/hooks.ts";
-import { keyOf, shownKey } from "../../storage/keys.ts";
+import { keyOf, upstreamKey } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
 import { type Kernel, writeContext } from "../kernel.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
@@ -75,7 +75,7 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
-    if (uid) throw otherUid(def, name, shownKey(def, keyOf(def, namespace, name), options.dryRun), uid, "");
+    if (uid) throw uidMismatch(def, name, upstreamKey(def, keyOf(def, namespace, name), options.dryRun), uid, "");
     return createInstead(kernel, call, def, decoded, options);
   });
 }
@@ -119,7 +119,7 @@ async function attemptUpdate(
   const { object, applied } = await transform(old);
   await pace();
   const { dryRun } = options;
-  checkPreconditions(def, object, shownKey(def, stored.key, dryRun), old, call.info);
+  checkPreconditions(def, object, upstreamKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(kernel, namespace, call);
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
   applyDefaults(def, object);
@@ -131,7 +131,7 @@ async function attemptUpdate(
   await kernel.admission.mutate(attributes, object, old);
   await pace();
   // A write that changes nothing keeps the times of the managers, because it isn't stored. A dry run shows the same times.
-  if (dryRun && old.metadata.managedFields && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)))
+  if (dryRun && old.metadata.managedFields && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)))
     object.metadata.managedFields = old.metadata.managedFields;
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context));
@@ -151,14 +151,15 @@ async function attemptUpdate(
   const removes = old.metadata.deletionTimestamp !== undefined && finishesDeletion(def, object);
   if (dryRun) {
     await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, old);
-    const metadata = { ...object.metadata, resourceVersion: old.metadata.resourceVersion! };
+    const metadata = { ...object.metadata, resourceVersion: entry.object.metadata.resourceVersion };
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
   if (removes) return removeReleased(kernel, def, stored, old, draft?.object ?? object, reply);
   // An update that changes nothing is not written, unless the stored value is encrypted with an old key and so needs a new one, or
   // upstream would fill in defaults now.
   const isSame =
-    sameButTimes(object, entry.object) || (hasUnset && sameButTimes(withoutUnset(def, object), withoutUnset(def, entry.object)));
+    equalIgnoringTimestamps(object, entry.object) ||
+    (hasUnset && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)));
   const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
   const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
@@ -168,7 +169,7 @@ async function attemptUpdate(
 }
 
 /** @param uid what the client expects, where the object has `actual` or isn't there */
-function otherUid(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
+function uidMismatch(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
   return failedPrecondition(def, name, key, unexpected("UID", uid, actual));
 }
 
@@ -183,7 +184,7 @@ function checkPreconditions(
   const { uid, resourceVersion } = object.metadata;
   // For patches, validation checks that the UID stays the same.
   if (verb === "update" && uid && uid !== old.metadata.uid) {
-    throw otherUid(def, name, key, uid, old.metadata.uid!);
+    throw uidMismatch(def, name, key, uid, old.metadata.uid!);
   }
   checkVersion(object.metadata);
   if (resourceVersion && resourceVersion !== "0") {
@@ -221,7 +222,7 @@ async function removeReleased(
  * Returns whether two versions of an object are equal. Times in managedFields are ignored, since every update writes new ones. What isn't
  * stored doesn't count either.
  */
-function sameButTimes(object: KubeObject, old: KubeObject): boolean {
+function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): boolean {
   const strip = ({ resourceVersion: _, selfLink: __, managedFields, ...metadata }: KubeObject["metadata"]) => ({
     ...metadata,
     managedFields: (managedFields ?? []).map(({ time: ___, ...rest }) => rest),

@@ -27,7 +27,7 @@ export function createEncryption(
   config: EncryptionConfig | undefined,
 ): Encryption | undefined {
   if (!config) return undefined;
-  const transformer = new Transformer(parseEncryptionConfig(config.text, random), homeOf);
+  const transformer = new Transformer(parseEncryptionConfig(config.text, random), groupResourceOf);
   const reload = new FileReload(clock, [config.path], [config.text], {
     use([text = ""]) {
       transformer.replace(parseEncryptionConfig(text, random));
@@ -42,9 +42,11 @@ export function createEncryption(
  * Returns the resource that is stored in a folder. The folders of custom resources
  * contain their group. Unknown folders without a group are assigned to the core group.
  */
-function homeOf(folder: string): GroupResource {
+function groupResourceOf(storageResource: string): GroupResource {
   for (const { storage } of BUILTIN_RESOURCES)
-    if (storage?.resource === folder) return { group: storage.group, resource: storage.resource };
-  const dot = folder.lastIndexOf(".");
-  return dot < 0 ? { group: "", resource: folder } : { group: folder.slice(0, dot), resource: folder.slice(dot + 1) };
+    if (storage?.resource === storageResource) return { group: storage.group, resource: storage.resource };
+  const dot = storageResource.lastIndexOf(".");
+  return dot < 0
+    ? { group: "", resource: storageResource }
+    : { group: storageResource.slice(0, dot), resource: storageResource.slice(dot + 1) };
 }

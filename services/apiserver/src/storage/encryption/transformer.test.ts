@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { folderPrefix } from "../keys.ts";
+import { resourcePrefix } from "../keys.ts";
 import { parseEncryptionConfig } from "./config.ts";
 import { Transformer } from "./transformer.ts";
 
@@ -12,13 +12,13 @@ const homes: Record<string, { group: string; resource: string }> = {
   deployments: { group: "apps", resource: "deployments" },
   "example.com.widgets": { group: "example.com", resource: "widgets" },
 };
-const homeOf = (folder: string) => homes[folder]!;
+const groupResourceOf = (storageResource: string) => homes[storageResource]!;
 const config = (resources: string[], ...providers: unknown[]) =>
   JSON.stringify({ kind: "EncryptionConfiguration", apiVersion: "apiserver.config.k8s.io/v1", resources: [{ resources, providers }] });
 const aesgcm = (...keys: [string, number][]) => ({ aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) } });
 const identity = { identity: {} };
-const transformer = (text: string) => new Transformer(parseEncryptionConfig(text, random), homeOf);
-const KEY = `${folderPrefix("secrets", "default")}a`;
+const transformer = (text: string) => new Transformer(parseEncryptionConfig(text, random), groupResourceOf);
+const KEY = `${resourcePrefix("secrets", "default")}a`;
 const VALUE = Buffer.from('{"kind":"Secret"}');
 
 test("the first key encrypts, all keys decrypt, and values of other keys than the first are stale", () => {
@@ -54,7 +54,9 @@ test("a value can be decrypted only at its own place, unmodified, and with its o
 
 test("a rule can name single resources, all resources of a group, or all resources", () => {
   const sealedBy = (resources: string[]) =>
-    Object.keys(homes).filter((folder) => transformer(config(resources, aesgcm(["k", 1]))).seal(folder, KEY, VALUE) !== VALUE);
+    Object.keys(homes).filter(
+      (storageResource) => transformer(config(resources, aesgcm(["k", 1]))).seal(storageResource, KEY, VALUE) !== VALUE,
+    );
   assert.deepEqual(sealedBy(["secrets"]), ["secrets"]);
   assert.deepEqual(sealedBy(["*."]), ["secrets"]);
   assert.deepEqual(sealedBy(["*.apps", "widgets.example.com"]), ["deployments", "example.com.widgets"]);

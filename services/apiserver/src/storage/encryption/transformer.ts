@@ -24,14 +24,14 @@ export interface Opened {
 export class Transformer {
   private rules: readonly Rule[];
   private readonly known = new Map<string, readonly Provider[]>();
-  private readonly homeOf: (folder: string) => GroupResource;
+  private readonly groupResourceOf: (storageResource: string) => GroupResource;
   /** Is called when there are new keys, since they may decrypt values that couldn't be read before. */
   onReplaced: () => void = () => {};
 
   /** @param homeOf returns the resource that is stored in a folder */
-  constructor(rules: readonly Rule[], homeOf: (folder: string) => GroupResource) {
+  constructor(rules: readonly Rule[], groupResourceOf: (storageResource: string) => GroupResource) {
     this.rules = rules;
-    this.homeOf = homeOf;
+    this.groupResourceOf = groupResourceOf;
   }
 
   /** Uses new keys from now on. */
@@ -41,15 +41,15 @@ export class Transformer {
     this.onReplaced();
   }
 
-  seal(folder: string, key: string, value: Buffer): Buffer {
-    const [provider] = this.providersOf(folder) as [Provider];
+  seal(storageResource: string, key: string, value: Buffer): Buffer {
+    const [provider] = this.providersOf(storageResource) as [Provider];
     if (provider === IDENTITY) return value;
     return Buffer.concat([Buffer.from(provider.prefix), provider.seal(value, Buffer.from(key))]);
   }
 
   /** @throws ApiError InternalError if no provider can decrypt the value */
-  open(folder: string, key: string, value: Buffer): Opened {
-    const providers = this.providersOf(folder);
+  open(storageResource: string, key: string, value: Buffer): Opened {
+    const providers = this.providersOf(storageResource);
     for (const [index, provider] of providers.entries()) {
       if (provider === IDENTITY && providers.length > 1 && value.subarray(0, SEALED.length).equals(SEALED)) continue;
       // The prefix is compared as bytes, since a key's name may contain characters of more than one byte.
@@ -66,12 +66,12 @@ export class Transformer {
     throw unreadable(key, new Error("no matching prefix found"));
   }
 
-  private providersOf(folder: string): readonly Provider[] {
-    let found = this.known.get(folder);
+  private providersOf(storageResource: string): readonly Provider[] {
+    let found = this.known.get(storageResource);
     if (!found) {
-      const home = this.homeOf(folder);
+      const home = this.groupResourceOf(storageResource);
       found = this.rules.find(({ resources }) => resources.some((pattern) => matches(pattern, home)))?.providers ?? [IDENTITY];
-      this.known.set(folder, found);
+      this.known.set(storageResource, found);
     }
     return found;
   }

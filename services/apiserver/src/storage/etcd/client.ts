@@ -39,7 +39,7 @@ const ROUND_PAUSE_MS_MAX = 250;
 const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
 
 /** Whether a failed write may have been applied nevertheless, because only its answer was lost. */
-export const isUnanswered = (error: unknown): boolean => RETRIABLE.has((error as RpcError).code);
+export const isOutcomeUnknown = (error: unknown): boolean => RETRIABLE.has((error as RpcError).code);
 
 /** Whether the store has refused a write because of its size. */
 export function isTooLarge(error: unknown): boolean {
@@ -52,7 +52,7 @@ export function isTooLarge(error: unknown): boolean {
 export const EVERYTHING = Buffer.from([0]);
 
 /** A stream of changes from the member at `address`. */
-export interface StoreWatch {
+export interface EtcdWatch {
   readonly address: string;
   cancel(): void;
 }
@@ -83,6 +83,10 @@ export class EtcdClient {
     this.clock = clock;
     this.log = log;
     this.endpoints = config.servers.map((address) => new Endpoint(address, config, clock));
+  }
+
+  private get endpoint(): Endpoint {
+    return this.endpoints[this.current]!;
   }
 
   range(request: RangeRequest): Promise<RangeResponse> {
@@ -118,7 +122,7 @@ export class EtcdClient {
    * if it has expired already. Rejects if the member doesn't answer.
    */
   keepAlive(id: string): Promise<number> {
-    const { channel, address } = this.endpoints[this.current]!;
+    const { channel, address } = this.endpoint;
     return new Promise((resolve, reject) => {
       const done = (result: number | Error) => {
         limit.cancel();
@@ -127,22 +131,22 @@ export class EtcdClient {
         this.failOver(address);
         reject(result);
       };
-      const limit = this.clock.setTimeout(() => done(new Error(`no answer within ${ATTEMPT_MS} ms`)), ATTEMPT_MS);
+      const limit = this.clock.setTimeout(() => done(new Error(`no response within ${ATTEMPT_MS} ms`)), ATTEMPT_MS);
       const stream = channel.stream(LeaseService.leaseKeepAlive, ({ TTL }) => done(TTL), done);
       stream.write({ ID: id });
     });
   }
 
   /** Opens a watch at the current member. `ended` is called once with the reason when the watch ends, unless it was cancelled. */
-  watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, ended: (error: Error) => void): StoreWatch {
-    const { channel, address } = this.endpoints[this.current]!;
+  watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, ended: (error: Error) => void): EtcdWatch {
+    const { channel, address } = this.endpoint;
     let open = true;
-    const take = (response: WatchResponse) => void (open && data(response));
+    const onResponse = (response: WatchResponse) => void (open && data(response));
     const fail = (error: Error) => {
       if (open) ended(error);
       open = false;
     };
-    const stream = channel.stream(WatchService.watch, take, fail);
+    const stream = channel.stream(WatchService.watch, onResponse, fail);
     stream.write(WatchRequest.create({ requestUnion: { $case: "createRequest", value: create } }));
     return {
       address,
@@ -155,7 +159,7 @@ export class EtcdClient {
 
   /** Uses the next member from now on, unless another request has already switched away from `address`. */
   failOver(address: string): void {
-    if (this.endpoints[this.current]!.address === address) this.current = (this.current + 1) % this.endpoints.length;
+    if (this.endpoint.address === address) this.current = (this.current + 1) % this.endpoints.length;
   }
 
   close(): void {
@@ -164,17 +168,17 @@ export class EtcdClient {
 
   /** A single failed member is logged only for debugging. If all members fail, a warning is logged, but not for every request. */
   private report(attempts: number, endpoint: string, why: string): void {
-    if (attempts < this.endpoints.length) this.log.debug("store call failed", { endpoint, why });
+    if (attempts < this.endpoints.length) this.log.debug("etcd request failed", { endpoint, why });
     else if (this.clock.monotonic() - this.warned_ms >= WARN_PERIOD_MS) {
       this.warned_ms = this.clock.monotonic();
-      this.log.warn("no member of the store answers, trying again", { endpoint, why });
+      this.log.warn("all etcd endpoints failed, retrying", { endpoint, why });
     }
   }
 
   private async call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<{ response: R; attempts: number }> {
     const deadline = this.clock.monotonic() + CALL_MS_MAX;
     for (let attempts = 1; ; attempts++) {
-      const endpoint = this.endpoints[this.current]!;
+      const endpoint = this.endpoint;
       const round = Math.floor((attempts - 1) / this.endpoints.length);
       try {
         const timeout_ms = Math.min(ATTEMPT_MS * 2 ** round, ATTEMPT_MS_MAX);

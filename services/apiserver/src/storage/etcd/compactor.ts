@@ -40,7 +40,7 @@ export class Compactor {
     try {
       await this.compact();
     } catch (error) {
-      this.log.warn("could not compact the store", { error: (error as Error).message });
+      this.log.warn("failed to compact etcd", { error: (error as Error).message });
     }
   }
 
@@ -60,7 +60,7 @@ export class Compactor {
       }),
     );
     const before = this.revision;
-    this.revision = response.header!.revision;
+    this.revision = revisionOf(response);
     if (!response.succeeded) {
       const [first] = response.responses;
       const kv = first?.response?.$case === "responseRange" ? first.response.value.kvs[0] : undefined;
@@ -70,6 +70,6 @@ export class Compactor {
     this.round++;
     if (before === 0) return;
     await this.client.compact(before);
-    this.log.debug("compacted the store", { revision: before });
+    this.log.debug("compacted etcd", { revision: before });
   }
 }

@@ -5,7 +5,7 @@ import { RangeRequest, type WatchResponse } from "@flotilla/rpc/etcd";
 import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { ETCD_PREFIX } from "../keys.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
-import { isOurs } from "./history.ts";
+import { isRegistryKey } from "./history.ts";
 import { prefixEnd } from "./requests.ts";
 
 export interface FeedSink {
@@ -57,7 +57,7 @@ export class Feed {
   private compacted = false;
   /** The latest write that was passed on. As long as etcd has the same history, it has this write too. */
   private lastWrite: KeyValue | undefined;
-  private answered_ms = 0;
+  private lastSynced_ms = 0;
   private probes: Timer | undefined;
   revision = 0;
 
@@ -74,7 +74,7 @@ export class Feed {
       try {
         await this.load();
       } catch (error) {
-        this.log.warn("the store does not answer, trying again", { error: (error as Error).message, failures });
+        this.log.warn("etcd is unavailable, retrying", { error: (error as Error).message, failures });
         await sleep(this.clock, RECONNECT_MS_MAX);
       }
     }
@@ -91,7 +91,7 @@ export class Feed {
 
   /** How long ago the store last answered and all its changes had arrived. */
   get silence_ms(): number {
-    return this.clock.monotonic() - this.answered_ms;
+    return this.clock.monotonic() - this.lastSynced_ms;
   }
 
   /**
@@ -102,7 +102,7 @@ export class Feed {
     const revision = await this.currentRevision();
     const checks = this.revision < revision ? this.checkProgress(revision) : undefined;
     try {
-      if (await wait(revision)) this.answered_ms = this.clock.monotonic();
+      if (await wait(revision)) this.lastSynced_ms = this.clock.monotonic();
     } finally {
       checks?.cancel();
     }
@@ -133,8 +133,7 @@ export class Feed {
   /** Reads etcd's revision. The read is linearizable, so it can't be lower than any revision seen before. @throws Error if it is */
   private async currentRevision(): Promise<number> {
     const seen = this.revision;
-    const { header } = await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true }));
-    const { revision } = header!;
+    const revision = revisionOf(await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })));
     if (revision < seen && this.sink.rolledBack) throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
     return revision;
   }
@@ -170,14 +169,15 @@ export class Feed {
     let revision = 0;
     for (let key: Buffer = FIRST_KEY; ; ) {
       const page = await this.client.range(RangeRequest.create({ key, rangeEnd: KEYS_END, limit: PAGE, revision }));
-      revision ||= page.header!.revision;
+      revision ||= revisionOf(page);
       for (const kv of page.kvs) values.push(kv);
-      if (!page.more) break;
-      key = Buffer.concat([page.kvs.at(-1)!.key, EVERYTHING]);
+      const last = page.kvs.at(-1);
+      if (!page.more || !last) break;
+      key = Buffer.concat([last.key, EVERYTHING]);
     }
     for (const kv of values) if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
     this.sink.load(revision, values);
-    this.answered_ms = this.clock.monotonic();
+    this.lastSynced_ms = this.clock.monotonic();
     this.advance(revision);
   }
 
@@ -191,7 +191,7 @@ export class Feed {
         this.compacted = false;
         if (!this.stopped) await this.watch();
       } catch (error) {
-        this.log.debug("store watch ended", { error: (error as Error).message });
+        this.log.debug("etcd watch closed", { error: (error as Error).message });
       }
       if (this.revision > before) failures = 0;
       if (!this.stopped) await sleep(this.clock, Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), RECONNECT_MS_MAX));
@@ -200,7 +200,7 @@ export class Feed {
 
   private watch(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const take = (response: WatchResponse) => {
+      const onResponse = (response: WatchResponse) => {
         if (!response.canceled) return this.apply(response);
         this.compacted = response.compactRevision > 0;
         watch.cancel();
@@ -210,7 +210,7 @@ export class Feed {
         this.client.failOver(watch.address);
         reject(error);
       };
-      const watch = this.client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: this.revision + 1 }, take, fail);
+      const watch = this.client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: this.revision + 1 }, onResponse, fail);
       const cancel = () => {
         watch.cancel();
         reject(new Error("cancelled"));
@@ -222,11 +222,11 @@ export class Feed {
   private apply(response: WatchResponse): void {
     let last = 0;
     for (const event of response.events) {
-      const kv = event.kv!;
-      if (kv.modRevision <= this.revision) continue;
+      const { kv } = event;
+      if (!kv || kv.modRevision <= this.revision) continue;
       last = kv.modRevision;
       if (event.type !== Event_EventType.DELETE) this.lastWrite = kv;
-      if (!isOurs(kv.key)) continue;
+      if (!isRegistryKey(kv.key)) continue;
       if (event.type === Event_EventType.DELETE) this.sink.remove(kv.key, kv.modRevision);
       else this.sink.put(kv);
     }
@@ -255,7 +255,7 @@ export class Feed {
       idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
       seen = { state, revision };
       if (idle < idle_max || state.phase !== "watching") return;
-      this.log.warn("store watch lags behind, opening it again", { member: state.address, at: revision, wanted });
+      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, wanted });
       idle_max *= 2;
       this.client.failOver(state.address);
       state.cancel();

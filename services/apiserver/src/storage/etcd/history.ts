@@ -4,7 +4,7 @@ import type { WatchResponse } from "@flotilla/rpc/etcd";
 import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { type Entry, entryAt } from "../entry.ts";
 import { ETCD_PREFIX } from "../keys.ts";
-import type { Change } from "../resource-cache.ts";
+import type { Change } from "../watch-cache.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
 
 /** A change from the store's history. */
@@ -33,34 +33,35 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
   const expired = () => apiError("Expired", `too old resource version: ${from} (${to})`);
   if (to - from > CHANGES_MAX) return Promise.reject(expired());
   return new Promise((resolve, reject) => {
-    const end = (outcome: PastChange[] | Error) => {
+    const finish = (outcome: PastChange[] | Error) => {
       limit.cancel();
       watch.cancel();
       if (Array.isArray(outcome)) resolve(outcome);
       else reject(outcome);
     };
-    const limit = clock.setTimeout(() => end(expired()), REPLAY_MS_MAX);
-    const take = (response: WatchResponse) => {
-      if (response.canceled) return end(expired());
+    const limit = clock.setTimeout(() => finish(expired()), REPLAY_MS_MAX);
+    const onResponse = (response: WatchResponse) => {
+      if (response.canceled) return finish(expired());
       for (const { type, kv, prevKv } of response.events) {
-        if (kv!.modRevision > to) return end(changes);
-        bytes += kv!.value.length;
-        if (!isOurs(kv!.key)) continue;
+        if (!kv) continue;
+        if (kv.modRevision > to) return finish(changes);
+        bytes += kv.value.length;
+        if (!isRegistryKey(kv.key)) continue;
         const deleted = type === Event_EventType.DELETE;
-        changes.push({ key: kv!.key, revision: kv!.modRevision, value: deleted ? undefined : kv!, previous: prevKv });
+        changes.push({ key: kv.key, revision: kv.modRevision, value: deleted ? undefined : kv, previous: prevKv });
       }
-      if (changes.length > CHANGES_MAX || bytes > BYTES_MAX) return end(expired());
-      if (response.events.some(({ kv }) => kv!.modRevision === to)) end(changes);
+      if (changes.length > CHANGES_MAX || bytes > BYTES_MAX) return finish(expired());
+      if (response.events.some(({ kv }) => kv?.modRevision === to)) finish(changes);
     };
-    const watch = client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true }, take, end);
+    const watch = client.watch({ key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true }, onResponse, finish);
   });
 }
 
-const OURS = Buffer.from(ETCD_PREFIX);
+const REGISTRY_PREFIX = Buffer.from(ETCD_PREFIX);
 
 /** Returns whether a key belongs to the API server, since other programs may use the same store. */
-export function isOurs(key: Buffer): boolean {
-  return key.length > OURS.length && key.compare(OURS, 0, OURS.length, 0, OURS.length) === 0;
+export function isRegistryKey(key: Buffer): boolean {
+  return key.length > REGISTRY_PREFIX.length && key.compare(REGISTRY_PREFIX, 0, REGISTRY_PREFIX.length, 0, REGISTRY_PREFIX.length) === 0;
 }
 
 /** Returns the change as a cache records it. @throws ApiError Expired if the store no longer has the object that was deleted */

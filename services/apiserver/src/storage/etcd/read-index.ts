@@ -7,13 +7,13 @@
  *   reads                   a  b c d        (a waits for 1; b, c and d wait for 2)
  */
 export class ReadIndex {
-  private readonly ask: () => Promise<void>;
+  private readonly sync: () => Promise<void>;
   private running: Promise<void> | undefined;
   private next: Promise<void> | undefined;
 
   /** @param ask gets the store's revision and waits until the cache has reached it */
-  constructor(ask: () => Promise<void>) {
-    this.ask = ask;
+  constructor(sync: () => Promise<void>) {
+    this.sync = sync;
   }
 
   /** Resolves when the cache is up to date. Rejects with the error of `ask`. */
@@ -28,7 +28,7 @@ export class ReadIndex {
 
   private begin(): Promise<void> {
     this.next = undefined;
-    const running = this.ask().finally(() => {
+    const running = this.sync().finally(() => {
       if (this.running === running) this.running = undefined;
     });
     this.running = running;

@@ -27,11 +27,12 @@ export interface Step {
 
 /** Returns a transaction that makes all changes or, if one of the keys has another revision, none. Then it reads the first key. */
 export function guarded(steps: readonly [Step, ...Step[]]): TxnRequest {
-  const keys = steps.map(({ key }) => Buffer.from(key));
+  const firstKey = Buffer.from(steps[0].key);
+  const keyed = steps.map((step, i) => ({ step, key: i === 0 ? firstKey : Buffer.from(step.key) }));
   return {
-    compare: steps.map((step, i) => unchanged(keys[i]!, step)),
-    success: steps.map((step, i) => change(keys[i]!, step)),
-    failure: [{ request: { $case: "requestRange", value: { ...RANGE, key: keys[0]! } } }],
+    compare: keyed.map(({ key, step }) => unchanged(key, step)),
+    success: keyed.map(({ key, step }) => change(key, step)),
+    failure: [{ request: { $case: "requestRange", value: { ...RANGE, key: firstKey } } }],
   };
 }
 
@@ -53,6 +54,9 @@ export function currentOf(response: TxnResponse): KeyValue | undefined {
   const [first] = response.responses;
   return first?.response?.$case === "responseRange" ? first.response.value.kvs[0] : undefined;
 }
+
+/** Returns the revision in a response's header, which etcd always sets. */
+export const revisionOf = ({ header }: { header?: { revision: number } | undefined }): number => header!.revision;
 
 export function prefixEnd(prefix: string): Buffer {
   const end = Buffer.from(prefix);

@@ -2,8 +2,8 @@ import { apiError, type KubeObject } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type Entry, encodeForStorage, entryOfStored } from "../entry.ts";
 import type { Companion, EtcdStore, WriteResult } from "../etcd-store.ts";
-import { folderOf, folderPrefix } from "../keys.ts";
-import { ResourceCache } from "../resource-cache.ts";
+import { resourceOfKey, resourcePrefix } from "../keys.ts";
+import { WatchCache } from "../watch-cache.ts";
 
 /** The part of the store that the server's other modules use. */
 type Used = Pick<
@@ -29,7 +29,7 @@ export type Fault = "not written" | "no answer";
 
 /** A store in memory for tests. Its caches are always up to date. */
 export class MemoryStore implements Used {
-  private readonly caches = new Map<string, ResourceCache>();
+  private readonly caches = new Map<string, WatchCache>();
   private readonly listeners = new Set<() => void>();
   revision = 1;
   writes = 0;
@@ -38,9 +38,9 @@ export class MemoryStore implements Used {
   /** Is asked before each write whether it fails. */
   faults: (key: string) => Fault | undefined = () => undefined;
 
-  cache(resource: string): ResourceCache {
+  cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
-    if (!cache) this.caches.set(resource, (cache = new ResourceCache(this.revision)));
+    if (!cache) this.caches.set(resource, (cache = new WatchCache(this.revision)));
     return cache;
   }
 
@@ -110,7 +110,7 @@ export class MemoryStore implements Used {
   /** Adds objects as if a client had written them. */
   seed(resource: string, ...objects: object[]): this {
     for (const object of objects as KubeObject[]) {
-      const key = folderPrefix(resource, object.metadata.namespace) + object.metadata.name;
+      const key = resourcePrefix(resource, object.metadata.namespace) + object.metadata.name;
       this.apply([{ key, revision: 0, value: encodeForStorage(object) }]);
     }
     return this;
@@ -118,15 +118,15 @@ export class MemoryStore implements Used {
 
   /** Removes an object as if a client had deleted it. */
   unseed(resource: string, name: string, namespace?: string): void {
-    this.apply([{ key: folderPrefix(resource, namespace) + name, revision: 0, value: undefined }]);
+    this.apply([{ key: resourcePrefix(resource, namespace) + name, revision: 0, value: undefined }]);
   }
 
   private current(key: string): Entry | undefined {
-    return this.cache(folderOf(key)).get(key);
+    return this.cache(resourceOfKey(key)).get(key);
   }
 
   private revisionOf(key: string): number {
-    const cache = this.cache(folderOf(key));
+    const cache = this.cache(resourceOfKey(key));
     return cache.unreadableValues.get(key)?.kv.modRevision ?? cache.get(key)?.revision ?? 0;
   }
 
@@ -147,7 +147,7 @@ export class MemoryStore implements Used {
   private apply(changes: readonly Companion[], lease?: string): void {
     const revision = ++this.revision;
     for (const { key, value } of changes) {
-      const cache = this.cache(folderOf(key));
+      const cache = this.cache(resourceOfKey(key));
       if (!value) {
         cache.remove(key, revision);
         continue;

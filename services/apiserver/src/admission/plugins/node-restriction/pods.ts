@@ -7,63 +7,63 @@ const MIRROR = "kubernetes.io/config.mirror";
 
 /** A kubelet may create and delete the mirror pods of its static pods, evict the pods on its node, and write their status. */
 export function checkPod(write: NodeWrite): void | Promise<void> {
-  const { attributes, old, node, refuse } = write;
+  const { attributes, old, node, reject } = write;
   const { operation, subresource } = attributes;
   const who = `node ${JSON.stringify(node)}`;
   if (subresource === "eviction") return checkEviction(write);
   if (subresource === "status") return checkStatus(write, who);
-  if (subresource !== "") refuse(`unexpected pod subresource ${JSON.stringify(subresource)}, only 'status' and 'eviction' are allowed`);
+  if (subresource !== "") reject(`unexpected pod subresource ${JSON.stringify(subresource)}, only 'status' and 'eviction' are allowed`);
   if (operation === "CREATE") return checkMirror(write, who);
-  if (operation !== "DELETE") refuse(`unexpected operation ${JSON.stringify(operation)}, ${who} can only create and delete mirror pods`);
-  if ((old as Pod | undefined)?.spec?.nodeName !== node) refuse(`${who} can only delete pods with spec.nodeName set to itself`);
+  if (operation !== "DELETE") reject(`unexpected operation ${JSON.stringify(operation)}, ${who} can only create and delete mirror pods`);
+  if ((old as Pod | undefined)?.spec?.nodeName !== node) reject(`${who} can only delete pods with spec.nodeName set to itself`);
 }
 
-function checkStatus({ attributes, object, old, node, refuse }: NodeWrite, who: string): void {
+function checkStatus({ attributes, object, old, node, reject }: NodeWrite, who: string): void {
   const { operation } = attributes;
-  if (operation !== "UPDATE") refuse(`unexpected operation ${JSON.stringify(operation)}`);
+  if (operation !== "UPDATE") reject(`unexpected operation ${JSON.stringify(operation)}`);
   const [pod, before] = [object as Pod, old as Pod];
-  if (before.spec?.nodeName !== node) refuse(`${who} can only update pod status for pods with spec.nodeName set to itself`);
-  if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {})) refuse(`${who} cannot update labels through pod status`);
+  if (before.spec?.nodeName !== node) reject(`${who} can only update pod status for pods with spec.nodeName set to itself`);
+  if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {})) reject(`${who} cannot update labels through pod status`);
   // The Node authorizer lets a kubelet read the claims that the status names. So the kubelet must not choose them.
   const claims = ({ status }: Pod) => status?.resourceClaimStatuses ?? [];
   // The misspelled word is upstream's.
-  if (!jsonEqual(claims(pod), claims(before))) refuse(`${who} cannot update resource claim statues`);
+  if (!jsonEqual(claims(pod), claims(before))) reject(`${who} cannot update resource claim statues`);
   const extended = ({ status }: Pod) => status?.extendedResourceClaimStatus ?? null;
-  if (!jsonEqual(extended(pod), extended(before))) refuse(`${who} cannot update extended resource claim status`);
+  if (!jsonEqual(extended(pod), extended(before))) reject(`${who} cannot update extended resource claim status`);
 }
 
 async function checkMirror(write: NodeWrite, who: string): Promise<void> {
-  const { object, node, refuse } = write;
+  const { object, node, reject } = write;
   const pod = object as Pod;
   if (pod.metadata.annotations?.[MIRROR] === undefined)
-    refuse(`pod does not have ${JSON.stringify(MIRROR)} annotation, ${who} can only create mirror pods`);
-  if (pod.spec?.nodeName !== node) refuse(`${who} can only create pods with spec.nodeName set to itself`);
+    reject(`pod does not have ${JSON.stringify(MIRROR)} annotation, ${who} can only create mirror pods`);
+  if (pod.spec?.nodeName !== node) reject(`${who} can only create pods with spec.nodeName set to itself`);
   await checkOwner(write, pod, who);
   const reference = referencesOfStaticPod(pod);
-  if (reference) refuse(`${who} can not create pods that reference ${reference}`);
+  if (reference) reject(`${who} can not create pods that reference ${reference}`);
 }
 
 /** The only owner of a mirror pod is its node. With other owners, a kubelet could have the garbage collector delete pods. */
-async function checkOwner({ node, store, refuse }: NodeWrite, pod: Pod, who: string): Promise<void> {
+async function checkOwner({ node, store, reject }: NodeWrite, pod: Pod, who: string): Promise<void> {
   const owners = pod.metadata.ownerReferences ?? [];
-  if (owners.length > 1) refuse(`${who} can only create pods with a single owner reference set to itself`);
+  if (owners.length > 1) reject(`${who} can only create pods with a single owner reference set to itself`);
   const [owner] = owners;
   if (owner?.apiVersion !== "v1" || owner.kind !== "Node" || owner.name !== node)
-    return refuse(`${who} can only create pods with an owner reference set to itself`);
-  if (owner.controller !== true) refuse(`${who} can only create pods with a controller owner reference set to itself`);
-  if (owner.blockOwnerDeletion) refuse(`${who} must not set blockOwnerDeletion on an owner reference`);
+    return reject(`${who} can only create pods with an owner reference set to itself`);
+  if (owner.controller !== true) reject(`${who} can only create pods with a controller owner reference set to itself`);
+  if (owner.blockOwnerDeletion) reject(`${who} must not set blockOwnerDeletion on an owner reference`);
   const find = () => cachedObject(store, "nodes", "", node);
   if (!find()) await store.fresh();
   const found = find();
   if (!found) throw notFound({ group: "", resource: "node" }, node);
   const { uid } = found.metadata;
-  if (uid !== owner.uid) refuse(`node ${node} UID mismatch: expected ${owner.uid} got ${uid}`);
+  if (uid !== owner.uid) reject(`node ${node} UID mismatch: expected ${owner.uid} got ${uid}`);
 }
 
-async function checkEviction({ attributes, node, store, refuse }: NodeWrite): Promise<void> {
+async function checkEviction({ attributes, node, store, reject }: NodeWrite): Promise<void> {
   const find = () => cachedObject(store, "pods", attributes.namespace, attributes.name);
   if (!find()) await store.fresh();
   const pod = find();
   if (!pod) throw notFound({ group: "", resource: "pod" }, attributes.name);
-  if (pod.spec?.nodeName !== node) refuse(`node ${node} can only evict pods with spec.nodeName set to itself`);
+  if (pod.spec?.nodeName !== node) reject(`node ${node} can only evict pods with spec.nodeName set to itself`);
 }

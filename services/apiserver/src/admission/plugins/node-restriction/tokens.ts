@@ -14,42 +14,43 @@ interface Spec {
  * invalid together with the pod.
  */
 export async function checkToken(write: NodeWrite): Promise<void> {
-  const { attributes, object, node, store, refuse } = write;
+  const { attributes, object, node, store, reject } = write;
   if (attributes.subresource !== "token" || attributes.operation !== "CREATE") return;
   const { audiences = [], boundObjectRef: reference } = (object as { spec?: Spec } | undefined)?.spec ?? {};
   if (reference?.apiVersion !== "v1" || reference.kind !== "Pod" || !reference.name)
-    return refuse("node requested token not bound to a pod");
-  if (!reference.uid) return refuse("node requested token with a pod binding without a uid");
-  const find = () => cachedObject(store, "pods", attributes.namespace, reference.name!);
+    return reject("node requested token not bound to a pod");
+  if (!reference.uid) return reject("node requested token with a pod binding without a uid");
+  const podName = reference.name;
+  const find = () => cachedObject(store, "pods", attributes.namespace, podName);
   if (find()?.metadata.uid !== reference.uid) await store.fresh();
   const pod = find();
   if (!pod) throw notFound({ group: "", resource: "pod" }, reference.name);
   if (pod.metadata.uid !== reference.uid) {
     const problem = `the UID in the bound object reference (${reference.uid}) does not match the UID in record`;
-    refuse(`${problem}. The object might have been deleted and then recreated`);
+    reject(`${problem}. The object might have been deleted and then recreated`);
   }
-  if (pod.spec?.nodeName !== node) refuse("node requested token bound to a pod scheduled on a different node");
+  if (pod.spec?.nodeName !== node) reject("node requested token bound to a pod scheduled on a different node");
   checkAudience(write, pod, audiences);
 }
 
 /** Otherwise a kubelet could get tokens for any other system that trusts the cluster's service accounts (KEP-4412). */
-function checkAudience({ attributes, authorizer, store, refuse }: NodeWrite, pod: Pod, audiences: string[]): void {
-  if (audiences.length > 1) refuse("node may only request 0 or 1 audiences");
+function checkAudience({ attributes, authorizer, store, reject }: NodeWrite, pod: Pod, audiences: string[]): void {
+  if (audiences.length > 1) reject("node may only request 0 or 1 audiences");
   const [audience = ""] = audiences;
-  if (audiencesOf(store, pod).includes(audience)) return;
+  if (audiencesOf(store, attributes.namespace, pod).includes(audience)) return;
   const { user, namespace, name } = attributes;
-  const asked = checkOf(user, "request-serviceaccounts-token-audience", { resource: audience, namespace, name });
-  if (authorizer.authorize(asked).allowed) return;
+  const requested = checkOf(user, "request-serviceaccounts-token-audience", { resource: audience, namespace, name });
+  if (authorizer.authorize(requested).allowed) return;
   const problem = `${user.name} is not authorized to request tokens for this audience`;
-  refuse(`audience ${JSON.stringify(audience)} not found in pod spec volume, ${problem}`);
+  reject(`audience ${JSON.stringify(audience)} not found in pod spec volume, ${problem}`);
 }
 
 /** Returns the audiences of the tokens that a pod gets: in projected volumes, and for the CSI drivers of its other volumes. */
-function audiencesOf(store: CacheReader, { metadata, spec }: Pod): string[] {
+function audiencesOf(store: CacheReader, namespace: string, { metadata, spec }: Pod): string[] {
   return (spec?.volumes ?? []).flatMap(({ name, projected, csi, ephemeral, persistentVolumeClaim }) => {
     const tokens = (projected?.sources ?? []).flatMap(({ serviceAccountToken }) => serviceAccountToken ?? []);
     const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
-    const driver = csi?.driver ?? (claim === undefined ? undefined : driverOf(store, metadata.namespace!, claim));
+    const driver = csi?.driver ?? (claim === undefined ? undefined : driverOf(store, namespace, claim));
     const requests = driver === undefined ? [] : (cachedObject(store, "csidrivers", "", driver)?.spec?.tokenRequests ?? []);
     return [...tokens, ...requests].map(({ audience = "" }) => audience);
   });

@@ -13,5 +13,5 @@ export interface NodeWrite {
   store: CacheReader;
   authorizer: Pick<Authorizer, "authorize">;
   /** @throws ApiError Forbidden */
-  refuse(why: string): never;
+  reject(why: string): never;
 }

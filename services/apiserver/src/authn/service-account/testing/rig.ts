@@ -4,7 +4,7 @@ import { FakeClock } from "@flotilla/testing";
 import { Registry } from "prom-client";
 import type { User } from "../../../request/call.ts";
 import { MemoryStore } from "../../../storage/testing/memory-store.ts";
-import type { Remarks } from "../../authenticator.ts";
+import type { AuthenticationOutput } from "../../authenticator.ts";
 import { TokenMetrics } from "../metrics.ts";
 import { ServiceAccountTokens } from "../tokens.ts";
 
@@ -20,7 +20,7 @@ export function tokenRig() {
     .seed("secrets", { metadata: { name: "key", namespace: "ns", uid: "s1" } })
     .seed("nodes", { metadata: { name: "w1", uid: "n1" } });
   const used: string[] = [];
-  const ports = {
+  const deps = {
     store,
     clock,
     random: seededRandom(1),
@@ -33,7 +33,7 @@ export function tokenRig() {
     registry,
     used,
     make: (...issuers: string[]) =>
-      new ServiceAccountTokens(ports, {
+      new ServiceAccountTokens(deps, {
         verify: [],
         sign: privateKey.export({ type: "pkcs8", format: "pem" }) as string,
         issuers: issuers.length > 0 ? issuers : ["https://api"],
@@ -42,9 +42,9 @@ export function tokenRig() {
     async ask(
       tokens: ServiceAccountTokens,
       token: string,
-      remarks: Remarks = { annotations: {}, warnings: [] },
+      output: AuthenticationOutput = { annotations: {}, warnings: [] },
     ): Promise<User | undefined> {
-      return (await tokens.authenticate(token, ["api"], remarks))?.user;
+      return (await tokens.authenticate(token, ["api"], output))?.user;
     },
   };
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Logger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { untilDone } from "./until-done.ts";
+import { retryUntilSuccess } from "./retry.ts";
 
 test("a start that fails is tried again until it succeeds or the server stops", async () => {
   const clock = new FakeClock();
@@ -11,10 +11,10 @@ test("a start that fails is tried again until it succeeds or the server stops", 
   const work = async () => {
     if (left-- > 0) throw new Error("the connection was closed");
   };
-  const done = untilDone(ports, new AbortController().signal, work);
+  const done = retryUntilSuccess(ports, new AbortController().signal, work);
   for (let turn = 0; turn < 3; turn++) await clock.advanceAsync(1_000);
   await done;
   assert.equal(left, -1);
   left = 1;
-  await assert.rejects(untilDone(ports, AbortSignal.abort(), work), /the connection was closed/);
+  await assert.rejects(retryUntilSuccess(ports, AbortSignal.abort(), work), /the connection was closed/);
 });

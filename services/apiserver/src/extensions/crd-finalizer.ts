@@ -13,33 +13,30 @@ import { isTerminating, withCondition } from "./status.ts";
 const FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 /** How many definitions are cleaned at the same time, and how many instances of each are deleted at the same time. */
 const WORKERS = { definitions: 5, instances: 16 };
-const LOOK_AGAIN_MS = 200;
-const LOOK_AGAIN_MS_MAX = 5_000;
+const RECHECK_MS = 200;
+const RECHECK_MS_MAX = 5_000;
 const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:authenticated"] };
 
 /**
  * Deletes the instances of a deleted definition, then removes its finalizer (apiextensions-apiserver/pkg/controller/finalizer).
  * @param instancesOf returns the definition's kind, or undefined if the kind was never served
  */
-export function startInstanceCleaner(
-  kernel: Kernel,
-  instancesOf: (crd: string) => ResourceDefinition | undefined,
-  signal: AbortSignal,
-): void {
+export function startCrdFinalizer(kernel: Kernel, instancesOf: (crd: string) => ResourceDefinition | undefined, signal: AbortSignal): void {
   const controller = new Reconciler(kernel, {
     name: "crd-cleanup",
     workers: WORKERS.definitions,
     reconcile: async (name) => {
       const crd = cachedObject(kernel.store, CRDS, "", name);
-      if (!crd || !isTerminating(crd)) return undefined;
-      await sayDeleting(kernel, name);
+      const deletionTimestamp = crd?.metadata.deletionTimestamp;
+      if (deletionTimestamp === undefined) return undefined;
+      await setTerminatingCondition(kernel, name);
       const instances = instancesOf(name);
       if (instances && !(await isEmptied(kernel, instances, signal))) {
         // Instances with finalizers may stay for long, so the pause between two checks grows with the time since the deletion.
-        const lasted_ms = kernel.clock.now() - Date.parse(crd.metadata.deletionTimestamp!);
-        return { requeueAfter_ms: Math.min(Math.max(lasted_ms / 4, LOOK_AGAIN_MS), LOOK_AGAIN_MS_MAX) };
+        const lasted_ms = kernel.clock.now() - Date.parse(deletionTimestamp);
+        return { requeueAfter_ms: Math.min(Math.max(lasted_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
       }
-      await release(kernel, name).catch(unlessGone);
+      await removeFinalizer(kernel, name).catch(ignoreNotFound);
       return undefined;
     },
   });
@@ -53,7 +50,7 @@ export function startInstanceCleaner(
  */
 async function isEmptied(kernel: Kernel, instances: ResourceDefinition, signal: AbortSignal): Promise<boolean> {
   if ((await deleteAll(kernel, instances)) > 0) return false;
-  await sleep(kernel.clock, LOOK_AGAIN_MS, signal);
+  await sleep(kernel.clock, RECHECK_MS, signal);
   return (await deleteAll(kernel, instances)) === 0;
 }
 
@@ -65,25 +62,25 @@ async function deleteAll(kernel: Kernel, def: ResourceDefinition): Promise<numbe
   const worker = async () => {
     for (const { namespace, name } of pending) {
       const call = { user: SYSTEM, warnings: [], annotations: {} };
-      await deleteObject(kernel, call, def, def.namespaced ? namespace : "", name, {}, false).catch(unlessGone);
+      await deleteObject(kernel, call, def, def.namespaced ? namespace : "", name, {}, false).catch(ignoreNotFound);
     }
   };
   await Promise.all(Array.from({ length: WORKERS.instances }, worker));
   return entries.length;
 }
 
-async function sayDeleting(kernel: Kernel, name: string): Promise<void> {
+async function setTerminatingCondition(kernel: Kernel, name: string): Promise<void> {
   const [reason, message] = ["InstanceDeletionInProgress", "CustomResource deletion is in progress"];
   await writeStatus(kernel, name, ({ status }) => {
     const before = status?.conditions ?? [];
     if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason)) return undefined;
     const conditions = withCondition(before, { type: "Terminating", status: "True", reason, message }, kernel.clock.now());
     return { ...status!, conditions };
-  }).catch(unlessGone);
+  }).catch(ignoreNotFound);
 }
 
 /** Removes this server's finalizer. If no other finalizers are left, the definition is removed from the store. */
-function release(kernel: Kernel, name: string): Promise<void> {
+function removeFinalizer(kernel: Kernel, name: string): Promise<void> {
   const { store } = kernel;
   const crds = crdDefinition(kernel);
   return compareAndSwap(kernel, crds, "", name, async ({ key, revision, object }) => {
@@ -96,6 +93,6 @@ function release(kernel: Kernel, name: string): Promise<void> {
   });
 }
 
-function unlessGone(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if (!isNotFound(error)) throw error;
 }

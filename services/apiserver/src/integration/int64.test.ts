@@ -58,7 +58,7 @@ const version = (name: string, storage: boolean) => ({
 before(async () => {
   grpcPort = await freePort();
   await harness.start(1);
-  const file = (name: string) => readFileSync(join(harness.folder, name), "utf8");
+  const file = (name: string) => readFileSync(join(harness.dir, name), "utf8");
   const ports = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
   const tls = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
   const servers = { server: `https://127.0.0.1:${harness.port(0)}`, grpcServers: [`127.0.0.1:${grpcPort}`] };

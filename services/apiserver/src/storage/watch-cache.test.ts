@@ -1,22 +1,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { entryOfStored } from "./entry.ts";
-import { folderPrefix } from "./keys.ts";
-import { ResourceCache } from "./resource-cache.ts";
+import { resourcePrefix } from "./keys.ts";
+import { WatchCache } from "./watch-cache.ts";
 
-const PODS = folderPrefix("pods", "d");
+const PODS = resourcePrefix("pods", "d");
 
 const entry = (name: string, revision: number, extra = "") =>
   entryOfStored(PODS + name, Buffer.from(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":"${name}"},"x":"${extra}"}`), revision);
 
-function cacheWith(...names: string[]): ResourceCache {
-  const cache = new ResourceCache(0);
+function cacheWith(...names: string[]): WatchCache {
+  const cache = new WatchCache(0);
   cache.begin(10);
   for (const name of names) cache.load(entry(name, 5));
   return cache;
 }
 
-const names = (cache: ResourceCache, prefix = PODS, after = "") => [...cache.scan(prefix, after)].map(({ name }) => name).join(" ");
+const names = (cache: WatchCache, prefix = PODS, after = "") => [...cache.scan(prefix, after)].map(({ name }) => name).join(" ");
 
 test("lists objects in the order of their keys, whatever the order of the writes", () => {
   const cache = cacheWith("c", "a");
@@ -98,15 +98,15 @@ test("the changes of a resource that is gone are forgotten, and watches don't mi
 
 test("the resourceVersion is inserted into the stored bytes", () => {
   assert.equal(entry("a", 7).json.toString(), '{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"},"x":""}');
-  const foreign = entryOfStored(`${folderPrefix("x")}a`, Buffer.from(`{"spec":{"pad":"${"p".repeat(400)}"},"metadata":{"name":"a"}}`), 7);
+  const foreign = entryOfStored(`${resourcePrefix("x")}a`, Buffer.from(`{"spec":{"pad":"${"p".repeat(400)}"},"metadata":{"name":"a"}}`), 7);
   assert.equal(foreign.object.metadata.resourceVersion, "7");
 });
 
 test("the objects after a key are counted without those that were deleted, and without those of other namespaces", () => {
   const cache = cacheWith("a", "b", "c", "d", "e");
-  for (const namespace of ["c", "e"]) cache.load(entryOfStored(`${folderPrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5));
+  for (const namespace of ["c", "e"]) cache.load(entryOfStored(`${resourcePrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5));
   cache.remove(`${PODS}a`, 11);
   cache.remove(`${PODS}d`, 12);
-  const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${folderPrefix("pods", "e")}y`].map((after) => cache.count(PODS, after));
+  const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${resourcePrefix("pods", "e")}y`].map((after) => cache.count(PODS, after));
   assert.deepEqual(counts, [3, 2, 1, 0, 0]);
 });

@@ -22,10 +22,10 @@ export function certificatesOf(bundle: string): X509Certificate[] {
  * Returns whether one of the authorities issued the client's certificate, directly or through the intermediate ones in `chain`.
  * TLS has already verified the certificate (dates, purposes, constraints), but against several sets of authorities together.
  */
-export function isUnder(chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean {
+export function isIssuedBy(chain: readonly X509Certificate[], cas: readonly X509Certificate[]): boolean {
   for (const [index, certificate] of chain.entries()) {
     const { fingerprint256 } = certificate;
-    if (authorities.some((one) => one.fingerprint256 === fingerprint256 || signed(one, certificate))) return true;
+    if (cas.some((one) => one.fingerprint256 === fingerprint256 || signed(one, certificate))) return true;
     const next = chain[index + 1];
     if (!next || !signed(next, certificate)) return false;
   }

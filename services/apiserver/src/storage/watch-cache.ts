@@ -32,7 +32,7 @@ const SLACK = 1.1;
  * 3. `keys` without `keysGone` are exactly the keys of the entries. They are sorted only for a list. At most half of them are gone,
  *    also if nobody lists them, such as events that expire.
  */
-export class ResourceCache {
+export class WatchCache {
   private readonly entries = new Map<string, Entry>();
   private readonly labels = new LabelIndexes(this.entries);
   private keys: string[] = [];
@@ -108,7 +108,7 @@ export class ResourceCache {
   scanLabelled(label: string, value: string, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
     const keys = this.labels.find(label, value).filter((key) => key.startsWith(prefix) && key > after);
-    return keys.map((key) => this.entries.get(key)!);
+    return keys.flatMap((key) => this.entries.get(key) ?? []);
   }
 
   private checkReadable(prefix: string): void {
@@ -120,8 +120,8 @@ export class ResourceCache {
   *readable(prefix: string, after = ""): Generator<Entry> {
     const keys = this.sortedKeys();
     for (let i = firstNot(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
-      const key = keys[i]!;
-      if (!key.startsWith(prefix)) return;
+      const key = keys[i];
+      if (!key?.startsWith(prefix)) return;
       if (this.unreadable.size > 0 && this.unreadable.has(key)) continue;
       const entry = this.entries.get(key);
       if (entry) yield entry;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kernelRig } from "../registry/testing/kernel.ts";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
-import { startLocalServices } from "./local-services.ts";
+import { startLocalServices } from "./autoregister.ts";
 
 const crd = (...served: string[]) => ({
   metadata: { name: "foos.example.com" },

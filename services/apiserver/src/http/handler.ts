@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import { apiError, jsonText } from "@flotilla/api";
 import { type Clock, type ConnectionLimiter, type Logger, parseDuration, type Random } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
-import { NoSuchPath } from "../request/errors.ts";
+import { NoSuchPathError } from "../request/errors.ts";
 import { type Format, negotiate } from "../request/negotiate.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
@@ -13,16 +13,16 @@ import type { RequestMetrics } from "./metrics.ts";
 import { hasProtobuf, render, renderStatus } from "./render.ts";
 import { send, statusHeaders, statusOf, warningHeaders } from "./respond.ts";
 import { writeWatch } from "./watch-writer.ts";
-import { acceptWebSocket, asksForWebSocket } from "./websocket-response.ts";
+import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
-export interface FrontConfig {
+export interface HttpHandlerConfig {
   /** Requests that take longer are ended with an error, except for watches and streams. */
   requestTimeout_ms: number;
   /** Probability from 0 to 1 that a request makes its HTTP/2 client open a new connection, which may lead to another server. */
   goawayChance: number;
 }
 
-export interface FrontPorts {
+export interface HttpHandlerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -35,9 +35,9 @@ type Handler = (call: Call) => Promise<Reply>;
 const PAGE_NOT_FOUND = { contentType: "text/plain; charset=utf-8", body: "404 page not found\n" };
 
 /** Turns HTTP requests into calls for the handler, and its replies into HTTP responses. */
-export class Front {
-  private readonly ports: FrontPorts;
-  private readonly config: FrontConfig;
+export class HttpHandler {
+  private readonly deps: HttpHandlerDeps;
+  private readonly config: HttpHandlerConfig;
   private readonly handler: Handler;
   /** Functions that end the open watches. */
   private readonly watches = new Set<() => void>();
@@ -49,8 +49,8 @@ export class Front {
    */
   private readonly latest: ServerResponse[] = [];
 
-  constructor(ports: FrontPorts, config: FrontConfig, handler: Handler) {
-    this.ports = ports;
+  constructor(deps: HttpHandlerDeps, config: HttpHandlerConfig, handler: Handler) {
+    this.deps = deps;
     this.config = config;
     this.handler = handler;
   }
@@ -67,22 +67,24 @@ export class Front {
   }
 
   async request(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { clock, log, metrics } = this.ports;
+    const { clock, log, metrics } = this.deps;
     this.latest[request.httpVersionMajor] = response;
-    const gone = new Disconnection();
-    response.on("close", () => gone.leave());
+    const disconnection = new Disconnection();
+    response.on("close", () => disconnection.signalDisconnect());
     response.on("error", () => {});
-    const call = callOf(request, gone, this.ports);
+    const call = callOf(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
     this.sendAway(request, response);
     const done = metrics.begin(call.info);
-    const asked_ms = parseDuration(call.query.get("timeout") ?? "");
+    const requested_ms = parseDuration(call.query.get("timeout") ?? "");
     const limit_ms =
-      asked_ms !== undefined && asked_ms > 0 ? Math.min(asked_ms, this.config.requestTimeout_ms) : this.config.requestTimeout_ms;
-    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, gone), limit_ms);
+      requested_ms !== undefined && requested_ms > 0
+        ? Math.min(requested_ms, this.config.requestTimeout_ms)
+        : this.config.requestTimeout_ms;
+    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, disconnection), limit_ms);
     if (timer) this.running++;
     try {
-      if (timer && asked_ms === undefined) refuseTimeout(call);
+      if (timer && requested_ms === undefined) rejectInvalidTimeout(call);
       const reply = await this.handler(call);
       await this.reply(request, response, call, reply);
       done(response.statusCode);
@@ -91,7 +93,7 @@ export class Front {
       done(status.code);
       if (response.headersSent) response.destroy();
       else {
-        const { contentType, body } = error instanceof NoSuchPath ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
+        const { contentType, body } = error instanceof NoSuchPathError ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
         this.leaveUnread(request, response);
         await send(request, response, status.code, contentType, body, { ...headersOf(call), ...statusHeaders(status) });
       }
@@ -124,29 +126,29 @@ export class Front {
   }
 
   private watch(response: StreamResponse, call: Call, reply: Extract<Reply, { type: "watch" }>, format: Format): Promise<void> {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     const options = { format, includeObject: call.query.get("includeObject"), now: () => clock.now(), headers: headersOf(call) };
     return writeWatch(response, reply.definition, reply.source, options, this.watches);
   }
 
   async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const gone = new Disconnection();
-    socket.on("close", () => gone.leave());
-    socket.on("error", () => gone.leave());
+    const disconnection = new Disconnection();
+    socket.on("close", () => disconnection.signalDisconnect());
+    socket.on("error", () => disconnection.signalDisconnect());
     try {
-      const call = callOf(request, gone, this.ports);
+      const call = callOf(request, disconnection, this.deps);
       if (!call) throw apiError("BadRequest", "malformed request target");
       const reply = await this.handler(call);
       if (reply.type === "upgrade") await reply.handle(request, socket, head);
       else if (reply.type === "proxy") await reply.upgrade(request, socket, head);
-      else if (!asksForWebSocket(request)) throw apiError("BadRequest", "this path does not take an upgrade");
+      else if (!isWebSocketUpgrade(request)) throw apiError("BadRequest", "this path does not take an upgrade");
       else if (reply.type === "stream") await reply.serve(await acceptWebSocket(request, socket, head, "bytes"));
       else if (reply.type === "watch") {
         const format = negotiate(request.headers.accept, false);
         await this.watch(await acceptWebSocket(request, socket, head, "lines"), call, reply, format);
       } else throw apiError("BadRequest", "this path does not take an upgrade");
     } catch (error) {
-      const status = statusOf(error, this.ports.log);
+      const status = statusOf(error, this.deps.log);
       const body = jsonText(status);
       socket.end(
         `HTTP/1.1 ${status.code} ${status.reason ?? "Error"}\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
@@ -154,11 +156,11 @@ export class Front {
     }
   }
 
-  private timeOut(request: IncomingMessage, response: ServerResponse, gone: Disconnection): void {
+  private timeOut(request: IncomingMessage, response: ServerResponse, disconnection: Disconnection): void {
     if (response.headersSent) return;
     const { status } = apiError("Timeout", "Timeout: request did not complete within the allotted timeout", {});
     this.leaveUnread(request, response);
-    void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(() => gone.leave());
+    void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(() => disconnection.signalDisconnect());
   }
 
   /**
@@ -167,10 +169,10 @@ export class Front {
    */
   private leaveUnread(request: IncomingMessage, response: ServerResponse): void {
     if (request.complete) return;
-    const isShort = Number(request.headers["content-length"]) <= FORGOTTEN_BYTES_MAX;
+    const isShort = Number(request.headers["content-length"]) <= DISCARD_BYTES_MAX;
     if (request.httpVersionMajor === 1 && !isShort) response.setHeader("Connection", "close");
     // Closing at once would reset the connection before the client has read the answer.
-    response.once("finish", () => this.ports.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS));
+    response.once("finish", () => this.deps.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS));
   }
 
   /**
@@ -181,18 +183,18 @@ export class Front {
     // Over HTTP/2 the request is an Http2ServerRequest, which has a stream.
     const { session } = (request as unknown as Http2ServerRequest).stream ?? {};
     if (session) {
-      if (this.stopping || (this.config.goawayChance > 0 && this.ports.random.next() < this.config.goawayChance)) session.close();
+      if (this.stopping || (this.config.goawayChance > 0 && this.deps.random.next() < this.config.goawayChance)) session.close();
     } else if (this.stopping) response.setHeader("Connection", "close");
   }
 }
 
 /** After an early response, so much of a body is still read, as in Go's HTTP server. */
-const FORGOTTEN_BYTES_MAX = 256 * 1024;
+const DISCARD_BYTES_MAX = 256 * 1024;
 /** How long a connection stays open after an early response while the body is still arriving, as in Go's HTTP server. */
 const LINGER_MS = 500;
 
 /** Handles a missing timeout, and one that isn't a duration such as "34s". @throws ApiError BadRequest if there is one */
-function refuseTimeout({ query }: Call): void {
+function rejectInvalidTimeout({ query }: Call): void {
   const text = query.get("timeout") ?? "";
   const why = /^[-+]?[\d.]+$/.test(text) ? "missing unit in duration" : "invalid duration";
   if (text !== "") throw apiError("BadRequest", `invalid timeout specified in the request URL - time: ${why} ${JSON.stringify(text)}`);

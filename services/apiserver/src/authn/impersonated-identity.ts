@@ -24,48 +24,48 @@ export function nodeOf(user: string): string | undefined {
 }
 
 /** @throws ApiError Forbidden */
-export function demand(authorizer: Authorizer, attributes: Attributes): void {
+export function requireAllowed(authorizer: Authorizer, attributes: Attributes): void {
   const decision = authorizer.authorize(attributes);
   if (!decision.allowed) throw accessDenied(attributes.user, attributes, decision.reason);
 }
 
-type What = Parameters<typeof checkOf>[2];
+type Target = Parameters<typeof checkOf>[2];
 
 /**
  * Checks that the caller may use each part of the wanted user: its name, UID, groups and extra fields.
  * @param verb the verb of the mode. All but "impersonate" are constrained, and allow less
  * @throws ApiError Forbidden
  */
-export function demandParts(authorizer: Authorizer, caller: User, verb: string, { user, uid, groups, extra }: Wanted): void {
+export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: string, { user, uid, groups, extra }: Wanted): void {
   const constrained = verb !== "impersonate";
   const group = constrained ? GROUP : "";
-  const ask = (what: What) => demand(authorizer, checkOf(caller, verb, what));
-  const refuse = (what: What, why: string) => accessDenied(caller, checkOf(caller, verb, what), why);
-  const mayAll = (count: number, what: What) =>
-    constrained && count >= MANY && authorizer.authorize(checkOf(caller, verb, { ...what, name: "*" })).allowed;
+  const check = (target: Target) => requireAllowed(authorizer, checkOf(caller, verb, target));
+  const refuse = (target: Target, why: string) => accessDenied(caller, checkOf(caller, verb, target), why);
+  const mayAll = (count: number, target: Target) =>
+    constrained && count >= MANY && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
 
   const [account, node] = [accountOf(user), constrained ? nodeOf(user) : undefined];
-  if (account) ask({ group, resource: "serviceaccounts", ...account });
-  else if (node) ask({ group, resource: "nodes", name: verb === "impersonate:associated-node" ? "*" : node });
-  else ask({ group, resource: "users", name: user });
-  if (uid) ask({ group: GROUP, resource: "uids", name: uid });
+  if (account) check({ group, resource: "serviceaccounts", ...account });
+  else if (node) check({ group, resource: "nodes", name: verb === "impersonate:associated-node" ? "*" : node });
+  else check({ group, resource: "users", name: user });
+  if (uid) check({ group: GROUP, resource: "uids", name: uid });
 
-  const inGroups: What = { group, resource: "groups" };
+  const inGroups: Target = { group, resource: "groups" };
   for (const name of constrained ? groups : []) {
     const never = name === "" ? "empty string" : name === PRIVILEGED_GROUP ? name : undefined;
     if (never) throw refuse({ ...inGroups, name }, `impersonating the ${never} group is not allowed`);
   }
-  if (!mayAll(groups.length, inGroups)) for (const name of groups) ask({ ...inGroups, name });
+  if (!mayAll(groups.length, inGroups)) for (const name of groups) check({ ...inGroups, name });
 
   const fields = Object.entries(extra);
-  const inExtra: What = { group: GROUP, resource: "userextras" };
+  const inExtra: Target = { group: GROUP, resource: "userextras" };
   for (const [key, values] of constrained ? fields : []) {
     const problem = extraProblem(key, values);
     if (problem) throw refuse(inExtra, problem);
   }
   const size = Math.max(fields.length, fields.flatMap(([, values]) => values).length);
   if (mayAll(size, { ...inExtra, subresource: "*" })) return;
-  for (const [key, values] of fields) for (const name of values) ask({ ...inExtra, subresource: key, name });
+  for (const [key, values] of fields) for (const name of values) check({ ...inExtra, subresource: key, name });
 }
 
 /** Returns why an extra field can't be impersonated in the constrained modes. */

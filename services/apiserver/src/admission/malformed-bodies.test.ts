@@ -25,9 +25,9 @@ import { FakeClock } from "@flotilla/testing";
 import { parseAllDocuments } from "yaml";
 import { alwaysAllow } from "../authz/authorizer.ts";
 import { createAdmission } from "./admission.ts";
-import { chosenPlugins } from "./choose.ts";
-import type { AdmissionPorts } from "./plugins/index.ts";
-import { EMPTY_VALUES, fieldPaths, type Path, WRONG_VALUES, withValueAt } from "./testing/odd-bodies.ts";
+import { enabledPlugins } from "./choose.ts";
+import type { AdmissionDeps } from "./plugins/index.ts";
+import { EMPTY_VALUES, fieldPaths, type Path, WRONG_VALUES, withValueAt } from "./testing/malformed-values.ts";
 import { attributesFor, MemoryStore } from "./testing/rig.ts";
 
 const definitions = builtinDefinitions();
@@ -47,7 +47,7 @@ const store = new MemoryStore()
   });
 const ports = { store, random, clock: new FakeClock(), authorizer: alwaysAllow, definitions, tolerations: {} };
 const admission = createAdmission(
-  chosenPlugins(ports as unknown as AdmissionPorts, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
+  enabledPlugins(ports as unknown as AdmissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
 );
 const context: WriteContext = { now_ms: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
 
@@ -121,7 +121,7 @@ const WAYS: Record<string, Way> = {
 };
 
 const names = Object.keys(WAYS);
-let turn = 0;
+let invocation = 0;
 const seen = new Set<StructType>();
 for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filter(({ resource }) => resource !== "pods")]) {
   test(`${def.group}/${def.version} ${def.kind}`, async () => {
@@ -137,8 +137,8 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
     for (const path of fieldPaths(structOf(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
       // To try every value in every way at every path would take minutes. So each path gets other pairs of values and ways.
-      for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + turn) % names.length]!, path, value);
-      turn++;
+      for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + invocation) % names.length]!, path, value);
+      invocation++;
     }
     assert.deepEqual(wrong.slice(0, 10), []);
   });

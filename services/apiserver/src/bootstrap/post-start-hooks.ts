@@ -17,7 +17,7 @@ export const AGGREGATOR_HOOKS = [
  * monitoring asks for `/readyz/poststarthook/NAME`, and `/readyz?exclude=poststarthook/NAME`. Hooks whose work this server doesn't have
  * are not listed.
  */
-const START_HOOKS = [
+const POST_START_HOOKS = [
   "start-apiserver-admission-initializer",
   "generic-apiserver-start-informers",
   "priority-and-fairness-config-consumer",
@@ -37,12 +37,12 @@ const START_HOOKS = [
   ...AGGREGATOR_HOOKS,
 ] as const;
 
-type StartHook = (typeof START_HOOKS)[number];
+type PostStartHook = (typeof POST_START_HOOKS)[number];
 
 /** Remembers which parts of the start are finished. */
-export class StartHooks {
-  readonly names: readonly StartHook[] = START_HOOKS;
-  private readonly finished = new Set<StartHook>();
+export class PostStartHooks {
+  readonly names: readonly PostStartHook[] = POST_START_HOOKS;
+  private readonly finished = new Set<PostStartHook>();
   private readonly clock: Clock;
   private readonly patientUntil_ms: number;
 
@@ -52,16 +52,16 @@ export class StartHooks {
     this.patientUntil_ms = clock.monotonic() + grace_ms;
   }
 
-  finish(...hooks: StartHook[]): void {
+  finish(...hooks: PostStartHook[]): void {
     for (const hook of hooks) this.finished.add(hook);
   }
 
-  isFinished(hook: StartHook): boolean {
+  isFinished(hook: PostStartHook): boolean {
     return this.finished.has(hook);
   }
 
   /** Whether the hook is finished, or still has time for that. */
-  isLive(hook: StartHook): boolean {
+  isLive(hook: PostStartHook): boolean {
     return this.isFinished(hook) || this.clock.monotonic() < this.patientUntil_ms;
   }
 }

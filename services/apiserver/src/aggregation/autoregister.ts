@@ -6,7 +6,7 @@ import { ensure } from "../registry/ensure.ts";
 import type { LoadedKernel } from "../registry/kernel.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { cacheOf, keyOf } from "../storage/keys.ts";
-import { builtinPriority, CUSTOM_PRIORITY, OWN_GROUP } from "./priorities.ts";
+import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 
 const MANAGED_LABEL = "kube-aggregator.kubernetes.io/automanaged";
 
@@ -22,10 +22,10 @@ const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
  */
 export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store } = kernel;
-  const definition = kernel.definitions.get(OWN_GROUP, "v1", "apiservices");
-  const own = kernel.definitions.all().filter(({ custom, group }) => !custom && group !== OWN_GROUP);
-  const builtin = new Map(own.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
-  const made = new Set<string>();
+  const definition = kernel.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
+  const builtinKinds = kernel.definitions.all().filter(({ custom, group }) => !custom && group !== AGGREGATOR_GROUP);
+  const builtin = new Map(builtinKinds.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
+  const created = new Set<string>();
 
   const controller = new Reconciler(kernel, {
     name: "local-apiservices",
@@ -33,25 +33,25 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
       const of = builtin.get(name);
       if (of) {
         // If a user deletes the APIService of a built-in group, it isn't created again.
-        if (made.has(name)) return;
-        if (LEFT_TO_ADDONS.has(of.group)) await removeOurs(name);
+        if (created.has(name)) return;
+        if (LEFT_TO_ADDONS.has(of.group)) await removeManaged(name);
         else await ensure(kernel, definition, "", localService(of, builtinPriority(of.group, of.version), "onstart", kernel.clock.now()));
-        made.add(name);
+        created.add(name);
         return;
       }
       const custom = cachedObjects(store, "customresourcedefinitions").filter(isEstablished).flatMap(servedVersions);
       const served = custom.find((each) => nameOf(each) === name);
       if (served) await ensure(kernel, definition, "", localService(served, CUSTOM_PRIORITY, "true", kernel.clock.now()));
-      else await removeOurs(name);
+      else await removeManaged(name);
     },
   });
 
   /** Deletes an APIService that was created here. Those of extension servers are left alone. */
-  async function removeOurs(name: string): Promise<void> {
+  async function removeManaged(name: string): Promise<void> {
     const api = cachedObject(store, "apiservices", "", name);
     if (api?.metadata.labels?.[MANAGED_LABEL] === undefined || api.spec?.service) return;
-    const entry = cacheOf(kernel, definition).get(keyOf(definition, "", name))!;
-    await store.remove(entry.key, entry.revision);
+    const entry = cacheOf(kernel, definition).get(keyOf(definition, "", name));
+    if (entry) await store.remove(entry.key, entry.revision);
   }
 
   for (const name of builtin.keys()) controller.queue.add(name);
@@ -86,7 +86,7 @@ function localService(
   };
   return {
     kind: "APIService",
-    apiVersion: `${OWN_GROUP}/v1`,
+    apiVersion: `${AGGREGATOR_GROUP}/v1`,
     metadata: { name: nameOf({ group, version }), labels: { [MANAGED_LABEL]: managed } },
     spec: { ...(group === "" ? {} : { group }), version, groupPriorityMinimum: priority.group, versionPriority: priority.version },
     status: { conditions: [condition] },

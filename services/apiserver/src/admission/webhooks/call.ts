@@ -4,13 +4,13 @@ import type { Authorizer } from "../../authz/authorizer.ts";
 import { type WebhookClient, WebhookError } from "../../network/webhook-client.ts";
 import type { CacheReader } from "../../storage/cached.ts";
 import { admissionRequest } from "../matching/request.ts";
-import { refusalOf } from "../plugin.ts";
-import { noteAnswer, noteFailedOpen, type Turn } from "./annotations.ts";
+import { forbiddenError } from "../plugin.ts";
+import { annotateFailedOpen, annotateResponse, type Invocation } from "./annotations.ts";
 import type { Hook, Selection, Subject } from "./hooks.ts";
 import type { HookType, WebhookMetrics } from "./metrics.ts";
-import { deniedBy, type ReviewAnswer, type ReviewVersion, readReview, reviewBody } from "./review.ts";
+import { type AdmissionResponse, deniedBy, type ReviewVersion, readReview, reviewBody } from "./review.ts";
 
-export interface WebhookPorts {
+export interface WebhookDeps {
   store: CacheReader;
   definitions: Definitions;
   authorizer: Authorizer;
@@ -30,62 +30,67 @@ export const internalError = (message: string): ApiError =>
  * Calls a webhook. Returns undefined if the call failed and the webhook's failurePolicy is Ignore.
  * @throws ApiError with the webhook's refusal, or InternalError if the call failed and the failurePolicy is Fail.
  */
-export async function consult(
-  ports: WebhookPorts,
-  turn: Turn,
+export async function callWebhook(
+  deps: WebhookDeps,
+  invocation: Invocation,
   { shown, verdict }: Selection,
   { attributes, object }: Subject,
-): Promise<ReviewAnswer | undefined> {
-  const { clock, webhookMetrics: metrics } = ports;
-  const { type, hook } = turn;
+): Promise<AdmissionResponse | undefined> {
+  const { clock, webhookMetrics: metrics } = deps;
+  const { type, hook } = invocation;
   const { name, webhook } = hook;
   const { operation } = attributes;
   const ignore = webhook.failurePolicy === "Ignore";
   if (verdict !== "match") {
     if (ignore) return undefined;
-    throw refusalOf(attributes, object, verdict.error);
+    throw forbiddenError(attributes, object, verdict.error);
   }
   if (attributes.dryRun && webhook.sideEffects !== "None" && webhook.sideEffects !== "NoneOnDryRun") {
     throw apiError("BadRequest", `admission webhook ${JSON.stringify(name)} does not support dry run`);
   }
   const started_ms = clock.monotonic();
-  let answer: ReviewAnswer;
+  let response: AdmissionResponse;
   try {
     const { view } = shown;
     const request = admissionRequest(attributes, { view, object: asSent(view, shown.object), old: asSent(view, shown.old) });
-    answer = await ask(ports, type, hook, request);
+    response = await postReview(deps, type, hook, request);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const failure = `failed calling webhook ${JSON.stringify(name)}: ${error.message}`;
     metrics.observe(name, type, operation, !ignore, (clock.monotonic() - started_ms) / 1000);
     if (ignore) {
       metrics.failOpen(name, type);
-      noteFailedOpen(attributes, turn);
-      ports.log.warn("webhook failed open", { webhook: name, why: error.message });
+      annotateFailedOpen(attributes, invocation);
+      deps.log.warn("webhook failed open", { webhook: name, why: error.message });
       return undefined;
     }
     metrics.reject(name, type, operation, "calling_webhook_error", 500);
     throw internalError(failure);
   }
-  metrics.observe(name, type, operation, !answer.allowed, (clock.monotonic() - started_ms) / 1000);
-  attributes.warnings.push(...answer.warnings);
-  noteAnswer(attributes, turn, answer.auditAnnotations);
-  if (!answer.allowed) {
-    const refusal = deniedBy(name, answer.status);
-    metrics.reject(name, type, operation, "no_error", refusal.code);
-    throw refusal;
+  metrics.observe(name, type, operation, !response.allowed, (clock.monotonic() - started_ms) / 1000);
+  attributes.warnings.push(...response.warnings);
+  annotateResponse(attributes, invocation, response.auditAnnotations);
+  if (!response.allowed) {
+    const rejection = deniedBy(name, response.status);
+    metrics.reject(name, type, operation, "no_error", rejection.code);
+    throw rejection;
   }
-  return answer;
+  return response;
 }
 
 /** Webhooks get the lists and times that nobody has set as null, where upstream sends them so. */
 const asSent = (view: ResourceDefinition, object: KubeObject | undefined) => object && withNulls(view, cloneJson(object), false);
 
-async function ask(ports: WebhookPorts, type: HookType, { webhook }: Hook, request: Record<string, unknown>): Promise<ReviewAnswer> {
+async function postReview(
+  deps: WebhookDeps,
+  type: HookType,
+  { webhook }: Hook,
+  request: Record<string, unknown>,
+): Promise<AdmissionResponse> {
   const version = webhook.admissionReviewVersions.find((known): known is ReviewVersion => known === "v1" || known === "v1beta1");
   if (!version) throw new WebhookError("answer", "webhook does not accept known AdmissionReview versions (v1, v1beta1)");
-  const uid = uuid(ports.random);
+  const uid = uuid(deps.random);
   const timeout_ms = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
-  const answer = await ports.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeout_ms);
-  return readReview(version, uid, type === "admit", answer);
+  const response = await deps.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeout_ms);
+  return readReview(version, uid, type === "admit", response);
 }
