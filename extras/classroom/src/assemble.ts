@@ -2,18 +2,18 @@ import type { ApiClient } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
 import type { BasePorts, HealthCheck } from "@flotilla/process";
 import { startClassroomController } from "./controller.ts";
-import { Door } from "./door/door.ts";
-import { Places } from "./door/places.ts";
-import { Usage } from "./door/usage.ts";
+import { ClusterLocator } from "./door/cluster-locator.ts";
+import { DashboardProxy } from "./door/dashboard-proxy.ts";
 import type { ClusterTemplate } from "./plan/template.ts";
+import { UsageRecorder } from "./proxy/usage.ts";
 import { ResultsCollector } from "./results/collector.ts";
-import { askLabs } from "./results/page-labs.ts";
+import { fetchLabResults } from "./results/lab-client.ts";
 
 export interface ClassroomConfig {
   namespace: string;
   template: ClusterTemplate;
   key: string;
-  /** Undefined: all addresses, IPv4 and IPv6. */
+  /** The address to listen on. If undefined, all IPv4 and IPv6 addresses. */
   address: string | undefined;
   port: number;
 }
@@ -23,28 +23,31 @@ export interface ClassroomService {
   stop(): Promise<void>;
 }
 
-/** Starts the controller of Classrooms, the door to the live pages, and the collector of results. */
-export async function createClassroomService(ports: BasePorts & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
-  const { clock, client, log } = ports;
+/** Starts the Classroom controller, the reverse proxy for the dashboards, and the results collector. */
+export async function createClassroomService(deps: BasePorts & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
+  const { clock, client, log } = deps;
   const { namespace, template, key } = config;
-  const manager = new Manager(ports);
+  const manager = new Manager(deps);
   const { informers } = manager;
   const recorder = manager.eventRecorder({ component: "flotilla-classroom" });
-  const controller = startClassroomController({ ...ports, informers, recorder, namespace, template, key });
-  const places = new Places(informers, namespace, key);
-  const ask = askLabs.bind(undefined, clock);
-  const collector = new ResultsCollector({ clock, log, client, informers, places, ask }, namespace, key);
+  const controller = startClassroomController({ ...deps, informers, recorder, namespace, template, key });
+  const locator = new ClusterLocator(informers, namespace, key);
+  const fetchResults = fetchLabResults.bind(undefined, clock);
+  const collector = new ResultsCollector({ clock, log, client, informers, places: locator, ask: fetchResults }, namespace, key);
   manager.add("classroom", (signal) => {
     controller.start(signal);
     const collecting = collector.run(signal);
     return [controller, { stopped: () => collecting }];
   });
   const running = manager.start();
-  const door = await new Door(places, new Usage({ client, clock, log }, namespace), log).listen(config.address, config.port);
+  const proxy = await new DashboardProxy(locator, new UsageRecorder({ client, clock, log }, namespace), log).listen(
+    config.address,
+    config.port,
+  );
   return {
     checks: manager.checks(),
     async stop() {
-      door.close();
+      proxy.close();
       await running.stop();
     },
   };

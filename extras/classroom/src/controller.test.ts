@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigMaps, Events, Secrets, Services, type StatefulSet, StatefulSets } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { pageToken, tokenOf } from "./links.ts";
-import { clusterMaker } from "./plan/template.ts";
+import { dashboardToken, tokenOf } from "./links.ts";
+import { clusterRenderer } from "./plan/template.ts";
 import { PROGRESS } from "./results/progress.ts";
 import { classroom, KEY, NAMESPACE, startWithClassroom, TEMPLATE } from "./testing/classroom.ts";
 import { Classrooms, LAST_USED } from "./types.ts";
 
 const MINUTE_MS = 60_000;
 
-test("a cluster begins to run when its student uses it, and pauses when it is left alone", async () => {
+test("a cluster starts when its student uses it, and is paused when idle", async () => {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   await c.run(1000);
   assert.deepEqual(
@@ -35,20 +35,20 @@ test("a cluster begins to run when its student uses it, and pauses when it is le
   c.stop.abort();
 });
 
-test("each cluster has its own token, which follows from the key", async () => {
+test("each cluster has its own token, derived from the key", async () => {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   await c.run(1000);
   const tokens = c.api
     .all(Secrets)
     .map((secret) => (secret as any).stringData?.token ?? Buffer.from(secret.data!["token"]!, "base64").toString());
-  assert.deepEqual(tokens, [pageToken(KEY, "math-ana"), pageToken(KEY, "math-ben")]);
+  assert.deepEqual(tokens, [dashboardToken(KEY, "math-ana"), dashboardToken(KEY, "math-ben")]);
   assert.notEqual(tokens[0], tokens[1]);
   c.stop.abort();
 });
 
-test("a StatefulSet of somebody else is left alone, and the status says what to do", async () => {
+test("a StatefulSet with another owner is not modified, and the status explains the conflict", async () => {
   const c = startWithClassroom(classroom(["ana", "ben"]));
-  const foreign = clusterMaker(TEMPLATE, KEY, classroom(["ana"]))("ana").objects.find(({ kind }) => kind === "StatefulSet")!;
+  const foreign = clusterRenderer(TEMPLATE, KEY, classroom(["ana"]))("ana").objects.find(({ kind }) => kind === "StatefulSet")!;
   const { ownerReferences: _, annotations: __, ...metadata } = foreign.metadata;
   c.api.seed(StatefulSets, { ...foreign, metadata } as StatefulSet);
   await c.run(2000);
@@ -72,7 +72,7 @@ test("the status counts the labs of the classroom that a student has completed",
   c.stop.abort();
 });
 
-test("objects of somebody else are neither overwritten nor deleted", async () => {
+test("objects with another owner are neither overwritten nor deleted", async () => {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   const at = { namespace: NAMESPACE };
   c.api.seed(Secrets, { metadata: { name: "math-ana", ...at }, data: { password: "eA==" } });

@@ -13,7 +13,7 @@ import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/b
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
 import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
 import { type ClassroomPlan, type ClusterWrite, planClassroom } from "./plan/plan.ts";
-import { type ClusterTemplate, clusterMaker } from "./plan/template.ts";
+import { type ClusterTemplate, clusterRenderer } from "./plan/template.ts";
 import { labsDone } from "./results/progress.ts";
 import { type Classroom, Classrooms, clusterName, STUDENT } from "./types.ts";
 
@@ -24,21 +24,21 @@ export interface ClassroomContext {
   client: ApiClient;
   informers: InformerFactory;
   recorder: EventRecorder;
-  /** The only namespace in which Classrooms count. */
+  /** The only namespace in which Classrooms are reconciled. */
   namespace: string;
   template: ClusterTemplate;
-  /** The secret from which the tokens of all live pages follow. */
+  /** The secret from which all dashboard tokens are derived. */
   key: string;
 }
 
 const FIELD_MANAGER = "flotilla-classroom";
 const KINDS: ResourceType[] = [ConfigMaps, Secrets, Services, StatefulSets];
-/** Several clusters often change together, when a lesson begins or ends. */
-const SETTLE_MS = 500;
+/** Debounces events, since many clusters change together when a lesson starts or ends. */
+const DEBOUNCE_MS = 500;
 
-/** Makes, pauses, wakes and removes the clusters of each Classroom as `planClassroom` decides. */
+/** Creates, pauses, resumes and deletes the clusters of each Classroom, as planned by `planClassroom`. */
 export function startClassroomController(context: ClassroomContext): Reconciler {
-  const { client, clock, informers, namespace, template, key: pageKey } = context;
+  const { client, clock, informers, namespace, template, key: tokenKey } = context;
   const classrooms = informers.informer(Classrooms, { namespace });
   const sets = informers.informer(StatefulSets, { namespace });
   const results = informers.informer(ConfigMaps, { namespace });
@@ -53,7 +53,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
       const plan = planClassroom({
         classroom,
         sets: sets.lister.list({ namespace }),
-        objectsOf: clusterMaker(template, pageKey, classroom),
+        objectsOf: clusterRenderer(template, tokenKey, classroom),
         labsDone: (student) => labsDone(results.lister.get(`${clusterName(name, student)}-results`, namespace), classroom.spec.labs),
         idleTimeout_ms: parseDuration(classroom.spec.idleTimeout)!,
         now_ms: clock.now(),
@@ -62,18 +62,18 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
         const body = { metadata: { resourceVersion: classroom.metadata.resourceVersion }, status: plan.status };
         await client.patch(Classrooms, name, { type: "merge", body }, { namespace, subresource: "status" });
       }
-      await carryOut(context, classroom, plan);
+      await applyPlan(context, classroom, plan);
       return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };
     },
   });
   controller.watch(classrooms, ownKey);
-  controller.watch(sets, controllerKey(Classrooms), { settle_ms: SETTLE_MS });
-  controller.watch(results, controllerKey(Classrooms), { settle_ms: SETTLE_MS });
+  controller.watch(sets, controllerKey(Classrooms), { settle_ms: DEBOUNCE_MS });
+  controller.watch(results, controllerKey(Classrooms), { settle_ms: DEBOUNCE_MS });
   return controller;
 }
 
-/** Writes and removes clusters. A cluster that can't be written doesn't keep the others from it. @throws the first error */
-async function carryOut(context: ClassroomContext, classroom: Stored<Classroom>, plan: ClassroomPlan): Promise<void> {
+/** Applies and deletes clusters. A failure to apply one cluster doesn't block the others. @throws the first error */
+async function applyPlan(context: ClassroomContext, classroom: Stored<Classroom>, plan: ClassroomPlan): Promise<void> {
   const { client, recorder, namespace } = context;
   const errors: unknown[] = [];
   for (const cluster of plan.write) {
@@ -105,7 +105,7 @@ function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): b
 async function write({ client, namespace }: ClassroomContext, classroom: Stored<Classroom>, cluster: ClusterWrite): Promise<void> {
   const writes = objectsToApply(cluster).map((object) => {
     const type = KINDS.find(({ kind }) => kind === object.kind);
-    if (!type) throw new Error(`the template of clusters has a ${object.kind}, which a Classroom can't make`);
+    if (!type) throw new Error(`the template of clusters has a ${object.kind}, which a Classroom can't create`);
     return { type, object };
   });
   for (const { type, object } of writes) {

@@ -9,8 +9,8 @@ const MINUTE_MS = 60_000;
 const NAMES = ["ana", "ben", "eva", "leo", "mia"];
 
 /**
- * Simulates random events in the life of a class: students come and go, use their clusters or leave them alone, objects are deleted, and
- * the API server refuses calls.
+ * Simulates random events in a class: students join and leave, use their clusters or go idle, objects are deleted, and the API server
+ * rejects requests.
  */
 function world(random: Random) {
   const c = startWithClassroom(classroom(["ana", "ben"]));
@@ -40,7 +40,7 @@ function world(random: Random) {
     wait: () => c.run(pick(1, 10, 40) * MINUTE_MS),
   };
   const step = async () => {
-    // Students who have left can't use their clusters any more, and the refused calls also hit the simulated users.
+    // Students who have left can't use their clusters, and the injected API errors also hit the simulated users.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -53,7 +53,7 @@ function world(random: Random) {
 }
 
 for (let seed = 1; seed <= 12; seed++) {
-  test(`each student has a cluster in the end, and only those in use run, seed ${seed}`, async () => {
+  test(`each student eventually has a cluster, and only those in use are running, seed ${seed}`, async () => {
     const w = world(seededRandom(seed));
     await w.run(1000);
     for (let i = 0; i < 40; i++) await w.step();

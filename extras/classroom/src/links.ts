@@ -1,4 +1,4 @@
-// The tokens in the students' links, and how requests prove that they know one.
+// The tokens in the students' links, and request authentication.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { StatefulSet, Stored } from "@flotilla/api";
@@ -6,12 +6,12 @@ import { LINK_VERSION } from "./types.ts";
 
 const hmac = (key: string, text: string): string => createHmac("sha256", key).update(text).digest("base64url");
 
-/** Returns the token of a cluster's dashboard. Each version gives another one, which revokes the earlier links. */
-export const pageToken = (key: string, cluster: string, version = 0): string =>
+/** Returns the token of a cluster's dashboard. Each version yields a different token, which revokes earlier links. */
+export const dashboardToken = (key: string, cluster: string, version = 0): string =>
   hmac(key, version === 0 ? cluster : `${cluster}/${version}`);
 
 export const tokenOf = (key: string, { metadata, spec }: Stored<StatefulSet>): string =>
-  pageToken(key, metadata.name, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
+  dashboardToken(key, metadata.name, Number(spec?.template.metadata?.annotations?.[LINK_VERSION] ?? 0));
 
 /** The cookie that the dashboard sets for a token (`Access` in flotillad). */
 export const sessionOf = (token: string): string => hmac(token, "cookie");

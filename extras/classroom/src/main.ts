@@ -23,17 +23,17 @@ await runMain(
   "classroom",
   "Experimental. Gives each student of a Classroom a cluster, which runs while it is used.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     const access = flags.kubeconfig
       ? loadKubeconfig(flags.kubeconfig, readFile)
       : inClusterConfig(
           { readFile },
           { server: flags.kubernetes, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
         );
-    const client = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla-classroom" });
+    const client = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla-classroom" });
     const address = flags["bind-address"] || undefined;
     const service = await createClassroomService(
-      { ...ports, client },
+      { ...deps, client },
       {
         namespace: flags.namespace,
         template: readTemplate(readFile(flags.template)),
@@ -42,7 +42,7 @@ await runMain(
         port: flags.port,
       },
     );
-    const checks = [eventLoopCheck(ports.clock), ...service.checks];
+    const checks = [eventLoopCheck(deps.clock), ...service.checks];
     const pages = await servePages(address, flags["healthz-port"], async (path) =>
       path === "/healthz" ? healthPage(path, checks, new URLSearchParams()) : undefined,
     );

@@ -21,7 +21,7 @@ export interface Classroom extends Namespaced<KubeObject> {
 
 export interface ClassroomStatus {
   observedGeneration?: Int64;
-  /** How many clusters there are, and how many of them are ready for use. */
+  /** The number of clusters, and how many of them are ready. */
   total: number;
   running: number;
   clusters: StudentCluster[];
@@ -43,12 +43,12 @@ export const Classrooms = resourceType<Classroom>("flotilla.dev", "v1alpha1", "c
 /** Labels of everything that belongs to the cluster of a student. */
 export const CLASSROOM = "flotilla.dev/classroom";
 export const STUDENT = "flotilla.dev/student";
-/** Annotation of a StatefulSet: when the student has last used the cluster. */
+/** StatefulSet annotation: when the student last used the cluster. */
 export const LAST_USED = "flotilla.dev/last-used";
-/** Annotation of a StatefulSet: identifies what its cluster was made from. */
+/** StatefulSet annotation: a hash of the cluster's rendered objects. */
 export const MADE_FROM = "flotilla.dev/made-from";
 /** Annotation of a pod template: the version of the student's link. A change restarts the pod, which reads its token only once. */
 export const LINK_VERSION = "flotilla.dev/link-version";
 
-/** Returns the name of a student's cluster. It is also the first part of the host name of the live page. */
+/** Returns the name of a student's cluster, which is also the first label of its dashboard's hostname. */
 export const clusterName = (classroom: string, student: string): string => `${classroom}-${student}`;

@@ -5,9 +5,9 @@ import type { ClusterObjects } from "./template.ts";
 
 export interface ClassroomView {
   classroom: Stored<Classroom>;
-  /** All StatefulSets of the namespace, also those that don't belong to the classroom. */
+  /** All StatefulSets in the namespace, including those that the classroom doesn't own. */
   sets: readonly Stored<StatefulSet>[];
-  /** Makes the objects of a student's cluster. */
+  /** Renders the objects of a student's cluster. */
   objectsOf: (student: string) => ClusterObjects;
   /** How many labs of the classroom a student has completed. */
   labsDone: (student: string) => number;
@@ -15,10 +15,10 @@ export interface ClassroomView {
   now_ms: number;
 }
 
-/** A cluster to write. */
+/** A cluster to apply. */
 export interface ClusterWrite extends ClusterObjects {
   replicas: 0 | 1;
-  /** Tells people what happens. Undefined if it is nothing that a user notices. */
+  /** The event to record. Undefined if the change isn't visible to users. */
   event?: { reason: "Created" | "Woken" | "Paused"; message: string };
 }
 
@@ -27,13 +27,13 @@ export interface ClassroomPlan {
   /** Names of clusters whose students have left. */
   remove: string[];
   status: ClassroomStatus;
-  /** Time until the next cluster has been unused for too long. */
+  /** Time until the next cluster reaches its idle timeout. */
   requeueAfter_ms?: number;
 }
 
 /**
- * Plans one reconciliation of a Classroom: each student has a cluster, which runs if the student has used it lately. A new cluster begins
- * to run when its student opens the page for the first time, so forty students don't start forty clusters at once.
+ * Plans one reconciliation of a Classroom: each student has a cluster, which runs if it was used within the idle timeout. A new cluster
+ * only starts when its student first opens the dashboard, so forty students don't start forty clusters at once.
  */
 export function planClassroom(view: ClassroomView): ClassroomPlan {
   const { classroom, sets, now_ms } = view;
@@ -92,12 +92,12 @@ function phaseOf(set: StatefulSet | undefined, replicas: number): StudentCluster
 function eventOf(classroom: Classroom, student: string, set: StatefulSet | undefined, replicas: number): Pick<ClusterWrite, "event"> {
   if (!set) return { event: { reason: "Created", message: `Created the cluster of ${student}` } };
   if (set.spec?.replicas === replicas) return {};
-  if (replicas === 1) return { event: { reason: "Woken", message: `Woke the cluster of ${student}` } };
+  if (replicas === 1) return { event: { reason: "Woken", message: `Resumed the cluster of ${student}` } };
   const why = classroom.spec.paused ? "the classroom is paused" : `unused for ${classroom.spec.idleTimeout}`;
   return { event: { reason: "Paused", message: `Paused the cluster of ${student}: ${why}` } };
 }
 
-/** @param changes how many clusters are written or removed now */
+/** @param changes the number of clusters that this plan applies or deletes */
 function readiness(taken: readonly string[], changes: number): StatusCondition {
   if (taken.length > 0) {
     const message = `There are other StatefulSets with these names: ${taken.join(", ")}. Rename the classroom or the students`;

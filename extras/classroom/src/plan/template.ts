@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import type { ConfigMap, KubeObject, Stored } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { parse, parseAllDocuments, stringify } from "yaml";
-import { pageToken } from "../links.ts";
+import { dashboardToken } from "../links.ts";
 import { CLASSROOM, type Classroom, Classrooms, clusterName, LINK_VERSION, MADE_FROM, STUDENT } from "../types.ts";
 
-/** Words in the template that stand for the name of a cluster, and for the token that opens its live page. */
+/** Placeholders in the template for the cluster's name and its dashboard token. */
 const NAME = "CLUSTER-NAME";
 const TOKEN = "PAGE-TOKEN";
 
@@ -13,11 +13,11 @@ const TOKEN = "PAGE-TOKEN";
 export interface ClusterObjects {
   name: string;
   objects: KubeObject[];
-  /** Differs if anything in the objects does, except for whether the cluster runs. */
+  /** Hash of the objects, excluding the replica count. */
   madeFrom: string;
 }
 
-/** The objects of one cluster as the Helm chart has rendered them, with words in place of its name and its token. */
+/** The objects of one cluster as rendered by the Helm chart, with placeholders for its name and token. */
 export type ClusterTemplate = readonly KubeObject[];
 
 /** @param text YAML documents */
@@ -27,19 +27,18 @@ export const readTemplate = (text: string): ClusterTemplate =>
     .filter((object) => object !== null);
 
 /**
- * Returns the function that makes a student's cluster from the template. So it has the same settings as a cluster that `helm install`
- * makes.
- * @param key the secret from which the tokens of all live pages follow
+ * Returns a function that renders a student's cluster from the template, so it has the same settings as one created by `helm install`.
+ * @param key the secret from which all dashboard tokens are derived
  */
-export function clusterMaker(template: ClusterTemplate, key: string, classroom: Stored<Classroom>): (student: string) => ClusterObjects {
-  // All clusters of a classroom have the same size. Names and tokens have no characters that JSON writes differently.
-  const text = JSON.stringify(template.map((object) => withMachines(object, classroom)));
+export function clusterRenderer(template: ClusterTemplate, key: string, classroom: Stored<Classroom>): (student: string) => ClusterObjects {
+  // All clusters of a classroom have the same size. Names and tokens contain no characters that need escaping in JSON.
+  const text = JSON.stringify(template.map((object) => withNodes(object, classroom)));
   const versions = new Map(Object.entries(classroom.spec.linkVersions ?? {}));
   return (student) => {
     const name = clusterName(classroom.metadata.name, student);
     const labels = { [CLASSROOM]: classroom.metadata.name, [STUDENT]: student };
     const version = versions.get(student) ?? 0;
-    const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, pageToken(key, name, version)));
+    const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, dashboardToken(key, name, version)));
     const objects = own.map((object) => prepare(object, classroom, labels, version));
     const madeFrom = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
     for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: madeFrom };
@@ -50,7 +49,7 @@ export function clusterMaker(template: ClusterTemplate, key: string, classroom: 
 function prepare(object: KubeObject, classroom: Classroom, labels: Record<string, string>, linkVersion: number): KubeObject {
   const { metadata, ...rest } = object;
   // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-  const made: any = {
+  const prepared: any = {
     ...rest,
     metadata: {
       ...metadata,
@@ -59,16 +58,16 @@ function prepare(object: KubeObject, classroom: Classroom, labels: Record<string
       ownerReferences: [controllerRef(Classrooms, classroom)],
     },
   };
-  if (made.kind === "StatefulSet") {
-    const pod = made.spec.template.metadata;
+  if (prepared.kind === "StatefulSet") {
+    const pod = prepared.spec.template.metadata;
     pod.labels = { ...pod.labels, ...labels };
     if (linkVersion !== 0) pod.annotations = { ...pod.annotations, [LINK_VERSION]: String(linkVersion) };
   }
-  return made;
+  return prepared;
 }
 
-/** Sets the numbers of machines in the cluster file (docs/guides/configuration.md), if the object contains it. */
-function withMachines(object: KubeObject, { spec }: Classroom): KubeObject {
+/** Sets the node counts in the cluster file (docs/guides/configuration.md), if the object contains it. */
+function withNodes(object: KubeObject, { spec }: Classroom): KubeObject {
   const { data } = object as ConfigMap;
   const file = object.kind === "ConfigMap" && data?.["cluster.yaml"];
   if (!file) return object;

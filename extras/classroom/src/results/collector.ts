@@ -2,63 +2,65 @@ import { ConfigMaps, type StatefulSet, StatefulSets, type Stored } from "@flotil
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
-import type { Places } from "../door/places.ts";
+import type { ClusterLocator } from "../door/cluster-locator.ts";
 import { tokenOf } from "../links.ts";
 import { CLASSROOM, STUDENT } from "../types.ts";
-import type { LabNews } from "./page-labs.ts";
+import type { LabResults } from "./lab-client.ts";
 import { PROGRESS, progressOf, RESULTS } from "./progress.ts";
 
-export interface CollectorPorts {
+export interface CollectorDeps {
   clock: Clock;
   log: Logger;
   client: ApiClient;
   informers: InformerFactory;
-  places: Places;
-  /** Asks the live page at this address. */
-  ask(server: string, token: string, student: string): Promise<LabNews>;
+  places: ClusterLocator;
+  /** Fetches the lab results from the dashboard at this address. */
+  ask(server: string, token: string, student: string): Promise<LabResults>;
 }
 
-/** Every cluster is asked so often. This is shorter than the shortest idle time-out, so a cluster is asked before it is paused. */
+/** How often each cluster is polled. This is shorter than the minimum idle timeout, so results are collected before a cluster is paused. */
 const PERIOD_MS = 2 * 60_000;
-/** A cluster that has just started is asked this soon, because that also tells it the name of its student, before a lab begins. */
-const LOOK_MS = 5000;
+/** A newly started cluster is polled this soon, because the request also sets the student's name, which must happen before a lab starts. */
+const POLL_INTERVAL_MS = 5000;
 const MANAGER = "flotilla-classroom-results";
 
-/** Keeps what students have reached in labs as ConfigMaps, which teachers can read while the clusters sleep. */
+/** Saves the students' lab results in ConfigMaps, which teachers can read while the clusters are paused. */
 export class ResultsCollector {
-  private readonly ports: CollectorPorts;
+  private readonly ports: CollectorDeps;
   private readonly namespace: string;
   private readonly key: string;
-  /** When each address has last answered. A cluster gets another address when it is woken. */
+  /** When each address last responded. A resumed cluster has a new address. */
   private readonly answered = new Map<string, number>();
 
-  constructor(ports: CollectorPorts, namespace: string, key: string) {
-    this.ports = ports;
+  constructor(deps: CollectorDeps, namespace: string, key: string) {
+    this.ports = deps;
     this.namespace = namespace;
     this.key = key;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, informers, places } = this.ports;
+    const { clock, informers, places: locator } = this.ports;
     const sets = informers.informer(StatefulSets, { namespace: this.namespace });
     while (!signal.aborted) {
       const running = sets.lister.list({ namespace: this.namespace }).flatMap((set) => {
-        const server = set.metadata.labels?.[STUDENT] && places.serverOf(set.metadata.name);
+        const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
       for (const server of this.answered.keys()) if (!running.some((one) => one.server === server)) this.answered.delete(server);
       const isDue = (server: string) => clock.now() - (this.answered.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
       await Promise.all(running.filter(({ server }) => isDue(server)).map(({ set, server }) => this.collect(set, server)));
-      await sleep(clock, LOOK_MS, signal);
+      await sleep(clock, POLL_INTERVAL_MS, signal);
     }
   }
 
-  /** Asks one cluster. If it doesn't answer, it is asked again in the next round. */
+  /** Collects from one cluster. Failures are retried in the next round. */
   private async collect(set: Stored<StatefulSet>, server: string): Promise<void> {
     const { client, clock, informers, log } = this.ports;
     const { name, labels, ownerReferences } = set.metadata;
+    const student = labels?.[STUDENT];
+    if (!student) return;
     try {
-      const { classroom, results } = await this.ports.ask(server, tokenOf(this.key, set), labels![STUDENT]!);
+      const { classroom, results } = await this.ports.ask(server, tokenOf(this.key, set), student);
       this.answered.set(server, clock.now());
       if (results === undefined) return;
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(progressOf(classroom.labs)) };
@@ -69,7 +71,7 @@ export class ResultsCollector {
         return log.warn("results are not saved, because another ConfigMap has their name", { cluster: name, configMap: target });
       }
       if (semanticEqual(before?.data, data)) return;
-      const own = { [CLASSROOM]: labels![CLASSROOM], [STUDENT]: labels![STUDENT] };
+      const own = { [CLASSROOM]: labels?.[CLASSROOM], [STUDENT]: student };
       const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: target, labels: own, ownerReferences }, data };
       await client.patch(ConfigMaps, target, { type: "apply", body }, { namespace, fieldManager: MANAGER, force: true });
     } catch (error) {

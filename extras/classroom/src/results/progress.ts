@@ -5,7 +5,7 @@ import type { LabRow } from "@flotilla/labs";
 export const RESULTS = "results.json";
 export const PROGRESS = "progress.json";
 
-/** What a student has reached in one lab. */
+/** A student's progress in one lab. */
 export type LabProgress = Pick<LabRow, "number" | "name" | "done" | "steps">;
 
 export const progressOf = (rows: readonly LabRow[]): LabProgress[] =>

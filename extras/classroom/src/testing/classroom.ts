@@ -7,7 +7,7 @@ import { startClassroomController } from "../controller.ts";
 import { readTemplate } from "../plan/template.ts";
 import { type Classroom, Classrooms } from "../types.ts";
 
-/** A short template of a cluster, with everything that the code looks at. */
+/** A minimal cluster template with every field that the code reads. */
 export const TEMPLATE = readTemplate(`apiVersion: v1
 kind: Secret
 metadata: { name: CLUSTER-NAME }
@@ -38,16 +38,16 @@ export const classroom = (students: string[], more: Partial<Classroom["spec"]> =
     spec: { students, controlPlanes: 1, workers: 2, idleTimeout: "30m", ...more },
   });
 
-/** Starts the controller with virtual time and an API server in memory. */
+/** Starts the controller with a fake clock and a fake API client. */
 export function startWithClassroom(spec: Classroom) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
-  const ports = { client: api, clock, random: seededRandom(7), log: silentLogger };
-  const informers = createInformerFactory(ports);
-  const recorder = createEventRecorder(ports, { component: "flotilla-classroom" });
+  const deps = { client: api, clock, random: seededRandom(7), log: silentLogger };
+  const informers = createInformerFactory(deps);
+  const recorder = createEventRecorder(deps, { component: "flotilla-classroom" });
   const config = { namespace: NAMESPACE, template: TEMPLATE, key: KEY };
-  startClassroomController({ ...ports, ...config, informers, recorder }).start(stop.signal);
+  startClassroomController({ ...deps, ...config, informers, recorder }).start(stop.signal);
   informers.start(stop.signal);
   api.seed(Classrooms, spec);
   const run = async (delta_ms: number) => {

@@ -2,14 +2,14 @@ import http from "node:http";
 import { CloudError, type ErrorBody, type ErrorCode, type ResourceName, type Resources } from "./types.ts";
 
 /**
- * Where the API of the cloud is: "http://172.30.0.1:8770", or a unix socket that leads there. The token says that the client may use it.
- * A `--cloud-config` file has the first of these forms, as JSON.
+ * The cloud API's endpoint, as a URL ("http://172.30.0.1:8770") or a Unix socket, with its bearer token. A `--cloud-config` file contains
+ * the URL form as JSON.
  */
 export type Endpoint = { token: string } & ({ url: string } | { socketPath: string });
 
 const TIMEOUT_MS = 30_000;
 
-/** A client for the API of the pretended cloud. Each method throws a CloudError if the cloud refuses the request. */
+/** A client for the simulated cloud's API. Each method throws a CloudError if the request is rejected. */
 export class CloudClient {
   private readonly endpoint: Endpoint;
   private readonly agent = new http.Agent({ keepAlive: true });
@@ -62,13 +62,13 @@ export class CloudClient {
     };
     const options = { method, headers, agent: this.agent, timeout: TIMEOUT_MS };
     return new Promise((resolve, reject) => {
-      const take = (response: http.IncomingMessage) => {
-        const parts: Buffer[] = [];
-        response.on("data", (part) => parts.push(part));
+      const onResponse = (response: http.IncomingMessage) => {
+        const chunks: Buffer[] = [];
+        response.on("data", (chunk) => chunks.push(chunk));
         response.on("error", reject);
         response.on("end", () => {
           try {
-            resolve(readAnswer(response.statusCode ?? 0, Buffer.concat(parts).toString()));
+            resolve(parseResponse(response.statusCode ?? 0, Buffer.concat(chunks).toString()));
           } catch (error) {
             reject(error);
           }
@@ -76,21 +76,24 @@ export class CloudClient {
       };
       const request =
         "url" in this.endpoint
-          ? http.request(new URL(path, this.endpoint.url), options, take)
-          : http.request({ ...options, path, socketPath: this.endpoint.socketPath }, take);
-      request.on("timeout", () => request.destroy(new Error(`the cloud did not answer within ${TIMEOUT_MS / 1000} s`)));
+          ? http.request(new URL(path, this.endpoint.url), options, onResponse)
+          : http.request({ ...options, path, socketPath: this.endpoint.socketPath }, onResponse);
+      request.on("timeout", () => request.destroy(new Error(`the cloud did not respond within ${TIMEOUT_MS / 1000} s`)));
       request.on("error", (error) => reject(new CloudError("Unavailable", `the cloud's API can't be reached: ${error.message}`)));
       request.end(text);
     });
   }
 }
 
-function readAnswer(status: number, text: string): unknown {
+function parseResponse(status: number, text: string): unknown {
   if (status >= 200 && status < 300) return text === "" ? undefined : JSON.parse(text);
   let body: Partial<ErrorBody> = {};
   try {
     body = JSON.parse(text) as ErrorBody;
-  } catch {} // another program answered
-  const { code, message } = body.error ?? { code: "Internal" as ErrorCode, message: `the cloud answered ${status}: ${text.slice(0, 200)}` };
+  } catch {} // the response did not come from the cloud API
+  const { code, message } = body.error ?? {
+    code: "Internal" as ErrorCode,
+    message: `the cloud responded with ${status}: ${text.slice(0, 200)}`,
+  };
   throw new CloudError(code, message);
 }

@@ -1,10 +1,10 @@
 /** The name of this cloud in nodes' `spec.providerID`, and of its cloud provider. */
 export const PROVIDER = "flotilla";
 
-/** The name of the storage driver for the cloud's volumes, which StorageClasses give as their provisioner. */
+/** The name of the CSI driver for the cloud's volumes, which StorageClasses use as their provisioner. */
 export const DISK_DRIVER = "disk.flotilla.dev";
 
-/** The path of a volume's device, below the root folder of the machine to which it is attached. */
+/** The path of a volume's device, relative to the root directory of the node to which it is attached. */
 export const devicePath = (volume: string): string => `dev/disk/by-id/flotilla-${volume}`;
 
 /** Returns the `spec.providerID` of an instance's node: "flotilla:///eu-1a/i-0f3a9c21". */

@@ -1,4 +1,4 @@
-/** A building of the cloud with a power supply of its own. */
+/** An availability zone: a failure domain with its own power supply. */
 export interface Zone {
   /** Such as "eu-1a". */
   id: string;
@@ -9,18 +9,18 @@ export type InstanceState = "running" | "stopped";
 
 /** A virtual machine. */
 export interface Instance {
-  /** Such as "i-0f3a9c21". An instance that is made again has another id, also if its name is the same. */
+  /** Such as "i-0f3a9c21". A recreated instance gets a new ID, even if its name is the same. */
   id: string;
-  /** The name of its host, which is also that of its node. */
+  /** Its hostname, which is also its node name. */
   name: string;
-  /** Its size, such as "small". "host" has everything that the computer under the cloud has. */
+  /** The instance type, such as "small". The type "host" has all resources of the host. */
   type: string;
   region: string;
   zone: string;
   state: InstanceState;
   /** One for each IP family of the cluster. */
   addresses: string[];
-  /** The node group that has made it. Empty: none. */
+  /** The node group that created it, or "". */
   group: string;
 }
 
@@ -30,39 +30,39 @@ export interface NewInstance {
   type?: string;
 }
 
-/** Several instances of the same kind, whose number can be changed. */
+/** A resizable group of instances of the same type. */
 export interface NodeGroup {
   id: string;
   min: number;
   max: number;
-  /** How many instances it should have. */
+  /** The desired number of instances. */
   target: number;
   type: string;
 }
 
-/** What a load balancer does with one of its ports. */
+/** A port of a load balancer. */
 export interface Listener {
   protocol: "TCP" | "UDP";
   port: number;
-  /** The port of the instances to which it leads. */
+  /** The instance port to which it forwards. */
   instancePort: number;
 }
 
 export interface LoadBalancerSpec {
   listeners: Listener[];
-  /** Ids of the instances that get the connections. */
+  /** IDs of the backend instances. */
   instances: string[];
-  /** An instance gets connections as long as it answers `GET /healthz` on this port with 200. */
+  /** An instance receives connections while `GET /healthz` on this port returns 200. */
   healthPort: number;
-  /** Ranges of clients that may connect. Empty: all. */
+  /** CIDRs of the clients that may connect. If empty, all may. */
   sourceRanges: string[];
-  /** How long the connections of a client go to the same instance, in seconds. 0: they don't have to. */
+  /** Client IP affinity timeout in seconds. 0 disables affinity. */
   affinity_s: number;
-  /** Whether the instances see the address of the client. */
+  /** Whether the client's source IP is preserved. */
   keepsClientAddress: boolean;
-  /** One address of each of these families. */
+  /** The load balancer gets one address of each of these families. */
   ipFamilies: ("IPv4" | "IPv6")[];
-  /** An address that it should have, if it is free. */
+  /** The requested address, which must be free. */
   address?: string;
 }
 
@@ -72,9 +72,9 @@ export interface LoadBalancer extends LoadBalancerSpec {
   addresses: string[];
 }
 
-/** Leads packets for a range of pods to the instance on which they run. */
+/** Routes a pod CIDR to the instance that runs those pods. */
 export interface Route {
-  /** The id of the instance and the range: "i-0f3a9c21/10.244.1.0-24". */
+  /** Derived from the instance ID and the CIDR. */
   id: string;
   instance: string;
   destination: string;
@@ -82,7 +82,7 @@ export interface Route {
 
 export type VolumeState = "available" | "attached" | "detaching";
 
-/** A disk that keeps its data without any instance. */
+/** A persistent disk, whose lifetime is independent of any instance. */
 export interface Volume {
   /** Such as "vol-5b21c0de". */
   id: string;
@@ -92,7 +92,7 @@ export interface Volume {
   /** Only instances of this zone can use it. */
   zone: string;
   state: VolumeState;
-  /** The instance to which it is attached. Empty: none. */
+  /** The instance to which it is attached, or "". */
   instance: string;
 }
 
@@ -102,7 +102,7 @@ export interface NewVolume {
   zone?: string;
 }
 
-/** Something that doesn't work in the cloud. */
+/** A fault injected into the cloud. */
 export type CloudFault = FaultDescription & {
   id: string;
   /** How often it has taken effect. */
@@ -110,9 +110,9 @@ export type CloudFault = FaultDescription & {
 };
 
 export type FaultDescription =
-  /** The API answers only so many requests in a minute, and refuses the others with 429. */
+  /** The API serves this many requests per minute, and rejects the rest with 429. */
   | { kind: "throttled"; requestsPerMinute: number }
-  /** The volume stays "detaching". Empty: all volumes do. */
+  /** The volume is stuck in "detaching". If empty, all volumes are. */
   | { kind: "stuck-detach"; volume: string };
 
 /** What each path of the API serves: `GET /v1/instances` returns `{ "items": [Instance …] }`, `GET /v1/instances/ID` one of them. */
@@ -127,12 +127,12 @@ export interface Resources {
 }
 export type ResourceName = keyof Resources;
 
-/** What the API answers to a request that fails. */
+/** The body of an error response. */
 export interface ErrorBody {
   error: { code: ErrorCode; message: string };
 }
 
-/** The codes of errors, with their HTTP status. */
+/** Error codes and their HTTP status codes. */
 export const ERROR_STATUS = {
   BadRequest: 400,
   Unauthorized: 401,

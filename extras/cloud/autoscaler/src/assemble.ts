@@ -6,17 +6,17 @@ import { createListers } from "./listers.ts";
 import type { Provider } from "./provider.ts";
 import { staysWithNode, unneededNodes } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";
-import { groupOf, isLeaving, LEAVING, type View } from "./view.ts";
+import { groupOf, isMarkedForDeletion, TO_BE_DELETED_TAINT, type View } from "./view.ts";
 
 /** The settings, named after upstream's flags. */
 export interface AutoscalerConfig {
   scanInterval_ms: number;
   scaleDownEnabled: boolean;
-  /** How long after a node was added nodes may be removed again. */
+  /** How long after a scale-up scale-down resumes. */
   scaleDownDelayAfterAdd_ms: number;
   /** How long a node must have been unneeded before it is removed. */
   scaleDownUnneededTime_ms: number;
-  /** Nodes of which a larger share is requested are needed. */
+  /** Nodes with a higher ratio of requests to allocatable resources are not removed. */
   scaleDownUtilizationThreshold: number;
 }
 
@@ -28,7 +28,7 @@ export const defaultConfig: AutoscalerConfig = {
   scaleDownUtilizationThreshold: 0.5,
 };
 
-export interface AutoscalerPorts extends BasePorts {
+export interface AutoscalerDeps extends BasePorts {
   client: ApiClient;
   provider: Provider;
 }
@@ -36,27 +36,27 @@ export interface AutoscalerPorts extends BasePorts {
 const ROUND = "round";
 
 /** Creates a manager that adds nodes for unschedulable pods and removes unneeded nodes. */
-export function createAutoscaler(ports: AutoscalerPorts, config: AutoscalerConfig): Manager {
-  const manager = new Manager(ports);
+export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig): Manager {
+  const manager = new Manager(deps);
   const nodes = manager.informers.informer(Nodes);
   const pods = manager.informers.informer(Pods);
   const { informers, listers } = createListers(manager.informers);
-  const rounds: Reconciler = new Reconciler(ports, {
+  const rounds: Reconciler = new Reconciler(deps, {
     name: "cluster-autoscaler",
     reads: [nodes, pods, ...informers],
     reconcile: async () => {
-      await autoscaler.round({ nodes: nodes.lister.list(), pods: pods.lister.list(), groups: await ports.provider.groups(), listers });
+      await autoscaler.round({ nodes: nodes.lister.list(), pods: pods.lister.list(), groups: await deps.provider.groups(), listers });
       return { requeueAfter_ms: config.scanInterval_ms };
     },
   });
-  const autoscaler = new Autoscaler(ports, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
+  const autoscaler = new Autoscaler(deps, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
   rounds.queue.add(ROUND);
   manager.addReconciler("rounds", () => rounds);
   return manager;
 }
 
 class Autoscaler {
-  private readonly ports: AutoscalerPorts;
+  private readonly ports: AutoscalerDeps;
   private readonly config: AutoscalerConfig;
   private readonly recorder: EventRecorder;
   private readonly queue: WorkQueue;
@@ -64,8 +64,8 @@ class Autoscaler {
   /** Since when each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string, number>();
 
-  constructor(ports: AutoscalerPorts, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
-    this.ports = ports;
+  constructor(deps: AutoscalerDeps, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
+    this.ports = deps;
     this.config = config;
     this.recorder = recorder;
     this.queue = queue;
@@ -74,45 +74,45 @@ class Autoscaler {
   async round(view: View): Promise<void> {
     await this.scaleUp(view);
     if (!this.config.scaleDownEnabled) return;
-    for (const node of view.nodes.filter(isLeaving)) await this.empty(node, view);
+    for (const node of view.nodes.filter(isMarkedForDeletion)) await this.empty(node, view);
     await this.scaleDown(view);
   }
 
   private async scaleUp(view: View): Promise<void> {
-    const { scaleUp, hopeless } = planScaleUp(view);
-    for (const { pod, why } of hopeless) {
+    const { scaleUp, hopeless: unhelped } = planScaleUp(view);
+    for (const { pod, why } of unhelped) {
       this.recorder.event(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
     }
     if (!scaleUp) return;
     const { group, delta, pods } = scaleUp;
     await this.ports.provider.grow(group.id, delta);
     this.grown_ms = this.ports.clock.monotonic();
-    this.ports.log.info("a node group grows", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
+    this.ports.log.info("scaling up node group", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
     const change = `{${group.id} ${group.target}->${group.target + delta} (max: ${group.max})}`;
     for (const pod of pods) this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
   }
 
-  /** Marks one node that has been unneeded for long enough. The next rounds empty and remove it. */
+  /** Taints one node that has been unneeded for long enough. Later rounds drain and delete it. */
   private async scaleDown(view: View): Promise<void> {
     const now_ms = this.ports.clock.monotonic();
     const found = unneededNodes(view, this.config.scaleDownUtilizationThreshold);
     this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid!, this.unneeded.get(metadata.uid!) ?? now_ms]));
-    if (now_ms - this.grown_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isLeaving)) return;
+    if (now_ms - this.grown_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isMarkedForDeletion)) return;
     const due = found.find(({ node }) => now_ms - this.unneeded.get(node.metadata.uid!)! >= this.config.scaleDownUnneededTime_ms);
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
-    const mark = { key: LEAVING, value: String(Math.floor(this.ports.clock.now() / 1000)), effect: "NoSchedule" };
+    const mark = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.ports.clock.now() / 1000)), effect: "NoSchedule" };
     const taints = [...(due.node.spec?.taints ?? []), mark];
     await this.ports.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
-    this.ports.log.info("a node isn't needed any more", { node: name, group: due.group.id });
+    this.ports.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
     this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
     this.queue.addAfter(ROUND, 1_000);
   }
 
-  /** Evicts the pods of a node that leaves. When there are none left, the cloud removes the node. */
+  /** Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider deletes it. */
   private async empty(node: Node, { pods, groups }: View): Promise<void> {
     const group = groupOf(node, groups);
-    if (!group) return; // its instance is gone already
+    if (!group) return; // its instance has already been deleted
     const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);
     if (left.length > 0) return void this.queue.addAfter(ROUND, 1_000);
@@ -125,7 +125,7 @@ class Autoscaler {
     this.recorder.event(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
     await this.ports.client.createSubresource(Pods, name!, "eviction", body, { namespace }).catch((error) => {
-      // A disruption budget may not allow it yet. The next round tries again.
+      // A PodDisruptionBudget may block the eviction. The next round retries.
       if (!isNotFound(error) && !isApiError(error, "TooManyRequests")) throw error;
     });
   }

@@ -21,27 +21,27 @@ function plan(view: Omit<View, "listers">) {
   return planScaleUp({ ...view, listers: createListers(informers).listers });
 }
 
-test("the group that takes the most pods with the fewest nodes grows", () => {
+test("scale-up chooses the group that fits the most pods on the fewest nodes", () => {
   const pods = [pod("a", "800m"), pod("b", "800m"), pod("c", "800m")];
-  const { scaleUp, hopeless } = plan({
+  const { scaleUp, hopeless: unhelped } = plan({
     nodes: [],
     pods,
     groups: [group("small", 0, 5), group("large", 0, 5, "4"), group("full", 1, 1, "8")],
   });
   // The node that "full" should have doesn't exist yet. All three pods fit on it.
-  assert.deepEqual([scaleUp, hopeless], [undefined, []]);
+  assert.deepEqual([scaleUp, unhelped], [undefined, []]);
   const without = plan({ nodes: [], pods, groups: [group("small", 0, 5), group("large", 0, 5, "4")] }).scaleUp!;
   assert.deepEqual([without.group.id, without.delta, without.pods.length], ["large", 1, 3]);
 });
 
-test("pods that fit on a node that exists or is being made wait for it", () => {
+test("pods that fit on an existing or upcoming node trigger no scale-up", () => {
   const groups = [group("pool", 1, 5)];
   assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
   assert.equal(plan({ nodes: [], pods: [pod("a", "500m")], groups }).scaleUp, undefined);
   assert.equal(plan({ nodes: [node("pool0")], pods: [pod("a", "800m"), pod("b", "800m", "pool0")], groups }).scaleUp!.delta, 1);
 });
 
-test("a pod that no group can take is told why", () => {
+test("a pod that fits no node group is reported with the reason", () => {
   const tooLarge = plan({ nodes: [], pods: [pod("a", "3")], groups: [group("pool", 0, 5)] });
   assert.deepEqual(
     tooLarge.hopeless.map(({ why }) => why),
@@ -72,10 +72,10 @@ test("pods that must not share a node get one each", () => {
   assert.equal(plan({ nodes: [], pods, groups: [group("pool", 0, 5)] }).scaleUp!.delta, 3);
 });
 
-test("what would be lost keeps a pod where it is", () => {
+test("pods that would lose data or not be recreated can't be moved", () => {
   const annotated = (value: string): Pod => {
-    const made = pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] });
-    return { ...made, metadata: { ...made.metadata, annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": value } } };
+    const created = pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] });
+    return { ...created, metadata: { ...created.metadata, annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": value } } };
   };
   assert.equal(canMove(pod("a", "1", "n")), true);
   assert.equal(canMove(pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] })), false);
@@ -84,7 +84,7 @@ test("what would be lost keeps a pod where it is", () => {
   assert.equal(canMove({ ...alone, metadata: { ...alone.metadata, ownerReferences: [] } }), false);
 });
 
-test("the cluster grows for pods that fit nowhere, and shrinks when the node isn't needed any more", async () => {
+test("the cluster scales up for unschedulable pods, and down when the node is unneeded", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const pool: Group = { ...group("pool", 0, 3), instances: [] };
@@ -122,7 +122,7 @@ test("the cluster grows for pods that fit nowhere, and shrinks when the node isn
     await api.delete(Pods, "b", AT_ONCE);
     api.seed(Pods, pod("b", cpu, "pool0"));
   };
-  // The cloud has made the node, and the scheduler has placed the pod there.
+  // The cloud has created the node, and the scheduler has bound the pod to it.
   pool.instances = ["cloud://pool0"];
   api.seed(Nodes, node("pool0"));
   await place("700m");

@@ -6,15 +6,15 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { createAutoscaler, defaultConfig } from "./assemble.ts";
 import { group, node, pod } from "./testing/objects.ts";
-import { isLeaving } from "./view.ts";
+import { isMarkedForDeletion } from "./view.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const WEB = { matchLabels: { app: "web" } };
 const CLAIM = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
 
 function nodeIn(zone: string, name: string): Node {
-  const made = node(name);
-  return { ...made, metadata: { name, labels: { ...made.metadata.labels, [ZONE]: zone } } };
+  const created = node(name);
+  return { ...created, metadata: { name, labels: { ...created.metadata.labels, [ZONE]: zone } } };
 }
 
 /**
@@ -50,7 +50,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
   stop.abort();
   await clock.advanceAsync(500);
   await running;
-  const removed = api.all(Nodes).filter(isLeaving);
+  const removed = api.all(Nodes).filter(isMarkedForDeletion);
   return { grown, removed: removed.map(({ metadata }) => metadata.name) };
 }
 
@@ -60,13 +60,13 @@ test("pods with the same hostPort get a node each", async () => {
   assert.deepEqual((await runRound([nodeIn("a", "x")], pods)).grown, ["a+2"]);
 });
 
-test("anti-affinity between zones grows the group of another zone", async () => {
+test("zone anti-affinity scales up the group in another zone", async () => {
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: ZONE, labelSelector: WEB }] } };
   const pods = [pod("running", "10m", "x"), pod("p", "10m", undefined, { affinity }), pod("q", "10m", undefined, { affinity })];
   assert.deepEqual((await runRound([nodeIn("a", "x"), nodeIn("a", "y")], pods)).grown, ["b+1"]);
 });
 
-test("a topology spread constraint grows the group of the emptier zone", async () => {
+test("a topology spread constraint scales up the group in the zone with fewer pods", async () => {
   const topologySpreadConstraints = [
     { topologyKey: ZONE, labelSelector: WEB, maxSkew: 1, minDomains: 2, whenUnsatisfiable: "DoNotSchedule" },
   ];
@@ -74,7 +74,7 @@ test("a topology spread constraint grows the group of the emptier zone", async (
   assert.deepEqual((await runRound([nodeIn("a", "x")], pods)).grown, ["b+1"]);
 });
 
-test("a pod with a claim grows the group in the zone of its volume", async () => {
+test("a pod with a PVC scales up the group in its volume's zone", async () => {
   assert.deepEqual((await runRound([nodeIn("a", "x")], [pod("p", "10m", undefined, CLAIM)])).grown, ["b+1"]);
 });
 

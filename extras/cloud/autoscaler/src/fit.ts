@@ -16,7 +16,7 @@ import {
   volumeRestrictions,
   volumeZone,
 } from "@flotilla/api/scheduling/index.ts";
-import { type Group, isLeaving, type View } from "./view.ts";
+import { type Group, isMarkedForDeletion, type View } from "./view.ts";
 
 /** The scheduler's filters, except for those about devices and declared features, which a node group's template doesn't describe. */
 const FILTERS: readonly Plugin[] = [
@@ -34,7 +34,7 @@ const FILTERS: readonly Plugin[] = [
 
 export const isReady = ({ status }: Node): boolean => isConditionTrue(status?.conditions, "Ready");
 
-export const acceptsPods = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable && !isLeaving(node);
+export const acceptsPods = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable && !isMarkedForDeletion(node);
 
 /** A copy of the cluster in which nodes can be added and removed, and pods placed as the scheduler would. */
 export class Simulation {
@@ -80,13 +80,13 @@ export class Simulation {
   place(pod: Pod, candidates: readonly NodeInfo[]): boolean {
     const amounts = podAmounts(pod);
     const requested = [...amounts.requested];
-    const withRoom = candidates.filter((node) => !filterResources(node, requested, () => false));
-    if (withRoom.length === 0) return false;
+    const fitting = candidates.filter((node) => !filterResources(node, requested, () => false));
+    if (fitting.length === 0) return false;
     const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, nodes: this.nodes, listers: this.listers }));
-    const found = withRoom.find((node) =>
+    const found = fitting.find((node) =>
       instances.every(
-        ({ preFilterRejection: refusal, nodeNames, filter }) =>
-          refusal === undefined && nodeNames?.has(node.name) !== false && !filter?.(node),
+        ({ preFilterRejection: rejection, nodeNames, filter }) =>
+          rejection === undefined && nodeNames?.has(node.name) !== false && !filter?.(node),
       ),
     );
     found?.add({ ...pod, spec: { ...pod.spec, nodeName: found.name } });

@@ -15,7 +15,11 @@ const FLAGS = {
     default: "",
     help: "path to a YAML file with address, key, cert and cacert of the cloud's gRPC service",
   },
-  "scan-interval": { type: "duration", default: defaultConfig.scanInterval_ms, help: "how often the cluster is looked at" },
+  "scan-interval": {
+    type: "duration",
+    default: defaultConfig.scanInterval_ms,
+    help: "how often the cluster is reevaluated for scale-up or scale-down",
+  },
   "scale-down-enabled": { type: "bool", default: true, help: "whether nodes may be removed" },
   "scale-down-delay-after-add": {
     type: "duration",
@@ -30,7 +34,7 @@ const FLAGS = {
   "scale-down-utilization-threshold": {
     type: "float",
     default: defaultConfig.scaleDownUtilizationThreshold,
-    help: "nodes of which a larger share is requested are needed",
+    help: "ratio of requests to allocatable resources below which a node can be removed",
   },
   address: { type: "string", default: ":8085", help: "address and port of /health-check" },
   ...leaderElectionFlags("cluster-autoscaler"),
@@ -39,42 +43,37 @@ const FLAGS = {
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain(
-  "cluster-autoscaler",
-  "Adds nodes for pods that fit on none, and removes those that aren't needed.",
-  FLAGS,
-  async (flags, ports) => {
-    const access = flags.kubeconfig
-      ? loadKubeconfig(flags.kubeconfig, readFile)
-      : inClusterConfig(
-          { readFile },
-          { server: flags.kubernetes, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
-        );
-    const client = createClient({ ...ports, readFile }, { ...access, userAgent: "cluster-autoscaler" });
-    const provider = connectProvider(flags["cloud-config"], ports.clock);
-    const autoscaler = createAutoscaler(
-      { ...ports, client, provider },
-      {
-        scanInterval_ms: flags["scan-interval"],
-        scaleDownEnabled: flags["scale-down-enabled"],
-        scaleDownDelayAfterAdd_ms: flags["scale-down-delay-after-add"],
-        scaleDownUnneededTime_ms: flags["scale-down-unneeded-time"],
-        scaleDownUtilizationThreshold: flags["scale-down-utilization-threshold"],
-      },
-    );
-    const running = autoscaler.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
-    const at = flags.address.lastIndexOf(":");
-    const eventLoop = eventLoopCheck(ports.clock);
-    const pages = await servePages(flags.address.slice(0, at) || undefined, Number(flags.address.slice(at + 1)), async (path) =>
-      path === "/health-check" ? healthPage("/healthz", [eventLoop, ...autoscaler.checks()], new URLSearchParams()) : undefined,
-    );
-    return {
-      async stop() {
-        pages.close();
-        await running.stop();
-        provider.close();
-        client.close();
-      },
-    };
-  },
-);
+await runMain("cluster-autoscaler", "Adds nodes for unschedulable pods, and removes unneeded nodes.", FLAGS, async (flags, deps) => {
+  const access = flags.kubeconfig
+    ? loadKubeconfig(flags.kubeconfig, readFile)
+    : inClusterConfig(
+        { readFile },
+        { server: flags.kubernetes, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
+      );
+  const client = createClient({ ...deps, readFile }, { ...access, userAgent: "cluster-autoscaler" });
+  const provider = connectProvider(flags["cloud-config"], deps.clock);
+  const autoscaler = createAutoscaler(
+    { ...deps, client, provider },
+    {
+      scanInterval_ms: flags["scan-interval"],
+      scaleDownEnabled: flags["scale-down-enabled"],
+      scaleDownDelayAfterAdd_ms: flags["scale-down-delay-after-add"],
+      scaleDownUnneededTime_ms: flags["scale-down-unneeded-time"],
+      scaleDownUtilizationThreshold: flags["scale-down-utilization-threshold"],
+    },
+  );
+  const running = autoscaler.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
+  const at = flags.address.lastIndexOf(":");
+  const eventLoop = eventLoopCheck(deps.clock);
+  const pages = await servePages(flags.address.slice(0, at) || undefined, Number(flags.address.slice(at + 1)), async (path) =>
+    path === "/health-check" ? healthPage("/healthz", [eventLoop, ...autoscaler.checks()], new URLSearchParams()) : undefined,
+  );
+  return {
+    async stop() {
+      pages.close();
+      await running.stop();
+      provider.close();
+      client.close();
+    },
+  };
+});

@@ -6,7 +6,7 @@ import { CloudProviderService } from "@flotilla/rpc/autoscaler";
 import { parse } from "yaml";
 import type { Group } from "./view.ts";
 
-/** A cloud that makes and removes nodes. */
+/** A cloud provider that creates and deletes nodes. */
 export interface Provider {
   groups(): Promise<Group[]>;
   grow(group: string, delta: number): Promise<void>;
@@ -25,7 +25,7 @@ interface CloudConfig {
 
 const TIMEOUT_MS = 60_000;
 
-/** Connects to a cloud with upstream's interface `externalgrpc`. @param file path of the file for `--cloud-config` */
+/** Connects to a cloud provider over upstream's `externalgrpc` protocol. @param file path of the `--cloud-config` file */
 export function connectProvider(file: string, clock: Clock): Provider {
   const config = parse(readFileSync(file, "utf8")) as CloudConfig;
   const { key, cert, cacert } = config;

@@ -5,10 +5,13 @@ import { type Group, groupOf, type View } from "./view.ts";
 const DISABLED = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
-/** Pods that end with their node, and don't have to move. */
+/** Pods that terminate with their node and need no rescheduling. */
 export const staysWithNode = (pod: Pod): boolean => isPodTerminal(pod) || isMirrorPod(pod) || controllerOf(pod)?.kind === "DaemonSet";
 
-/** Whether a pod can be moved to another node. What would be lost otherwise keeps the node, unless an annotation allows it. */
+/**
+ * Whether a pod can be moved to another node. Pods without a controller, with local storage or in kube-system block scale-down, unless
+ * annotated as safe to evict.
+ */
 export function canMove({ metadata, spec, ...pod }: Pod): boolean {
   const safe = metadata.annotations?.[SAFE];
   if (safe !== undefined) return safe === "true";
@@ -16,7 +19,7 @@ export function canMove({ metadata, spec, ...pod }: Pod): boolean {
   return controllerOf({ ...pod, metadata }) !== undefined && !hasLocalData && metadata.namespace !== "kube-system";
 }
 
-/** The share of its resources that the pods of a node have requested: that of cpu or memory, whichever is larger. */
+/** The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is higher. */
 export function utilization(node: Node, pods: readonly Pod[]): number {
   const share = (name: string) => {
     const sum = pods.reduce((total, { spec }) => total + quantityMilliValue(podRequests(spec)[name] ?? "0"), 0);
@@ -26,8 +29,8 @@ export function utilization(node: Node, pods: readonly Pod[]): number {
 }
 
 /**
- * Returns the nodes that the cluster could do without, one by one: they are little used, and their pods fit on others. Pure.
- * @param threshold nodes of which a larger share is used are needed
+ * Returns the nodes that could each be removed: they are underutilized, and their pods fit on other nodes. Pure.
+ * @param threshold nodes with at least this utilization are kept
  */
 export function unneededNodes(view: View, threshold: number): { node: Node; group: Group }[] {
   const simulation = Simulation.of(view);

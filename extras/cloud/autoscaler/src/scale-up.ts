@@ -1,23 +1,23 @@
 import { controllerOf, findCondition, type Pod } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { acceptsPods, isReady, Simulation } from "./fit.ts";
-import { type Group, groupOf, isLeaving, type View } from "./view.ts";
+import { type Group, groupOf, isMarkedForDeletion, type View } from "./view.ts";
 
 export interface ScaleUp {
   group: Group;
-  /** How many nodes it gets in addition. */
+  /** The number of nodes to add. */
   delta: number;
-  /** The pods for which they are. */
+  /** The pods that triggered the scale-up. */
   pods: Pod[];
 }
 
 export interface ScaleUpPlan {
   scaleUp: ScaleUp | undefined;
-  /** Pods for which no group can make a node, with the reason. */
+  /** Pods that the scale-up doesn't help, with the reason. */
   hopeless: { pod: Pod; why: string }[];
 }
 
-/** Whether the scheduler has found no node for a pod. Pods of DaemonSets belong to a certain node, so another one doesn't help. */
+/** Whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one node, so a new node doesn't help them. */
 const isUnschedulable = (pod: Pod): boolean =>
   !pod.spec?.nodeName &&
   !pod.metadata.deletionTimestamp &&
@@ -25,18 +25,18 @@ const isUnschedulable = (pod: Pod): boolean =>
   findCondition(pod.status?.conditions, "PodScheduled")?.reason === "Unschedulable";
 
 /**
- * Chooses the node group that grows, and by how much. Pods that fit on nodes that exist, or that are being made, wait for these. Of the
- * groups that can take the others, the one that takes the most pods wins, and then the one that needs the fewest nodes. Pure.
+ * Chooses which node group to scale up, and by how much. Pods that fit on existing or upcoming nodes are ignored. The group that fits the
+ * most remaining pods wins, with ties broken by the fewest new nodes. Pure.
  */
 export function planScaleUp(view: View): ScaleUpPlan {
   const { nodes, pods, groups } = view;
   const simulation = Simulation.of(view);
   const usable = simulation.nodes.filter(({ node }) => acceptsPods(node));
-  const coming = groups.flatMap((group) => {
-    const there = nodes.filter((node) => groupOf(node, [group]) && (isReady(node) || isLeaving(node))).length;
-    return Array.from({ length: Math.max(0, group.target - there) }, () => simulation.addNode(group));
+  const upcoming = groups.flatMap((group) => {
+    const registered = nodes.filter((node) => groupOf(node, [group]) && (isReady(node) || isMarkedForDeletion(node))).length;
+    return Array.from({ length: Math.max(0, group.target - registered) }, () => simulation.addNode(group));
   });
-  const candidates = [...usable, ...coming];
+  const candidates = [...usable, ...upcoming];
   const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
   if (waiting.length === 0) return { scaleUp: undefined, hopeless: [] };
   const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
@@ -46,7 +46,7 @@ export function planScaleUp(view: View): ScaleUpPlan {
   return { scaleUp, hopeless: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])) };
 }
 
-/** How many nodes a group needs for as many of these pods as it can take. Undefined if it can take none. */
+/** Estimates how many nodes a group needs to fit as many of these pods as possible. Undefined if none fits. */
 function optionOf(group: Group, waiting: readonly Pod[], simulation: Simulation): ScaleUp | undefined {
   const added: NodeInfo[] = [];
   const taken = waiting.filter((pod) => {

@@ -7,13 +7,13 @@ export interface Group {
   min: number;
   max: number;
   target: number;
-  /** What a new node of the group looks like. */
+  /** The template for new nodes of the group. */
   template: Node;
   /** The providerIDs of its instances. */
   instances: readonly string[];
 }
 
-/** Everything that the autoscaler decides by. */
+/** The input of the autoscaler's decisions. */
 export interface View {
   nodes: readonly Node[];
   pods: readonly Pod[];
@@ -21,10 +21,10 @@ export interface View {
   listers: Listers;
 }
 
-/** A node with this taint is being emptied and then removed. Load balancers and the scheduler leave it out, too. */
-export const LEAVING = "ToBeDeletedByClusterAutoscaler";
+/** A node with this taint is being drained and will be deleted. Load balancers and the scheduler exclude it. */
+export const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
 
-export const isLeaving = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === LEAVING) ?? false;
+export const isMarkedForDeletion = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT) ?? false;
 
 export const groupOf = ({ spec }: Node, groups: readonly Group[]): Group | undefined =>
   groups.find(({ instances }) => spec?.providerID !== undefined && instances.includes(spec.providerID));

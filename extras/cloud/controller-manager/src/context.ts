@@ -3,7 +3,7 @@ import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client
 import type { CloudClient } from "@flotilla/cloud-api";
 import type { Reconciler } from "@flotilla/controller";
 
-/** What the controllers ask of the cloud. */
+/** The cloud API methods that the controllers use. */
 export type Cloud = Pick<CloudClient, "list" | "find" | "create" | "put" | "delete" | "act">;
 
 /** The settings, named after upstream's flags. */
@@ -27,7 +27,7 @@ export const defaultConfig: CloudManagerConfig = {
   concurrentServiceSyncs: 1,
 };
 
-/** Everything that a controller can use. */
+/** The dependencies shared by all controllers. */
 export interface CloudContext {
   clock: Clock;
   random: Random;

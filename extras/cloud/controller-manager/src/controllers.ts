@@ -12,7 +12,7 @@ export const CONTROLLERS: readonly CloudController[] = [
   { name: "cloud-node-lifecycle-controller", alias: "cloud-node-lifecycle", start: startNodeLifecycleController },
   { name: "service-lb-controller", alias: "service", start: startServiceController },
   { name: "node-route-controller", alias: "route", start: startRouteController },
-  // With upstream's clouds, the next three are part of the cloud's storage driver.
+  // In real clouds, the next three are part of the CSI driver.
   { name: "cloud-disk-provisioner", alias: "disk-provisioner", start: startDiskProvisioner },
   { name: "cloud-disk-remover", alias: "disk-remover", start: startDiskRemover },
   { name: "cloud-disk-attacher", alias: "disk-attacher", start: startDiskAttacher },

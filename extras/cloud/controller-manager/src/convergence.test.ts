@@ -8,24 +8,24 @@ import { instance } from "./testing/cloud.ts";
 import { startControllers } from "./testing/controllers.ts";
 
 /**
- * Simulates random events in a cloud: instances come, go, stop and start, Services are made and deleted, the cloud refuses requests,
- * and watches end. At the end, without further disturbance, the cluster and the cloud must fit together.
+ * Simulates random events: instances are created, deleted, stopped and started, Services are created and deleted, the cloud rejects
+ * requests, and watches disconnect. Once the disruptions stop, the cluster and the cloud must converge.
  */
 function world(random: Random) {
   const c = startControllers(CONTROLLERS.map(({ start }) => start));
-  let made = 3;
+  let created = 3;
   c.cloud.objects.instances = ["n0", "n1", "n2"].map((name) => instance(name));
   const pick = <T>(list: readonly T[]): T | undefined => list[randomInt(random, Math.max(1, list.length))];
   const instances = () => c.cloud.objects.instances;
 
-  /** Acts as the kubelets: each instance that runs has a node that is Ready, and the others are silent. */
+  /** Simulates the kubelets: each running instance has a Ready node, and the others send no heartbeats. */
   const beat = async () => {
     for (const one of instances()) {
       if (one.state !== "running" || c.api.all(Nodes).some(({ metadata }) => metadata.name === one.name)) continue;
       const taints = [{ key: UNINITIALIZED, value: "true", effect: "NoSchedule" }];
       c.api.seed(Nodes, {
         metadata: { name: one.name },
-        spec: { taints, podCIDR: `10.244.${made}.0/24`, podCIDRs: [`10.244.${made++}.0/24`] },
+        spec: { taints, podCIDR: `10.244.${created}.0/24`, podCIDRs: [`10.244.${created++}.0/24`] },
       });
     }
     for (const node of c.api.all(Nodes)) {
@@ -37,10 +37,10 @@ function world(random: Random) {
     }
   };
   const steps: (() => unknown)[] = [
-    () => instances().push(instance(`n${made++}`, { zone: `eu-1${"abc"[made % 3]}` })),
+    () => instances().push(instance(`n${created++}`, { zone: `eu-1${"abc"[created % 3]}` })),
     () => {
-      const gone = pick(instances());
-      c.cloud.objects.instances = instances().filter((one) => one !== gone);
+      const stale = pick(instances());
+      c.cloud.objects.instances = instances().filter((one) => one !== stale);
     },
     () => {
       const one = pick(instances());
@@ -48,8 +48,8 @@ function world(random: Random) {
     },
     () =>
       c.api.seed(Services, {
-        metadata: { name: `s${made++}`, namespace: "d" },
-        spec: { type: "LoadBalancer", ports: [{ port: 80, nodePort: 30000 + made }] },
+        metadata: { name: `s${created++}`, namespace: "d" },
+        spec: { type: "LoadBalancer", ports: [{ port: 80, nodePort: 30000 + created }] },
       }),
     async () => {
       const service = pick(c.api.all(Services));
@@ -72,7 +72,7 @@ function world(random: Random) {
 }
 
 for (let seed = 1; seed <= 10; seed++) {
-  test(`the cluster and its cloud fit together in the end, seed ${seed}`, async () => {
+  test(`the cluster and its cloud converge, seed ${seed}`, async () => {
     const w = world(seededRandom(seed));
     for (let i = 0; i < 40; i++) await w.step();
     w.cloud.refuse = 0;

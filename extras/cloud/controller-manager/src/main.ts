@@ -14,7 +14,7 @@ const FLAGS = {
     type: "string",
     default: "",
     isFile: true,
-    help: 'path to a file of JSON with the address of the cloud\'s API, and the token for it: {"url": …, "token": …}',
+    help: 'path to a JSON file with the address of the cloud\'s API, and the token for it: {"url": …, "token": …}',
   },
   "cluster-name": { type: "string", default: defaultConfig.clusterName, help: "name of the cluster" },
   controllers: {
@@ -40,7 +40,7 @@ const FLAGS = {
   "concurrent-service-syncs": {
     type: "int",
     default: defaultConfig.concurrentServiceSyncs,
-    help: "number of services that are worked on at the same time",
+    help: "number of services that are synced concurrently",
   },
   "bind-address": { type: "string", default: "127.0.0.1", help: "address of /healthz" },
   "healthz-port": { type: "int", default: 10258, help: "port of /healthz over http; 0: none" },
@@ -51,16 +51,16 @@ const readFile = (path: string) => readFileSync(path, "utf8");
 
 await runMain(
   "cloud-controller-manager",
-  "Tells a cluster what its cloud knows, and the cloud what the cluster needs.",
+  "Runs the cloud-specific controllers for nodes, routes, load balancers and volumes.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     const client = createClient(
-      { ...ports, readFile },
+      { ...deps, readFile },
       { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "cloud-controller-manager" },
     );
     const cloud = new CloudClient(JSON.parse(readFile(flags["cloud-config"])) as { url: string; token: string });
     const manager = createCloudManager(
-      { ...ports, client, cloud },
+      { ...deps, client, cloud },
       {
         controllers: flags.controllers.length > 0 ? flags.controllers : ["*"],
         clusterName: flags["cluster-name"],
@@ -70,10 +70,10 @@ await runMain(
         concurrentServiceSyncs: flags["concurrent-service-syncs"],
       },
     );
-    const eventLoop = eventLoopCheck(ports.clock);
+    const eventLoop = eventLoopCheck(deps.clock);
     const port = flags["healthz-port"];
     const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()]) : undefined;
-    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
+    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
     return {
       async stop() {
         pages?.close();

@@ -10,26 +10,26 @@ import { nodeHandlers } from "./node.ts";
 
 export interface DiskDriverConfig {
   nodeName: string;
-  /** The folder below which the devices of attached volumes appear. */
+  /** The directory under which the devices of attached volumes appear. */
   machineRoot: string;
-  /** The kubelet's root folder. */
+  /** The kubelet's root directory. */
   kubeletDir: string;
 }
 
-/** Its name is short, because the path of a unix socket can only have 107 characters, and the kubelet's folder may be deep. */
+/** Short, because a Unix socket path is limited to 107 characters and the kubelet's directory may be deeply nested. */
 const SOCKET = "disk.sock";
 
-/** Serves the node's part of the storage driver, and registers it with the kubelet by a socket in the folder that the kubelet watches. */
+/** Serves the CSI node service, and registers it through a socket in the kubelet's plugin registry directory. */
 export async function createDiskDriver({ log }: { log: Logger }, config: DiskDriverConfig): Promise<Component> {
   const registry = join(config.kubeletDir, "plugins_registry");
   const endpoint = join(registry, SOCKET);
   mkdirSync(registry, { recursive: true });
-  rmSync(endpoint, { force: true }); // the socket of a driver that was killed would be in the way
+  rmSync(endpoint, { force: true }); // a killed driver leaves a stale socket
   const registration = {
     getInfo: async () => ({ type: "CSIPlugin", name: DISK_DRIVER, endpoint, supportedVersions: ["1.0.0"] }),
     notifyRegistrationStatus: async ({ pluginRegistered, error }: { pluginRegistered: boolean; error: string }) => {
       if (pluginRegistered) log.info("registered with the kubelet");
-      else log.error("the kubelet refused the driver", { error });
+      else log.error("the kubelet rejected the driver", { error });
       return {};
     },
   };

@@ -11,7 +11,7 @@ import { NodeService } from "@flotilla/rpc/csi";
 import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { createDiskDriver } from "./assemble.ts";
 
-test("a kubelet finds the driver, and pods get the data of attached volumes", async (t) => {
+test("the kubelet discovers the driver, and attached volumes are published to pods", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-disk-"));
   const kubeletDir = join(root, "kubelet");
   const driver = await createDiskDriver({ log: silentLogger }, { nodeName: "w1", machineRoot: root, kubeletDir });
@@ -34,7 +34,7 @@ test("a kubelet finds the driver, and pods get the data of attached volumes", as
   mkdirSync(join(root, "dev/disk/by-id"), { recursive: true });
   symlinkSync(join(root, "data"), join(root, devicePath("vol-1")));
   await publish();
-  await publish(); // a kubelet that was restarted asks again
+  await publish(); // a restarted kubelet repeats the call
   assert.equal(readFileSync(join(targetPath, "file"), "utf8"), "kept");
   await channel.call(NodeService.nodeUnpublishVolume, { volumeId: "vol-1", targetPath });
   assert.deepEqual([existsSync(targetPath), existsSync(join(root, "data/file"))], [false, true]);

@@ -6,7 +6,7 @@ import { run } from "@flotilla/process/command.ts";
 import { Code, type Handlers, RpcError } from "@flotilla/rpc";
 import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/csi";
 
-/** As many as the smallest instances of real clouds can have. */
+/** The attachment limit of the smallest instances in real clouds. */
 const VOLUMES_MAX = 16;
 
 interface Machine {
@@ -15,12 +15,12 @@ interface Machine {
 }
 
 /**
- * The calls by which a kubelet mounts volumes. A volume's device is a link to the folder with its data, so a pod gets a link to this
- * folder. That also works where nobody may mount anything.
+ * The CSI node service. A volume's device is a symlink to its data directory, and publishing creates another symlink to it, so no mount
+ * privileges are needed.
  */
 export function nodeHandlers({ nodeName, machineRoot }: Machine): Handlers<typeof NodeService> {
   const unused = (call: string) => async (): Promise<never> => {
-    throw new RpcError(Code.UNIMPLEMENTED, `this driver doesn't have the call ${call}`);
+    throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
   return {
     nodeGetInfo: async () => ({ nodeId: nodeName, maxVolumesPerNode: VOLUMES_MAX, accessibleTopology: undefined }),
@@ -35,17 +35,17 @@ export function nodeHandlers({ nodeName, machineRoot }: Machine): Handlers<typeo
           "a disk can't be published read-only: set readOnly on the volumeMounts of the containers",
         );
       }
-      const folder = await readlink(join(machineRoot, devicePath(volumeId))).catch(undefinedIfMissing);
-      if (!folder) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
+      const dir = await readlink(join(machineRoot, devicePath(volumeId))).catch(undefinedIfMissing);
+      if (!dir) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
       const group = volumeCapability?.accessType?.$case === "mount" ? volumeCapability.accessType.value.volumeMountGroup : "";
       if (group) {
-        await run(["chgrp", "-R", group, folder]);
-        await run(["chmod", "-R", "g+rwX", folder]);
-        await run(["chmod", "g+s", folder]); // new files get the same group
+        await run(["chgrp", "-R", group, dir]);
+        await run(["chmod", "-R", "g+rwX", dir]);
+        await run(["chmod", "g+s", dir]); // new files get the same group
       }
       await rm(targetPath, { recursive: false, force: true });
       await mkdir(dirname(targetPath), { recursive: true });
-      await symlink(folder, targetPath);
+      await symlink(dir, targetPath);
       return {};
     },
     async nodeUnpublishVolume({ targetPath }) {

@@ -14,54 +14,54 @@ import type { RecordStore } from "./records.ts";
 import { Routes } from "./routes.ts";
 import { type Disks, Volumes } from "./volumes.ts";
 
-/** How often the cloud looks whether instances have come or gone without a request: `flotilla up --workers` changes them, too. */
-const LOOK_MS = 3000;
+/** How often to resync with the list of instances, which `flotilla up --workers` changes without a cloud API request. */
+const RESYNC_PERIOD_MS = 3000;
 
-export interface CloudPorts extends BasePorts {
+export interface CloudDeps extends BasePorts {
   machines: Machines;
   store: RecordStore;
   disks: Disks;
-  /** Gives all rules to the program that forwards connections for load balancers. */
+  /** Sends the full set of load balancer rules to the relay. */
   publish(rules: readonly LoadBalancerRule[]): void;
-  /** Makes the network's routing table have exactly these routes, by range, each with the address of an instance. */
+  /** Replaces the routing table with these routes, from CIDR to instance address. */
   route(routes: ReadonlyMap<string, string>): Promise<void>;
 }
 
 export interface CloudConfig {
   address: string;
-  /** With which clients may use the HTTP API. */
+  /** The bearer token for the HTTP API. */
   token: string;
-  /** The certificates of the gRPC interface. */
+  /** The certificates of the gRPC server. */
   tls: ServerTls;
-  /** The port of the HTTP API. 0: any free one. */
+  /** The port of the HTTP API. 0 picks a free one. */
   port: number;
-  /** The port of the gRPC interface for cluster-autoscaler. */
+  /** The port of the gRPC server for cluster-autoscaler. */
   autoscalerPort: number;
   zones: readonly Zone[];
   groups: readonly GroupConfig[];
   loadBalancerAddresses: readonly AddressRange[];
-  /** Clients whose own address instances can see behind a load balancer. */
+  /** CIDRs of the clients whose source IP a load balancer can preserve. */
   visible: readonly string[];
 }
 
-/** Creates the pretended cloud and serves its API. */
-export async function createCloud(ports: CloudPorts, config: CloudConfig): Promise<Component & { port: number; autoscalerPort: number }> {
-  const { clock, log, store } = ports;
+/** Creates the simulated cloud and serves its API. */
+export async function createCloud(deps: CloudDeps, config: CloudConfig): Promise<Component & { port: number; autoscalerPort: number }> {
+  const { clock, log, store } = deps;
   const { zones, address } = config;
-  const instances = new Instances(ports, zones);
+  const instances = new Instances(deps, zones);
   const groups = new NodeGroups(config.groups, { instances, store, clock, log });
-  const balancers = new LoadBalancers({ ...ports, instances }, { pool: config.loadBalancerAddresses, visible: config.visible });
-  const routes = new Routes({ store, instances, apply: ports.route });
+  const balancers = new LoadBalancers({ ...deps, instances }, { pool: config.loadBalancerAddresses, visible: config.visible });
+  const routes = new Routes({ store, instances, apply: deps.route });
   const faults = new Faults(clock);
-  const volumes = new Volumes({ ...ports, instances, faults }, zones[0]!.id);
+  const volumes = new Volumes({ ...deps, instances, faults }, zones[0]!.id);
 
-  const look = async () => {
+  const resync = async () => {
     try {
       await balancers.publish();
       await routes.apply();
       await volumes.settle();
     } catch (error) {
-      log.debug("could not look after the instances", { error });
+      log.debug("failed to resync instances", { error });
     }
   };
   const api = await serveApi(resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }), () => faults.refuses(), {
@@ -76,8 +76,8 @@ export async function createCloud(ports: CloudPorts, config: CloudConfig): Promi
     services: [autoscalerService(groups, zones)],
     keepalive: { clock, period_ms: 60_000 },
   });
-  const timer = clock.setInterval(() => void look(), LOOK_MS);
-  void look();
+  const timer = clock.setInterval(() => void resync(), RESYNC_PERIOD_MS);
+  void resync();
   groups.fill();
   log.info("serving the cloud", { address, port: api.port, zones: zones.map(({ id }) => id) });
   return {
@@ -88,12 +88,12 @@ export async function createCloud(ports: CloudPorts, config: CloudConfig): Promi
       api.close();
       await autoscaler.stop();
       await groups.stop();
-      ports.machines.close();
+      deps.machines.close();
     },
   };
 }
 
-interface Parts {
+interface Backends {
   zones: readonly Zone[];
   instances: Instances;
   groups: NodeGroups;
@@ -103,8 +103,8 @@ interface Parts {
   faults: Faults;
 }
 
-/** What each path of the API does. */
-function resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }: Parts): Record<ResourceName, Resource> {
+/** The handlers for each API path. */
+function resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }: Backends): Record<ResourceName, Resource> {
   return {
     zones: { list: () => zones },
     instances: {

@@ -17,7 +17,7 @@ const CODES = { BadRequest: Code.INVALID_ARGUMENT, NotFound: Code.NOT_FOUND, Con
 /** The error class for which upstream's autoscaler tries another group. */
 const OTHER_ERROR = 99;
 
-/** Answers cluster-autoscaler, which changes the sizes of the node groups through this gRPC interface. */
+/** The `externalgrpc` service through which cluster-autoscaler resizes the node groups. */
 export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): ServiceBinding {
   const shown = ({ id, min, max, target, type }: NodeGroup) => ({
     ...{ id, minSize: min, maxSize: max },
@@ -66,7 +66,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
   return bind(CloudProviderService, withCodes(handlers));
 }
 
-/** Returns the instances of a group, and those that are being made. */
+/** Returns the instances of a group, including those being created. */
 async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
   const { target } = groups.find(id);
   const members = await groups.members(id);
@@ -76,7 +76,7 @@ async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
   }));
   const why = groups.failures.get(id);
   const errorInfo = why ? { errorCode: "CreationFailed", errorMessage: why, instanceErrorClass: OTHER_ERROR } : undefined;
-  // Instances that don't exist yet have no id. Upstream's autoscaler needs one for each nevertheless.
+  // Upstream's autoscaler needs an ID even for instances that don't exist yet.
   const missing = Array.from({ length: Math.max(0, target - members.length) }, (_, i) => ({
     id: `${id}-being-created-${i}`,
     status: { instanceState: InstanceStatus_InstanceState.instanceCreating, errorInfo },
@@ -84,7 +84,7 @@ async function membersOf(groups: NodeGroups, id: string): Promise<Member[]> {
   return [...running, ...missing];
 }
 
-/** Gives the errors of the cloud their gRPC codes. */
+/** Maps cloud errors to gRPC status codes. */
 // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
 function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>(handlers: H): H {
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
@@ -103,7 +103,7 @@ function withCodes<H extends Record<string, (request: any) => Promise<unknown>>>
 const isNodeOf = (node: ExternalGrpcNode | undefined, instance: Instance): boolean =>
   node !== undefined && (node.providerID ? node.providerID === providerIdOf(instance) : node.name === instance.name);
 
-/** What the next node of a group will look like. */
+/** Returns the template for a group's next node. */
 export function templateNode({ id, type }: NodeGroup, zone: Zone): Node {
   const host = { cpu: String(availableParallelism()), memory: `${Math.floor(totalmem() / 1024)}Ki` };
   const capacity = { ...host, pods: "110", ...INSTANCE_TYPES[type] };

@@ -17,14 +17,14 @@ import { fakeMachines } from "./testing/machines.ts";
 
 const TOKEN = "secret";
 
-/** Starts a cloud with the machines cp1, w1 and w2 in the zones a and b, and a client for it. */
+/** Starts a cloud with the nodes cp1, w1 and w2 in zones a and b, and a client for it. */
 async function startCloud(t: TestContext) {
-  const folder = mkdtempSync(`${tmpdir()}/flotilla-cloud-`);
+  const dir = mkdtempSync(`${tmpdir()}/flotilla-cloud-`);
   const machines = fakeMachines(["cp1", "w1", "w2"]);
   const plugged = new Map<string, string>();
   const seen = { rules: [] as readonly LoadBalancerRule[], routes: new Map() as ReadonlyMap<string, string> };
   const random = seededRandom(1);
-  const tls = autoscalerTls(folder, { address: "127.0.0.1", port: 0 }, { now_ms: Date.now(), random });
+  const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { now_ms: Date.now(), random });
   const cloud = await createCloud(
     {
       ...{ clock: systemClock, random, log: silentLogger, machines },
@@ -52,14 +52,14 @@ async function startCloud(t: TestContext) {
   );
   const url = `http://127.0.0.1:${cloud.port}`;
   const client = new CloudClient({ url, token: TOKEN });
-  const read = (name: string) => readFileSync(`${folder}/${name}`, "utf8");
+  const read = (name: string) => readFileSync(`${dir}/${name}`, "utf8");
   const credentials = { ca: read("ca.crt"), cert: read("client.crt"), key: read("client.key") };
   const autoscaler = new Channel(`https://127.0.0.1:${cloud.autoscalerPort}`, { clock: systemClock, tls: credentials });
   t.after(async () => {
     client.close();
     autoscaler.close();
     await cloud.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
   return { machines, plugged, seen, url, client, autoscaler };
 }
@@ -67,7 +67,7 @@ async function startCloud(t: TestContext) {
 const refused = (code: string, message: RegExp) => (error: unknown) =>
   error instanceof CloudError && error.code === code && message.test(error.message);
 
-test("each machine is an instance, which can be stopped, started and removed", async (t) => {
+test("each node is an instance, which can be stopped, started and deleted", async (t) => {
   const { client, machines } = await startCloud(t);
   const [cp1, w1] = await client.list("instances");
   assert.deepEqual(
@@ -86,16 +86,16 @@ test("each machine is an instance, which can be stopped, started and removed", a
   await assert.rejects(client.delete("instances", cp1!.id), refused("Conflict", /cp1 is a control plane/));
 });
 
-test("an instance can be made with a name, a zone and a type", async (t) => {
+test("an instance can be created with a name, a zone and a type", async (t) => {
   const { client } = await startCloud(t);
-  const made = await client.create("instances", { name: "extra", zone: "b", type: "small" });
-  assert.deepEqual([made.name, made.zone, made.type], ["extra", "b", "small"]);
+  const created = await client.create("instances", { name: "extra", zone: "b", type: "small" });
+  assert.deepEqual([created.name, created.zone, created.type], ["extra", "b", "small"]);
   await assert.rejects(client.create("instances", { name: "extra" }), refused("Conflict", /already an instance "extra"/));
   await assert.rejects(client.create("instances", { zone: "x" }), refused("BadRequest", /no zone "x"; there are a, b/));
   await assert.rejects(client.create("instances", { type: "huge" }), refused("BadRequest", /no type "huge"/));
 });
 
-test("nobody can use the API without its token, and unknown paths are refused", async (t) => {
+test("the API requires its token, and rejects unknown paths", async (t) => {
   const { url, client } = await startCloud(t);
   const answer = await fetch(`${url}/v1/instances`);
   assert.deepEqual([answer.status, ((await answer.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
@@ -105,7 +105,7 @@ test("nobody can use the API without its token, and unknown paths are refused", 
   await assert.rejects(client.list("toString" as never), refused("NotFound", /there are \/v1\/zones/));
 });
 
-test("a load balancer has an address and leads to its instances as long as they exist", async (t) => {
+test("a load balancer has an address and forwards to its instances while they exist", async (t) => {
   const { client, seen } = await startCloud(t);
   const [, w1, w2] = await client.list("instances");
   const spec: LoadBalancerSpec = {
@@ -147,7 +147,7 @@ test("a volume is attached to one instance at a time, in its own zone", async (t
   assert.deepEqual(await client.list("volumes"), []);
 });
 
-test("a volume that can't be detached stays with its instance until the fault ends or the instance is gone", async (t) => {
+test("a volume stays stuck in detaching until the fault is removed or the instance is deleted", async (t) => {
   const { client } = await startCloud(t);
   const [, w1] = await client.list("instances");
   const { id } = await client.create("volumes", { name: "data", size_bytes: 1, zone: "a" });
@@ -158,7 +158,7 @@ test("a volume that can't be detached stays with its instance until the fault en
   assert.equal((await client.act("volumes", id, "detach")).state, "available");
 });
 
-test("a throttled API refuses requests, but not those that end the fault", async (t) => {
+test("a throttled API rejects requests, except those that remove the fault", async (t) => {
   const { client } = await startCloud(t);
   await client.put("faults", "slow", { kind: "throttled", requestsPerMinute: 1 });
   await client.list("instances");
@@ -167,7 +167,7 @@ test("a throttled API refuses requests, but not those that end the fault", async
   await client.list("instances");
 });
 
-test("packets for pods lead to their instance", async (t) => {
+test("pod CIDRs are routed to their instance", async (t) => {
   const { client, seen } = await startCloud(t);
   const [, w1, w2] = await client.list("instances");
   await client.create("routes", { instance: "w1", destination: "10.244.1.0/24" });
@@ -178,7 +178,7 @@ test("packets for pods lead to their instance", async (t) => {
   );
 });
 
-test("an autoscaler changes the size of a node group through upstream's interface", async (t) => {
+test("an autoscaler resizes a node group over externalgrpc", async (t) => {
   const { autoscaler, client, machines } = await startCloud(t);
   const ask = autoscaler.call.bind(autoscaler);
   assert.deepEqual(

@@ -3,11 +3,11 @@ import { CloudError, type CloudFault, type FaultDescription } from "@flotilla/cl
 
 const MINUTE_MS = 60_000;
 
-/** What doesn't work in the cloud at present. Faults aren't kept on the disk, so they end with the process at the latest. */
+/** The active faults. They are not persisted, so they never outlive the process. */
 export class Faults {
   private readonly clock: Clock;
   private readonly faults = new Map<string, CloudFault>();
-  /** When the requests of the last minute were answered, on the monotonic clock. */
+  /** When the requests of the last minute were admitted, on the monotonic clock. */
   private answered_ms: number[] = [];
 
   constructor(clock: Clock) {
@@ -20,22 +20,23 @@ export class Faults {
     const { kind } = fault;
     if (kind === "throttled" && !(fault.requestsPerMinute >= 0)) throw new CloudError("BadRequest", "requestsPerMinute must be 0 or more");
     if (kind !== "throttled" && kind !== "stuck-detach") throw new CloudError("BadRequest", `there is no fault "${kind}"`);
-    this.faults.set(id, { ...fault, id, struck: this.faults.get(id)?.struck ?? 0 });
-    return this.faults.get(id)!;
+    const stored = { ...fault, id, struck: this.faults.get(id)?.struck ?? 0 };
+    this.faults.set(id, stored);
+    return stored;
   }
 
   remove(id: string): void {
     if (!this.faults.delete(id)) throw new CloudError("NotFound", `there is no fault "${id}"`);
   }
 
-  /** Whether a volume can't be detached now. Each question counts as an effect of the fault. */
+  /** Whether detaching this volume is blocked. Each blocked call counts as an effect of the fault. */
   detachIsStuck(volume: string): boolean {
     const found = this.list().find((fault) => fault.kind === "stuck-detach" && (fault.volume === "" || fault.volume === volume));
     if (found) found.struck += 1;
     return found !== undefined;
   }
 
-  /** Counts a request. Returns how many a minute are allowed if this one is too much, or undefined if it may pass. */
+  /** Counts a request. Returns the limit per minute if the request exceeds it, or undefined if it is admitted. */
   refuses(): number | undefined {
     const throttles = this.list().flatMap((fault) => (fault.kind === "throttled" ? [fault] : []));
     if (throttles.length === 0) {

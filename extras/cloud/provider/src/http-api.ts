@@ -4,7 +4,7 @@ import type { Logger } from "@flotilla/base";
 import { CloudError, ERROR_STATUS, type ErrorBody, type ResourceName } from "@flotilla/cloud-api";
 import { type Listening, listenOn } from "@flotilla/process";
 
-/** What the API can do with the objects of one path. A method that is missing is refused. */
+/** The handlers for one API path. Requests without a handler are rejected. */
 export interface Resource {
   list(): Promise<readonly { id: string }[]> | readonly { id: string }[];
   // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
@@ -19,28 +19,27 @@ export interface Resource {
 const BODY_MAX_BYTES = 1_000_000;
 
 /**
- * Serves the API of the cloud.
- * @param refuses returns how many requests a minute are allowed if one more is too much. Requests about faults always pass, so that a
- *   fault can be ended
+ * Serves the cloud API.
+ * @param throttle returns the limit per minute if the request exceeds it. Requests for faults are exempt, so that a fault can be removed
  */
 export function serveApi(
   resources: Record<ResourceName, Resource>,
-  refuses: () => number | undefined,
+  throttle: () => number | undefined,
   { address, port, token, log }: { address: string; port: number; token: string; log: Logger },
 ): Promise<Listening> {
   const server = http.createServer((request, response) => {
     const reply = (status: number, body?: object, headers: Record<string, string> = {}) => {
       response.writeHead(status, { "content-type": "application/json", ...headers }).end(body && `${JSON.stringify(body)}\n`);
     };
-    const answer = async () => {
+    const respond = async () => {
       if (!isAllowed(request, token)) throw new CloudError("Unauthorized", "the token in the header Authorization is missing or wrong");
       const path = new URL(request.url ?? "/", "http://cloud").pathname.split("/").slice(1).map(decodeURIComponent);
-      const limit = path[1] === "faults" ? undefined : refuses();
+      const limit = path[1] === "faults" ? undefined : throttle();
       if (limit !== undefined) throw new CloudError("Throttled", `Rate exceeded: the limit is ${limit} per minute`);
       const body = await handle(resources, request.method ?? "GET", path, () => readBody(request));
       reply(body ? 200 : 204, body);
     };
-    answer().catch((error) => {
+    respond().catch((error) => {
       const { code, message } = error instanceof CloudError ? error : { code: "Internal" as const, message: (error as Error).message };
       if (code === "Internal") log.error("a request failed", { method: request.method, url: request.url, error });
       const body: ErrorBody = { error: { code, message } };
@@ -50,13 +49,13 @@ export function serveApi(
   return listenOn(server, address, port);
 }
 
-/** Pods reach the API, too, and must not use it. */
+/** The token is required because pods can reach the API, too. */
 function isAllowed({ headers }: IncomingMessage, token: string): boolean {
-  const [given, wanted] = [headers.authorization ?? "", `Bearer ${token}`].map((text) => createHash("sha256").update(text).digest());
-  return timingSafeEqual(given!, wanted!);
+  const digest = (text: string) => createHash("sha256").update(text).digest();
+  return timingSafeEqual(digest(headers.authorization ?? ""), digest(`Bearer ${token}`));
 }
 
-/** Finds out what a request means and does it. @throws CloudError */
+/** Routes a request to its handler. @throws CloudError */
 export async function handle(
   resources: Record<string, Resource>,
   method: string,
@@ -65,11 +64,11 @@ export async function handle(
 ): Promise<object | undefined> {
   const resource = version === "v1" && Object.hasOwn(resources, name) ? resources[name] : undefined;
   if (!resource || more.length > 0) throw new CloudError("NotFound", `there is no such path; there are ${paths(resources)}`);
-  const refuse = () => new CloudError("BadRequest", `${method} isn't possible here`);
+  const rejectRequest = () => new CloudError("BadRequest", `${method} isn't possible here`);
   if (id === undefined) {
     if (method === "GET") return { items: await resource.list() };
     if (method === "POST" && resource.create) return resource.create(await read());
-    throw refuse();
+    throw rejectRequest();
   }
   if (action !== undefined) {
     const act = Object.hasOwn(resource.actions ?? {}, action) ? resource.actions?.[action] : undefined;
@@ -78,7 +77,7 @@ export async function handle(
   }
   if (method === "PUT" && resource.put) return resource.put(id, await read());
   if (method === "DELETE" && resource.remove) return void (await resource.remove(id));
-  if (method !== "GET") throw refuse();
+  if (method !== "GET") throw rejectRequest();
   const found = (await resource.list()).find((each) => each.id === id);
   if (!found) throw new CloudError("NotFound", `there is no "${id}" among the ${name}`);
   return found;
@@ -90,16 +89,16 @@ const paths = (resources: object): string =>
     .join(", ");
 
 async function readBody(request: IncomingMessage): Promise<object> {
-  const parts: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let size_bytes = 0;
-  for await (const part of request) {
-    size_bytes += (part as Buffer).length;
+  for await (const chunk of request) {
+    size_bytes += (chunk as Buffer).length;
     if (size_bytes > BODY_MAX_BYTES) throw new CloudError("BadRequest", "the request is too long");
-    parts.push(part as Buffer);
+    chunks.push(chunk as Buffer);
   }
   try {
-    const body: unknown = JSON.parse(Buffer.concat(parts).toString() || "{}");
+    const body: unknown = JSON.parse(Buffer.concat(chunks).toString() || "{}");
     if (typeof body === "object" && body !== null && !Array.isArray(body)) return body;
-  } catch {} // the error below says it
-  throw new CloudError("BadRequest", "the body must be an object in JSON");
+  } catch {} // reported below
+  throw new CloudError("BadRequest", "the body must be a JSON object");
 }

@@ -5,25 +5,25 @@ import type { Machine, Machines } from "./machines.ts";
 import type { InstanceRecord, RecordStore } from "./records.ts";
 import { adopt, emptiestZone } from "./zones.ts";
 
-export interface InstancePorts {
+export interface InstanceDeps {
   machines: Machines;
   store: RecordStore;
   random: Random;
   log: Logger;
 }
 
-/** The longest name that a machine can have. */
+/** A valid node name has at most 12 characters. */
 const NAME = /^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$/;
 
 /** The virtual machines of the cloud. */
 export class Instances {
-  private readonly ports: InstancePorts;
+  private readonly ports: InstanceDeps;
   private readonly zones: readonly Zone[];
-  /** Machines that are being made, which flotillad may not list yet. */
+  /** Instances being created, which flotillad may not list yet. */
   private readonly making = new Set<string>();
 
-  constructor(ports: InstancePorts, zones: readonly Zone[]) {
-    this.ports = ports;
+  constructor(deps: InstanceDeps, zones: readonly Zone[]) {
+    this.ports = deps;
     this.zones = zones;
   }
 
@@ -41,7 +41,7 @@ export class Instances {
     return present.map((machine) => this.describe(machine, store.records.instances[machine.name]!));
   }
 
-  /** Makes an instance and resolves when it is switched on. */
+  /** Creates an instance and resolves when it is powered on. */
   async create({ name, zone, type = "host" }: NewInstance, group = ""): Promise<Instance> {
     const { machines, store, random } = this.ports;
     const capacity = INSTANCE_TYPES[type];
@@ -66,12 +66,12 @@ export class Instances {
     return (await this.list()).find((instance) => instance.name === chosen)!;
   }
 
-  /** Removes an instance with everything on it. Its node stays in the cluster until somebody notices. */
+  /** Deletes an instance and its data, but not its Node object. */
   async remove(id: string): Promise<void> {
     const { name } = await this.find(id);
     const machine = (await this.ports.machines.list()).find((each) => each.name === name);
     if (machine?.isControlPlane) {
-      throw new CloudError("Conflict", `${name} is a control plane, and has a part of the cluster's data. Stop it instead`);
+      throw new CloudError("Conflict", `${name} is a control plane node and runs an etcd member. Stop it instead`);
     }
     await this.ports.machines.remove(name);
     await this.list();
@@ -84,7 +84,7 @@ export class Instances {
 
   async start(id: string): Promise<Instance> {
     const instance = await this.find(id);
-    // To wait until its node is Ready would take longer than clients wait for an answer.
+    // Waiting until the node is Ready would exceed the client's timeout.
     this.ports.machines
       .start(instance.name)
       .catch((error) => this.ports.log.warn("could not start an instance", { name: instance.name, error }));

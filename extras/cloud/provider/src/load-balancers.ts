@@ -5,35 +5,35 @@ import type { Instances } from "./instances.ts";
 import type { RecordStore } from "./records.ts";
 
 export interface LoadBalancerConfig {
-  /** The addresses that load balancers get: a range, or one of each IP family. */
+  /** The address pool: one range, or one per IP family. */
   pool: readonly AddressRange[];
   /**
-   * The ranges of clients whose own address instances can see. Machines of the cluster would answer each other directly, and not through
-   * the load balancer.
+   * CIDRs of the clients whose source IP can be preserved. Cluster nodes are excluded, since they would reply to each other directly,
+   * bypassing the load balancer.
    */
   visible: readonly string[];
 }
 
-interface Ports {
+interface Deps {
   instances: Pick<Instances, "list">;
   store: RecordStore;
-  /** Gives all rules to the program that forwards the connections. */
+  /** Sends the full set of rules to the relay. */
   publish(rules: readonly LoadBalancerRule[]): void;
 }
 
-/** The load balancers of the cloud. They decide here, and the relay forwards connections and checks the health of the instances. */
+/** The control plane of the cloud's load balancers. The relay forwards the connections and runs the health checks. */
 export class LoadBalancers {
-  private readonly ports: Ports;
+  private readonly ports: Deps;
   private readonly config: LoadBalancerConfig;
 
-  constructor(ports: Ports, config: LoadBalancerConfig) {
-    this.ports = ports;
+  constructor(deps: Deps, config: LoadBalancerConfig) {
+    this.ports = deps;
     this.config = config;
   }
 
   list = (): LoadBalancer[] => Object.values(this.ports.store.records.loadBalancers);
 
-  /** Makes a load balancer, or changes the one with this id. It keeps its addresses. */
+  /** Creates or updates a load balancer. An update keeps its addresses. */
   async put(id: string, spec: LoadBalancerSpec): Promise<LoadBalancer> {
     const { loadBalancers } = this.ports.store.records;
     const taken = new Set(this.list().flatMap((other) => (other.id === id ? [] : other.addresses)));
@@ -52,36 +52,36 @@ export class LoadBalancers {
     await this.publish();
   }
 
-  /** Must be called when instances may have come or gone. */
+  /** Must be called when instances may have been added or removed. */
   async publish(): Promise<void> {
     const instances = await this.ports.instances.list();
     this.ports.publish(this.list().flatMap((balancer) => rulesOf(balancer, instances, this.config.visible)));
   }
 }
 
-/** Returns an address of each family: the one that is asked for, the one that the load balancer has, or a free one. @throws CloudError */
+/** Returns one address per family: the requested one, else the current one, else a free one. @throws CloudError */
 export function chooseAddresses(
-  { address: asked, ipFamilies }: LoadBalancerSpec,
+  { address: requested, ipFamilies }: LoadBalancerSpec,
   before: readonly string[],
   taken: ReadonlySet<string>,
   pool: readonly AddressRange[],
 ): string[] {
   const ranges = ipFamilies.flatMap((family) => pool.filter(({ first }) => familyOf(formatIp(first)) === family));
   if (ranges.length === 0) throw new CloudError("BadRequest", `load balancers have no ${ipFamilies.join(" or ")} addresses`);
-  if (asked && taken.has(asked)) throw new CloudError("Conflict", `the address ${asked} belongs to another load balancer`);
-  if (asked && !ranges.some((range) => inAddressRange(range, asked))) {
+  if (requested && taken.has(requested)) throw new CloudError("Conflict", `the address ${requested} belongs to another load balancer`);
+  if (requested && !ranges.some((range) => inAddressRange(range, requested))) {
     const text = ranges.map(({ first, last }) => `${formatIp(first)} to ${formatIp(last)}`).join(" or ");
-    throw new CloudError("BadRequest", `the address ${asked} isn't one of this cloud, which has ${text}`);
+    throw new CloudError("BadRequest", `the address ${requested} isn't one of this cloud, which has ${text}`);
   }
   return ranges.map((range) => {
-    const preferred = asked && inAddressRange(range, asked) ? [asked] : before;
+    const preferred = requested && inAddressRange(range, requested) ? [requested] : before;
     const found = preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ?? firstFreeAddress(range, taken);
     if (!found) throw new CloudError("Conflict", `all addresses from ${formatIp(range.first)} to ${formatIp(range.last)} are in use`);
     return found;
   });
 }
 
-/** Returns the rules by which the relay serves a load balancer. Instances are reached by the IP family of the address. */
+/** Returns the relay rules for a load balancer. Backends use the same IP family as the frontend address. */
 export function rulesOf(balancer: LoadBalancer, instances: readonly Instance[], visible: readonly string[]): LoadBalancerRule[] {
   const members = instances.filter(({ id }) => balancer.instances.includes(id));
   return balancer.addresses.flatMap((address) => {

@@ -2,7 +2,7 @@ import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
 import { ActRequest_Action, ControlService } from "@flotilla/rpc/control";
 
-/** A machine of the cluster, which is an instance of the cloud. */
+/** The computer behind a cluster node, which the cloud exposes as an instance. */
 export interface Machine {
   name: string;
   isControlPlane: boolean;
@@ -12,15 +12,15 @@ export interface Machine {
   labels: Record<string, string>;
 }
 
-/** Makes machines, as the hypervisors of a cloud do. */
+/** Manages machines, like a cloud's hypervisor. */
 export interface Machines {
   list(): Promise<Machine[]>;
-  /** Resolves when the machine is switched on. @param capacity the resources that its node offers; empty: those of the host */
+  /** Resolves when the machine is powered on. @param capacity the node's capacity; if empty, that of the host */
   create(name: string, capacity: Record<string, string>): Promise<void>;
   remove(name: string): Promise<void>;
   /** Resolves when its node is Ready. */
   start(name: string): Promise<void>;
-  /** Switches it off, as its power button does. */
+  /** Powers it off. */
   stop(name: string): Promise<void>;
   close(): void;
 }
@@ -28,7 +28,7 @@ export interface Machines {
 const TIMEOUT_MS = 60_000;
 const START_TIMEOUT_MS = 120_000;
 
-/** Lets flotillad make the machines. @param socket where it takes commands */
+/** Manages machines through flotillad. @param socket its control socket */
 export function connectMachines(socket: string, clock: Clock): Machines {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeout_ms: TIMEOUT_MS };

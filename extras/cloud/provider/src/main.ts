@@ -5,7 +5,7 @@ import { RuleChannel } from "@flotilla/forwarding";
 import { FlagError, type FlagSpecs, runMain } from "@flotilla/process";
 import { createCloud } from "./assemble.ts";
 import { autoscalerTls } from "./credentials.ts";
-import { diskFolders } from "./disk-folders.ts";
+import { directoryDisks } from "./directory-disks.ts";
 import { applyRoutes } from "./kernel-routes.ts";
 import { connectMachines } from "./machines.ts";
 import { parseGroup } from "./node-groups.ts";
@@ -15,11 +15,11 @@ const FLAGS = {
   address: { type: "string", default: "127.0.0.1", help: "address at which instances reach the cloud" },
   port: { type: "int", default: 8770, help: "port of the HTTP API" },
   "autoscaler-port": { type: "int", default: 8771, help: "port of the gRPC interface for cluster-autoscaler" },
-  "data-dir": { type: "string", default: "", help: "folder with the records and the volumes of the cloud" },
+  "data-dir": { type: "string", default: "", help: "directory for the cloud's state and volumes" },
   "token-file": { type: "string", default: "", isFile: true, help: "file with the token that clients of the HTTP API need" },
-  "machines-dir": { type: "string", default: "", help: "folder with the root folders of all machines" },
-  "control-socket": { type: "string", default: "", help: "path of the unix socket at which flotillad makes machines" },
-  "services-socket": { type: "string", default: "", help: "path of the unix socket at which the relay takes the rules of load balancers" },
+  "machines-dir": { type: "string", default: "", help: "directory that contains the root directories of all nodes" },
+  "control-socket": { type: "string", default: "", help: "path of flotillad's control socket" },
+  "services-socket": { type: "string", default: "", help: "path of the relay's socket for load balancer rules" },
   region: { type: "string", default: "eu-1", help: "the region of all zones" },
   zones: { type: "list", default: [], help: "names of the zones" },
   "node-groups": { type: "list", default: [], help: "groups of instances that an autoscaler can change, such as pool=0:5:small" },
@@ -28,21 +28,21 @@ const FLAGS = {
     default: "",
     help: "addresses for load balancers: FIRST-LAST, or one such range of each family",
   },
-  "visible-clients": { type: "list", default: [], help: "ranges of clients whose address instances can see behind a load balancer" },
+  "visible-clients": { type: "list", default: [], help: "CIDRs of clients whose source IP a load balancer can preserve" },
 } satisfies FlagSpecs;
 
-await runMain("flotilla-cloud", "Pretends to be a cloud whose instances are the machines of a cluster.", FLAGS, async (flags, ports) => {
+await runMain("flotilla-cloud", "Simulates a cloud provider whose instances are the nodes of a cluster.", FLAGS, async (flags, deps) => {
   for (const name of ["data-dir", "token-file", "machines-dir", "control-socket", "services-socket", "load-balancer-addresses"] as const)
     if (!flags[name]) throw new FlagError(`--${name} is missing`);
   if (flags.zones.length === 0) throw new FlagError("--zones needs at least one name");
   mkdirSync(join(flags["data-dir"], "volumes"), { recursive: true });
-  const relay = new RuleChannel(ports, flags["services-socket"]);
+  const relay = new RuleChannel(deps, flags["services-socket"]);
   const cloud = await createCloud(
     {
-      ...ports,
-      machines: connectMachines(flags["control-socket"], ports.clock),
+      ...deps,
+      machines: connectMachines(flags["control-socket"], deps.clock),
       store: fileStore(join(flags["data-dir"], "cloud.json")),
-      disks: diskFolders(join(flags["data-dir"], "volumes"), flags["machines-dir"]),
+      disks: directoryDisks(join(flags["data-dir"], "volumes"), flags["machines-dir"]),
       publish: (rules) => relay.send(rules),
       route: applyRoutes,
     },
@@ -52,7 +52,7 @@ await runMain("flotilla-cloud", "Pretends to be a cloud whose instances are the 
       tls: autoscalerTls(
         join(flags["data-dir"], "autoscaler"),
         { address: flags.address, port: flags["autoscaler-port"] },
-        { now_ms: ports.clock.now(), random: ports.random },
+        { now_ms: deps.clock.now(), random: deps.random },
       ),
       port: flags.port,
       autoscalerPort: flags["autoscaler-port"],

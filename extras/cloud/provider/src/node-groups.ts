@@ -7,26 +7,28 @@ export type GroupConfig = Omit<NodeGroup, "target">;
 
 const RETRY_MS = 10_000;
 
-/** Parses "pool=0:5:small": the name, the smallest and the largest size, and the type of instances. @throws Error */
+/** Parses "pool=0:5:small": name, minimum size, maximum size and instance type. @throws Error */
 export function parseGroup(text: string): GroupConfig {
   const match = /^([a-z][a-z0-9]{0,5})=(\d+):(\d+)(?::([a-z]+))?$/.exec(text);
-  const [min, max] = [Number(match?.[2]), Number(match?.[3])];
-  if (!match || min > max) throw new Error(`"${text}" is no node group such as pool=0:5:small, with a name of up to 6 letters and digits`);
-  return { id: match[1]!, min, max, type: match[4] ?? "small" };
+  const min = Number(match?.[2]);
+  const max = Number(match?.[3]);
+  if (!match?.[1] || min > max)
+    throw new Error(`"${text}" is not a node group such as pool=0:5:small, with a name of up to 6 letters and digits`);
+  return { id: match[1], min, max, type: match[4] ?? "small" };
 }
 
-/** The node groups of the cloud. A loop makes instances until each group has as many as it should. */
+/** The cloud's node groups. A loop creates instances until each group reaches its target size. */
 export class NodeGroups {
   private readonly groups: readonly GroupConfig[];
   private readonly ports: { instances: Instances; store: RecordStore; clock: Clock; log: Logger };
   private readonly stopped = new AbortController();
   private filling: Promise<void> | undefined;
-  /** Why the last attempt to make an instance has failed, by group. */
+  /** The error of the last failed instance creation, by group. */
   readonly failures = new Map<string, string>();
 
-  constructor(groups: readonly GroupConfig[], ports: NodeGroups["ports"]) {
+  constructor(groups: readonly GroupConfig[], deps: NodeGroups["ports"]) {
     this.groups = groups;
-    this.ports = ports;
+    this.ports = deps;
   }
 
   list(): NodeGroup[] {
@@ -44,7 +46,7 @@ export class NodeGroups {
     return (await this.ports.instances.list()).filter(({ group }) => group === id);
   }
 
-  /** Changes how many instances a group should have. Existing instances stay. */
+  /** Sets a group's target size. It never deletes instances. */
   async setTarget(id: string, target: number): Promise<NodeGroup> {
     const { min, max } = this.find(id);
     if (!Number.isInteger(target) || target < min || target > max) {
@@ -59,13 +61,13 @@ export class NodeGroups {
     return this.find(id);
   }
 
-  /** Removes instances of a group, which then should have fewer. */
+  /** Deletes instances of a group and decrements its target size. */
   async removeMembers(id: string, instances: readonly string[]): Promise<void> {
     const { min, target } = this.find(id);
     const members = await this.members(id);
     const leaving = instances.map((one) => {
       const member = members.find((each) => each.id === one);
-      if (!member) throw new CloudError("BadRequest", `"${one}" is no instance of the node group ${id}`);
+      if (!member) throw new CloudError("BadRequest", `"${one}" is not an instance of the node group ${id}`);
       return member;
     });
     if (target - leaving.length < min) throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
@@ -75,7 +77,7 @@ export class NodeGroups {
     }
   }
 
-  /** Makes the missing instances. The loop ends when there are none left. */
+  /** Starts creating the missing instances, unless that is already in progress. */
   fill(): void {
     this.filling ??= this.run().finally(() => {
       this.filling = undefined;
@@ -107,7 +109,7 @@ export class NodeGroups {
         } catch (error) {
           failed = true;
           this.failures.set(id, (error as Error).message);
-          log.warn("could not make an instance for a node group", { group: id, error });
+          log.warn("failed to create an instance for a node group", { group: id, error });
         }
       }
       if (failed) await sleep(clock, RETRY_MS, this.stopped.signal);

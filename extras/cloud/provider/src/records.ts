@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { LoadBalancer, Route, Volume } from "@flotilla/cloud-api";
 import { replaceFile } from "@flotilla/process";
 
-/** What the cloud knows of an instance beyond what its machine says. */
+/** The instance metadata that flotillad doesn't have. */
 export interface InstanceRecord {
   id: string;
   zone: string;
@@ -10,11 +10,11 @@ export interface InstanceRecord {
   group: string;
 }
 
-/** Everything that the cloud must remember. Invariant: the file is written before a request that changes something is answered. */
+/** The cloud's persistent state. Invariant: it is saved before the response to a mutating request is sent. */
 export interface Records {
-  /** By the name of the machine. */
+  /** By instance name. */
   instances: Record<string, InstanceRecord>;
-  /** How many instances each node group should have. */
+  /** The target size of each node group. */
   targets: Record<string, number>;
   loadBalancers: Record<string, LoadBalancer>;
   routes: Record<string, Route>;
@@ -23,13 +23,12 @@ export interface Records {
 
 export const emptyRecords = (): Records => ({ instances: {}, targets: {}, loadBalancers: {}, routes: {}, volumes: {} });
 
-/** The records, and how to keep them. */
 export interface RecordStore {
   readonly records: Records;
   save(): void;
 }
 
-/** Keeps the records in a file of JSON. */
+/** Persists the records in a JSON file. */
 export function fileStore(path: string): RecordStore {
   let records = emptyRecords();
   try {

@@ -3,28 +3,28 @@ import { CloudError, type Route } from "@flotilla/cloud-api";
 import type { Instances } from "./instances.ts";
 import type { RecordStore } from "./records.ts";
 
-interface Ports {
+interface Deps {
   instances: Pick<Instances, "find" | "list">;
   store: RecordStore;
-  /** Makes the network's routing table have exactly these routes, by range, each with the address of an instance. */
+  /** Replaces the routing table with these routes, from CIDR to instance address. */
   apply(routes: ReadonlyMap<string, string>): Promise<void>;
 }
 
-/** The routing table of the cloud's network: it leads packets for a range of pods to the instance on which they run. */
+/** The cloud's routing table, which routes each pod CIDR to its instance. */
 export class Routes {
-  private readonly ports: Ports;
+  private readonly ports: Deps;
 
-  constructor(ports: Ports) {
-    this.ports = ports;
+  constructor(deps: Deps) {
+    this.ports = deps;
   }
 
   list = (): Route[] => Object.values(this.ports.store.records.routes);
 
   async create({ instance, destination }: Pick<Route, "instance" | "destination">): Promise<Route> {
-    if (!parseCidr(destination ?? "")) throw new CloudError("BadRequest", `"${destination}" is no range of addresses`);
+    if (!parseCidr(destination ?? "")) throw new CloudError("BadRequest", `"${destination}" is not a valid CIDR`);
     const { id: owner } = await this.ports.instances.find(instance);
     const other = this.list().find((route) => route.destination === destination && route.instance !== owner);
-    if (other) throw new CloudError("Conflict", `${destination} leads to ${other.instance} already`);
+    if (other) throw new CloudError("Conflict", `${destination} is already routed to ${other.instance}`);
     const id = `${owner}-${destination.replace(/[/:]/g, "-")}`;
     const route = { id, instance: owner, destination };
     this.ports.store.records.routes[id] = route;
@@ -40,10 +40,10 @@ export class Routes {
     await this.apply();
   }
 
-  /** Must be called when instances may have gone. */
+  /** Must be called when instances may have been deleted. */
   async apply(): Promise<void> {
     const addresses = new Map((await this.ports.instances.list()).map(({ id, addresses }) => [id, addresses]));
-    const isSame = (range: string) => (address: string) => address.includes(":") === range.includes(":");
+    const isSame = (cidr: string) => (address: string) => address.includes(":") === cidr.includes(":");
     await this.ports.apply(
       new Map(
         this.list().flatMap(({ destination, instance }) => {

@@ -4,17 +4,17 @@ import type { Faults } from "./faults.ts";
 import type { Instances } from "./instances.ts";
 import type { RecordStore } from "./records.ts";
 
-/** Where the data of volumes are, and how a machine gets at them. */
+/** The storage backend of volumes. */
 export interface Disks {
   create(volume: string): Promise<void>;
   /** Deletes the volume's data. */
   remove(volume: string): Promise<void>;
-  /** Lets the device of a volume appear on a machine. */
+  /** Creates the volume's device on a node. */
   plug(volume: string, machine: string): Promise<void>;
   unplug(volume: string, machine: string): Promise<void>;
 }
 
-interface Ports {
+interface Deps {
   instances: Pick<Instances, "find" | "list">;
   store: RecordStore;
   disks: Disks;
@@ -26,11 +26,11 @@ const GIB = 2 ** 30;
 
 /** The disks of the cloud. Invariant: a volume is attached to one instance at most. */
 export class Volumes {
-  private readonly ports: Ports;
+  private readonly ports: Deps;
   private readonly defaultZone: string;
 
-  constructor(ports: Ports, defaultZone: string) {
-    this.ports = ports;
+  constructor(deps: Deps, defaultZone: string) {
+    this.ports = deps;
     this.defaultZone = defaultZone;
   }
 
@@ -42,7 +42,7 @@ export class Volumes {
     return volume;
   }
 
-  /** Makes a volume. If there is one with this name, it is returned, so that a request can be repeated. */
+  /** Creates a volume. Idempotent: an existing volume with this name is returned. */
   async create({ name, size_bytes, zone = this.defaultZone }: NewVolume): Promise<Volume> {
     if (!name) throw new CloudError("BadRequest", "a volume needs a name");
     if (!(size_bytes > 0)) throw new CloudError("BadRequest", "size_bytes must be greater than 0");
@@ -80,13 +80,13 @@ export class Volumes {
         `the volume ${id} is in the zone ${volume.zone}, and the instance ${instance.id} in ${instance.zone}`,
       );
     }
-    // A repeated request also completes one that has failed halfway.
+    // A retry also completes an attach that failed halfway.
     const attached = isHere ? volume : this.save({ ...volume, state: "attached", instance: instance.id });
     await this.ports.disks.plug(id, instance.name);
     return attached;
   }
 
-  /** Begins to detach a volume. It is "detaching" until the instance has let it go. */
+  /** Starts detaching a volume. It is "detaching" until its device is removed. */
   async detach(id: string): Promise<Volume> {
     const volume = this.find(id);
     if (volume.state === "available") return volume;
@@ -95,7 +95,7 @@ export class Volumes {
     return this.find(id);
   }
 
-  /** Completes what takes time: volumes that are being detached, and those whose instance is gone. */
+  /** Finishes detaching volumes, including those whose instance was deleted. */
   async settle(): Promise<void> {
     const instances = await this.ports.instances.list();
     for (const volume of this.list()) {

@@ -14,7 +14,7 @@ const counter = () => {
   return () => `i-${++n}`;
 };
 
-test("control planes and workers are spread over the zones, each kind by itself", () => {
+test("control plane nodes and workers are each spread over the zones", () => {
   const next = adopt(
     {},
     ["cp1", "cp2", "cp3", "w1", "w2", "w3", "w4"].map((name) => machine(name)),
@@ -27,12 +27,12 @@ test("control planes and workers are spread over the zones, each kind by itself"
   );
 });
 
-test("the label of a machine chooses its zone", () => {
+test("a node's zone label overrides the spreading", () => {
   const next = adopt({}, [machine("w1", "c"), machine("w2", "c"), machine("w3")], ZONES, counter())!;
   assert.deepEqual([next["w1"]!.zone, next["w2"]!.zone, next["w3"]!.zone], ["c", "c", "a"]);
 });
 
-test("a machine that is made again is another instance", () => {
+test("a recreated node is a new instance", () => {
   const newId = counter();
   const first = adopt({}, [machine("w1"), machine("w2")], ZONES, newId)!;
   assert.equal(adopt(first, [machine("w1"), machine("w2")], ZONES, newId), undefined);

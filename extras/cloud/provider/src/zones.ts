@@ -11,9 +11,9 @@ export function emptiestZone(zones: readonly Zone[], instances: readonly { zone:
 }
 
 /**
- * Makes each machine an instance: control planes and workers are spread over the zones, unless the label of a machine names one.
- * Machines that don't exist any more lose their record, so a new machine with an old name is another instance. Pure.
- * @param newId returns an id that no instance has
+ * Assigns an instance record to each machine. Control plane nodes and workers are spread over the zones, unless a label names one. Records
+ * of deleted machines are dropped, so reusing a name yields a new instance. Pure.
+ * @param newId returns an unused ID
  * @returns undefined if nothing changes
  */
 export function adopt(
@@ -28,8 +28,8 @@ export function adopt(
   if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length) return undefined;
   for (const { name, isControlPlane, labels } of fresh) {
     const like = machines.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
-    const asked = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
-    next[name] = { id: newId(), zone: asked ?? emptiestZone(zones, like), type: "host", group: "" };
+    const requested = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
+    next[name] = { id: newId(), zone: requested ?? emptiestZone(zones, like), type: "host", group: "" };
   }
   return next;
 }

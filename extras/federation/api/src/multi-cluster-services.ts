@@ -1,11 +1,11 @@
 import { type Condition, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
 
-/** Offers the Service of the same name to all clusters of the federation (KEP-1645). */
+/** Exports the Service of the same name to all member clusters (KEP-1645). */
 export interface ServiceExport extends Namespaced<KubeObject> {
   status?: { conditions?: Condition[] };
 }
 
-/** A Service that other clusters offer (KEP-1645). */
+/** A Service imported from the clusters that export it (KEP-1645). */
 export interface ServiceImport extends Namespaced<KubeObject> {
   spec: {
     type: "ClusterSetIP" | "Headless";

@@ -12,9 +12,9 @@ import {
 /** A cluster that belongs to the federation (cluster.karmada.io/v1alpha1). */
 export interface Cluster extends KubeObject {
   spec: {
-    /** The UID of the cluster's namespace kube-system. It tells whether a cluster joins twice under different names. */
+    /** The UID of the cluster's kube-system namespace. It detects a cluster that joins twice under different names. */
     id?: string;
-    /** The federation connects to its members. Agents in the members, which Karmada calls Pull, don't exist here. */
+    /** The federation connects to its members. Karmada's Pull mode, with an agent in each member, is not supported. */
     syncMode: "Push";
     /** URL of the cluster's API server. */
     apiEndpoint?: string;
@@ -35,11 +35,11 @@ export interface ClusterStatus {
   conditions?: Condition[];
   nodeSummary?: { totalNum: number; readyNum: number };
   resourceSummary?: {
-    /** What the nodes that take pods have. */
+    /** The allocatable resources of the schedulable nodes. */
     allocatable: ResourceList;
-    /** What pods request that no node has been chosen for yet. */
+    /** The requests of unscheduled pods. */
     allocating: ResourceList;
-    /** What the pods on nodes request. */
+    /** The requests of scheduled pods. */
     allocated: ResourceList;
   };
 }
@@ -56,7 +56,7 @@ export interface ClusterAffinity {
 export interface ResourceSelector {
   apiVersion: string;
   kind: string;
-  /** Only for policies of the whole federation. Empty: objects in any namespace. */
+  /** Only for cluster-scoped policies. If empty, any namespace matches. */
   namespace?: string;
   name?: string;
   labelSelector?: LabelSelector;
@@ -69,12 +69,12 @@ export interface ReplicaScheduling {
   replicaDivisionPreference?: "Aggregated" | "Weighted";
   weightPreference?: {
     staticWeightList?: { targetCluster: ClusterAffinity; weight: number }[];
-    /** The weight of a cluster is the number of replicas for which it has room. */
+    /** A cluster's weight is the number of additional replicas that fit in it. */
     dynamicWeight?: "AvailableReplicas";
   };
 }
 
-/** Says which clusters get an object. Without a field, all of them do. */
+/** Selects the clusters that get an object. If empty, all of them do. */
 export interface Placement {
   clusterAffinity?: ClusterAffinity;
   clusterTolerations?: Toleration[];
@@ -84,14 +84,14 @@ export interface Placement {
 export type PurgeMode = "Directly" | "Gracefully";
 export type ConflictResolution = "Abort" | "Overwrite";
 
-/** Says which objects go to which clusters (policy.karmada.io/v1alpha1). */
+/** Defines which objects are propagated to which clusters (policy.karmada.io/v1alpha1). */
 export interface PropagationPolicy extends KubeObject {
   spec: {
     resourceSelectors: ResourceSelector[];
     placement?: Placement;
-    /** If several policies select an object, the one with the highest priority counts. */
+    /** If several policies select an object, the highest priority wins. */
     priority?: number;
-    /** Whether an object of the same name that somebody has made in a cluster is taken over. */
+    /** Whether an existing object of the same name in a member cluster is adopted. */
     conflictResolution?: ConflictResolution;
     failover?: { cluster?: { purgeMode?: PurgeMode } };
   };
@@ -115,7 +115,7 @@ export interface Overriders {
   annotationsOverrider?: { operator: PlainOperator; value: Record<string, string> }[];
 }
 
-/** Says how objects differ between clusters (policy.karmada.io/v1alpha1). */
+/** Defines per-cluster overrides for objects (policy.karmada.io/v1alpha1). */
 export interface OverridePolicy extends KubeObject {
   spec: {
     /** Without any, every object is selected. */
@@ -156,7 +156,7 @@ export interface ObjectReference {
   uid?: string;
 }
 
-/** A cluster that has to give up an object, and keeps it until it runs elsewhere. */
+/** A pending eviction from a cluster, which keeps the object until it runs elsewhere. */
 export interface EvictionTask {
   fromCluster: string;
   purgeMode: PurgeMode;
@@ -166,11 +166,11 @@ export interface EvictionTask {
   creationTimestamp: string;
 }
 
-/** Says in which clusters one object is, and how it is there (work.karmada.io/v1alpha2). The federation makes one for each object. */
+/** Binds one object to its clusters and holds its status in each (work.karmada.io/v1alpha2). The federation creates one per object. */
 export interface ResourceBinding extends KubeObject {
   spec: {
     resource: ObjectReference;
-    /** The number of pods that the object asks for. 0 if it has none. */
+    /** The object's desired replica count, or 0 if it has none. */
     replicas?: number;
     replicaRequirements?: { resourceRequest?: ResourceList };
     placement?: Placement;
@@ -179,7 +179,7 @@ export interface ResourceBinding extends KubeObject {
     /** The scheduler's decision. */
     clusters?: TargetCluster[];
     gracefulEvictionTasks?: EvictionTask[];
-    /** When somebody has asked to place the object anew. */
+    /** When rescheduling was last requested. */
     rescheduleTriggeredAt?: string;
   };
   status?: {
@@ -201,7 +201,7 @@ export interface AggregatedStatusItem {
   health?: Health;
 }
 
-/** An object as one cluster should have it (work.karmada.io/v1alpha1). It is in the namespace karmada-es-CLUSTER. */
+/** The desired state of an object in one cluster (work.karmada.io/v1alpha1), in the namespace karmada-es-CLUSTER. */
 export interface Work extends Namespaced<KubeObject> {
   spec: { workload: { manifests: KubeObject[] } };
   status?: {

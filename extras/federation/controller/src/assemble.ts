@@ -8,22 +8,22 @@ import { Kinds } from "./members/kinds.ts";
 import { Members } from "./members/members.ts";
 import { Templates } from "./templates.ts";
 
-export interface FederationPorts extends BasePorts {
+export interface FederationDeps extends BasePorts {
   client: ApiClient;
-  /** Returns the kinds that the API of the federation has. */
+  /** Discovers the kinds that the federation's API server serves. */
   kinds: ApiAccess["kinds"];
-  /** Connects with the API server of a member. */
+  /** Connects to a member's API server. */
   connect(config: ClientConfig): ApiAccess;
 }
 
-/** Creates the program that holds several clusters together. */
-export function createFederation(ports: FederationPorts, config: FederationConfig): Manager {
-  const members = new Members(ports);
-  const manager = new Manager(ports, { onStoppedLeading: () => members.close() });
+/** Creates the manager that runs the federation's controllers. */
+export function createFederation(deps: FederationDeps, config: FederationConfig): Manager {
+  const members = new Members(deps);
+  const manager = new Manager(deps, { onStoppedLeading: () => members.close() });
   const { informers } = manager;
-  const templates = new Templates(new Kinds(ports.clock, ports), informers);
+  const templates = new Templates(new Kinds(deps.clock, deps), informers);
   const recorder = manager.eventRecorder({ component: "federation" });
-  const context = { ...ports, informers, members, templates, config, recorder };
+  const context = { ...deps, informers, members, templates, config, recorder };
   for (const { name, start } of CONTROLLERS) manager.addReconciler(name, () => start(context));
   return manager;
 }

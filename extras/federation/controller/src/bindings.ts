@@ -2,7 +2,7 @@ import type { ResourceType, Stored } from "@flotilla/api";
 import { type Informer, type InformerFactory, splitKey } from "@flotilla/client";
 import { ClusterResourceBindings, type ResourceBinding, ResourceBindings } from "@flotilla/federation-api";
 
-/** Objects in a namespace have a ResourceBinding there. The others have a ClusterResourceBinding. */
+/** Namespaced objects have a ResourceBinding in their namespace. Cluster-scoped objects have a ClusterResourceBinding. */
 export const bindingType = (namespace: string | undefined): ResourceType<ResourceBinding> =>
   namespace ? ResourceBindings : ClusterResourceBindings;
 
@@ -15,7 +15,8 @@ export interface Bindings {
 }
 
 export function bindingCaches(factory: InformerFactory): Bindings {
-  const [inNamespaces, others] = [factory.informer(ResourceBindings), factory.informer(ClusterResourceBindings)];
+  const inNamespaces = factory.informer(ResourceBindings);
+  const others = factory.informer(ClusterResourceBindings);
   const get = (name: string, namespace: string | undefined) =>
     namespace ? inNamespaces.lister.get(name, namespace) : others.lister.get(name);
   return {

@@ -6,11 +6,11 @@ import type { Templates } from "./templates.ts";
 
 /** The settings, named after Karmada's flags. */
 export interface FederationConfig {
-  /** How often each cluster is asked how it is. */
+  /** How often each cluster's health is checked. */
   clusterStatusUpdateFrequency_ms: number;
   /** How long a cluster must fail before it counts as not ready. */
   clusterFailureThreshold_ms: number;
-  /** How long a cluster that wasn't ready must work before it counts as ready. */
+  /** How long a cluster that wasn't ready must be healthy before it counts as ready. */
   clusterSuccessThreshold_ms: number;
 }
 
@@ -20,12 +20,12 @@ export const defaultConfig: FederationConfig = {
   clusterSuccessThreshold_ms: 30_000,
 };
 
-/** Everything that a controller can use. */
+/** The dependencies shared by all controllers. */
 export interface FederationContext {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** The API of the federation. */
+  /** A client for the federation's API server. */
   client: ApiClient;
   informers: InformerFactory;
   templates: Templates;

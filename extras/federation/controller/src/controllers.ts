@@ -7,7 +7,7 @@ import { startWorkController } from "./works/controller.ts";
 import { startExecutionController } from "./works/execution.ts";
 import { startStatusController } from "./works/status.ts";
 
-/** All controllers, in the order in which an object passes them on its way into the clusters. */
+/** All controllers, in the order in which they process an object. */
 export const CONTROLLERS: readonly FederationController[] = [
   { name: "cluster-controller", start: startClusterController },
   { name: "namespace-sync-controller", start: startNamespaceController },

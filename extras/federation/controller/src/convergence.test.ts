@@ -13,8 +13,8 @@ const STRATEGIES: (ReplicaScheduling | undefined)[] = [
 ];
 
 /**
- * Simulates random events in a federation: Deployments change, clusters die, return, leave and join, policies change, somebody deletes
- * objects in a cluster, and watches end. At the end, without further disturbance, every cluster has what the bindings say.
+ * Simulates random events: Deployments and policies change, clusters fail, recover, leave and join, objects are deleted in a member, and
+ * watches disconnect. Once the disruptions stop, every cluster must converge to the bindings.
  */
 function world(random: Random) {
   const f = startFederation({ madrid: 30, berlin: 20, paris: 10 });
@@ -59,7 +59,7 @@ function world(random: Random) {
 }
 
 for (let seed = 1; seed <= 12; seed++) {
-  test(`every cluster gets what it should have in the end, seed ${seed}`, async () => {
+  test(`every cluster converges to its desired state, seed ${seed}`, async () => {
     const w = world(seededRandom(seed));
     for (let i = 0; i < 40; i++) await w.step();
     for (const member of w.members) member.power(true);

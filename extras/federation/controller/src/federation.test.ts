@@ -20,7 +20,7 @@ const DIVIDED = { replicaScheduling: { replicaSchedulingType: "Divided", replica
 const conditions = (list: readonly { type: string; status: string }[] | undefined) =>
   (list ?? []).map(({ type, status }) => `${type}=${status}`).sort();
 
-test("a Deployment is spread over two clusters, and its status is that of both", async () => {
+test("a Deployment is divided between two clusters, and its status is aggregated", async () => {
   const f = startFederation({ madrid: 8, berlin: 8 });
   await f.run(5);
   assert.equal(f.cluster("madrid")?.status?.conditions?.[0]?.reason, "ClusterReady");
@@ -45,7 +45,7 @@ test("a Deployment is spread over two clusters, and its status is that of both",
   await f.end();
 });
 
-test("the replicas of a cluster that dies move to others, and stay there when it returns", async () => {
+test("replicas fail over from a failed cluster, and don't move back when it recovers", async () => {
   const f = startFederation({ madrid: 8, berlin: 8 });
   await f.api.create(Deployments, deployment(4));
   await f.api.create(ConfigMaps, configMap("settings"));
@@ -83,7 +83,7 @@ test("the replicas of a cluster that dies move to others, and stay there when it
   await f.end();
 });
 
-test("an object that somebody else has made is only taken over if the policy says so", async () => {
+test("an existing object is only adopted if the policy allows it", async () => {
   const f = startFederation({ madrid: 8 });
   const madrid = f.members.get("madrid")!.client;
   madrid.seed(ConfigMaps, { ...configMap("settings"), data: { theirs: "1" } });
@@ -100,7 +100,7 @@ test("an object that somebody else has made is only taken over if the policy say
   await f.end();
 });
 
-test("a cluster that leaves gives back what it got, and keeps the rest", async () => {
+test("a cluster that leaves loses the propagated objects, and keeps the rest", async () => {
   const f = startFederation({ madrid: 8, berlin: 8 });
   const madrid = f.members.get("madrid")!.client;
   madrid.seed(ConfigMaps, configMap("own"));
@@ -162,7 +162,7 @@ test("an exported Service can be reached from every cluster, and has the endpoin
   await f.end();
 });
 
-test("a namespace that is deleted and made again while a cluster is down exists there afterwards", async () => {
+test("a namespace that is deleted and recreated while a cluster is down exists there afterward", async () => {
   const f = startFederation({ madrid: 8 });
   const madrid = f.members.get("madrid")!;
   await f.api.create(Namespaces, { metadata: { name: "shop" } });
@@ -180,7 +180,7 @@ test("a namespace that is deleted and made again while a cluster is down exists 
   await f.end();
 });
 
-test("a cluster whose pods can't be listed is still watched, so that its failure is noticed", async () => {
+test("a cluster whose pods can't be listed is still health checked", async () => {
   const f = startFederation({ madrid: 8 });
   const madrid = f.members.get("madrid")!;
   madrid.client.react("*", "pods", () => {

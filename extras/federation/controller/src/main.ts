@@ -15,7 +15,7 @@ const FLAGS = {
   "cluster-status-update-frequency": {
     type: "duration",
     default: defaultConfig.clusterStatusUpdateFrequency_ms,
-    help: "how often each cluster is asked how it is",
+    help: "how often each cluster's health is checked",
   },
   "cluster-failure-threshold": {
     type: "duration",
@@ -34,23 +34,23 @@ const FLAGS = {
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("federation", "Distributes objects to several clusters, and gathers how they are there.", FLAGS, async (flags, ports) => {
+await runMain("federation", "Propagates objects to member clusters, and aggregates their status.", FLAGS, async (flags, deps) => {
   const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "federation" };
-  const client = createClient({ ...ports, readFile }, config);
+  const client = createClient({ ...deps, readFile }, config);
   const http = createNodeHttp(config.server, config.tls);
-  const rest = restDeps({ ...ports, readFile, http }, config);
+  const rest = restDeps({ ...deps, readFile, http }, config);
   const federation = createFederation(
-    { ...ports, client, kinds: () => discoverKinds(rest), connect: (member) => connectRest(ports.clock, member) },
+    { ...deps, client, kinds: () => discoverKinds(rest), connect: (member) => connectRest(deps.clock, member) },
     {
       clusterStatusUpdateFrequency_ms: flags["cluster-status-update-frequency"],
       clusterFailureThreshold_ms: flags["cluster-failure-threshold"],
       clusterSuccessThreshold_ms: flags["cluster-success-threshold"],
     },
   );
-  const eventLoop = eventLoopCheck(ports.clock);
+  const eventLoop = eventLoopCheck(deps.clock);
   const port = flags["healthz-port"];
   const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()]) : undefined;
-  const running = federation.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
+  const running = federation.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
   return {
     async stop() {
       pages?.close();

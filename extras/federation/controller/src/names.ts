@@ -10,7 +10,7 @@ export const worksNamespace = (cluster: string): string => WORKS_PREFIX + cluste
 export const clusterOfWorks = (namespace: string | undefined): string | undefined =>
   namespace?.startsWith(WORKS_PREFIX) ? namespace.slice(WORKS_PREFIX.length) : undefined;
 
-/** Whether a namespace belongs to the system: to that of each cluster, or to the federation itself. Its objects aren't distributed. */
+/** Whether a namespace is a system namespace of Kubernetes or the federation. Its objects aren't propagated. */
 export const isReserved = (namespace: string): boolean =>
   /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) || clusterOfWorks(namespace) !== undefined;
 
@@ -20,7 +20,7 @@ const plain = (name: string): string => name.replaceAll(":", ".").toLowerCase();
 /** Returns the name of the ResourceBinding for an object, such as "web-deployment". */
 export const bindingName = ({ kind, name }: ObjectReference): string => `${plain(name)}-${kind.toLowerCase()}`;
 
-/** Returns the name of the Works for an object. Those for objects of all namespaces are in one namespace, so it contains a hash. */
+/** Returns the name of an object's Works. It contains a hash, because Works for objects from all namespaces share one namespace. */
 export const workName = ({ kind, name, namespace = "" }: ObjectReference): string =>
   `${plain(name)}-${templateHash([namespace, kind, name])}`;
 
@@ -31,9 +31,9 @@ export const WORK_NAMESPACE = "work.karmada.io/namespace";
 export const WORK_NAME = "work.karmada.io/name";
 /** On an object in a member: the federation has created it, rather than adopted it. */
 export const CREATED = "federation.flotilla.dev/created";
-/** On an object in a member: the generation of the object in the federation that it was made from. */
+/** On an object in a member: the generation of its resource template. */
 export const TEMPLATE_GENERATION = "resourcetemplate.karmada.io/generation";
-/** On a ResourceBinding: the policy that it follows. */
+/** On a ResourceBinding: the policy that claimed the object. */
 export const POLICY_NAME = "propagationpolicy.karmada.io/name";
 export const POLICY_NAMESPACE = "propagationpolicy.karmada.io/namespace";
 export const CLUSTER_POLICY_NAME = "clusterpropagationpolicy.karmada.io/name";
@@ -42,7 +42,7 @@ export const APPLIED_PLACEMENT = "policy.karmada.io/applied-placement";
 /** On a Work: the ResourceBinding that it comes from. */
 export const BINDING_NAMESPACE = "resourcebinding.karmada.io/namespace";
 export const BINDING_NAME = "resourcebinding.karmada.io/name";
-/** On a Work: it is removed once the object in the cluster is gone. */
+/** On a Work: removed once the object is deleted from the member. */
 export const WORK_FINALIZER = "karmada.io/execution-controller";
 /** On a Cluster: it is removed once the federation has left the cluster. */
 export const CLUSTER_FINALIZER = "karmada.io/cluster-controller";

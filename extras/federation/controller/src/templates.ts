@@ -11,10 +11,7 @@ const SEPARATOR = " ";
 export const templateKey = ({ apiVersion, kind }: Ref, meta: { name?: string; namespace?: string }): string =>
   [apiVersion, kind, objectKey(meta)].join(SEPARATOR);
 
-/**
- * The caches of the objects that policies select. Users can distribute objects of any kind, so a kind is only watched once somebody has
- * asked for it.
- */
+/** Caches the resource templates that policies select. They can be of any kind, so informers are started on demand. */
 export class Templates {
   private readonly kinds: Kinds;
   private readonly informers: InformerFactory;
@@ -26,12 +23,12 @@ export class Templates {
     this.informers = informers;
   }
 
-  /** Calls the listener with the key of each object that appears, changes or disappears. */
+  /** Calls the listener with the key of each object that is added, updated or deleted. */
   onChange(listener: (key: string) => void): void {
     this.listeners.push(listener);
   }
 
-  /** Resolves when all objects of this kind are known. Returns undefined if the API has no such kind. */
+  /** Resolves once the informer for this kind has synced, or to undefined if the kind isn't served. */
   async watch(ref: Ref): Promise<Informer<KubeObject> | undefined> {
     const type = await this.kinds.find(ref);
     if (!type) return undefined;
@@ -40,10 +37,10 @@ export class Templates {
     if (!informer) {
       informer = this.informers.informer(type);
       this.watched.set(name, informer);
-      const tell = ({ metadata }: KubeObject) => {
+      const onEvent = ({ metadata }: KubeObject) => {
         for (const listener of this.listeners) listener(templateKey({ apiVersion: apiVersionOf(type), kind: type.kind }, metadata));
       };
-      informer.subscribe({ add: tell, update: tell, delete: tell });
+      informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
     await informer.synced();
     return informer;
@@ -53,7 +50,7 @@ export class Templates {
   async find(ref: Ref, meta: { name: string; namespace?: string }): Promise<KubeObject | undefined> {
     const informer = await this.watch(ref);
     const found = informer?.lister.get(meta.name, meta.namespace);
-    return found && { ...found, apiVersion: ref.apiVersion!, kind: ref.kind! };
+    return found && { ...found, apiVersion: ref.apiVersion, kind: ref.kind };
   }
 
   /** Returns the object that a binding refers to. A binding only reaches objects of its own namespace, whoever has written it. */

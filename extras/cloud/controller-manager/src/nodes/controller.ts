@@ -3,7 +3,7 @@ import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { instanceOf, isUninitialized, planAddresses, planInitialization } from "./plan.ts";
 
-/** Gives new nodes their providerID, zone, region and addresses, and removes the taint that keeps pods away until then. */
+/** Initializes new nodes with their providerID, zone, region and addresses, and removes the `uninitialized` taint. */
 export function startNodeController(context: CloudContext): Reconciler {
   const { client, cloud, config, informers } = context;
   const nodes = informers.informer(Nodes);
@@ -18,7 +18,7 @@ export function startNodeController(context: CloudContext): Reconciler {
       const instance = instanceOf(node, await cloud.list("instances"));
       if (!instance && !isUninitialized(node)) return undefined; // the lifecycle controller removes it
       if (!instance) throw new Error(`failed to get instance metadata for node ${name}: instance not found`);
-      const current = isUninitialized(node) ? await initialize(node) : node;
+      const current = isUninitialized(node) ? await initialize(node, instance) : node;
       const addresses = planAddresses(current, instance);
       if (addresses) {
         // A merge patch replaces the whole list. A strategic one would keep old addresses of other types.
@@ -26,10 +26,10 @@ export function startNodeController(context: CloudContext): Reconciler {
       }
       return { requeueAfter_ms: config.nodeStatusUpdateFrequency_ms };
 
-      async function initialize(fresh: Node): Promise<Node> {
-        const next = await client.patch(Nodes, name, { type: "merge", body: planInitialization(fresh, instance!) });
+      async function initialize(fresh: Node, instance: Instance): Promise<Node> {
+        const next = await client.patch(Nodes, name, { type: "merge", body: planInitialization(fresh, instance) });
         recorder.event(next, "Normal", "Synced", "Node synced successfully");
-        context.log.info("node initialized", { node: name, instance: instance!.id, zone: instance!.zone });
+        context.log.info("node initialized", { node: name, instance: instance.id, zone: instance.zone });
         return next;
       }
     },

@@ -1,7 +1,7 @@
 import { findCondition, type Node, Nodes } from "@flotilla/api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { tolerateGone } from "../tolerate-gone.ts";
+import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { instanceOf, isUninitialized, planLifecycle, SHUTDOWN } from "./plan.ts";
 
 /** Removes nodes whose instance doesn't exist any more, and taints those whose instance is stopped. */
@@ -17,28 +17,28 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       const node = nodes.lister.get(name);
       if (!node || node.metadata.deletionTimestamp) return undefined;
       const again = { requeueAfter_ms: config.nodeMonitorPeriod_ms };
-      if (!needsLook(node)) return undefined;
+      if (!needsCheck(node)) return undefined;
       const action = planLifecycle(node, instanceOf(node, await cloud.list("instances")));
       if (action.kind === "delete") {
         const message = `Deleting node ${name} because it does not exist in the cloud provider`;
         recorder.event(node, "Normal", "DeletingNode", message);
-        await tolerateGone(client.delete(Nodes, name, { preconditions: { uid: node.metadata.uid } }));
+        await tolerateNotFound(client.delete(Nodes, name, { preconditions: { uid: node.metadata.uid } }));
         return undefined;
       }
       if (action.kind === "taint") {
         const { resourceVersion } = node.metadata;
         const taints = action.taints.length > 0 ? action.taints : null;
-        await tolerateGone(client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } }));
+        await tolerateNotFound(client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } }));
       }
       return again;
     },
   });
-  controller.watch(nodes, ownKey, { changed: needsLook });
+  controller.watch(nodes, ownKey, { changed: needsCheck });
   return controller;
 }
 
-/** Nodes that are Ready are only looked at if they still have the taint of a stopped instance. */
-const needsLook = (node: Node): boolean =>
+/** Ready nodes are only checked if they still have the shutdown taint. */
+const needsCheck = (node: Node): boolean =>
   !isUninitialized(node) &&
   (findCondition(node.status?.conditions, "Ready")?.status !== "True" ||
     node.spec?.taints?.some(({ key }) => key === SHUTDOWN.key) === true);

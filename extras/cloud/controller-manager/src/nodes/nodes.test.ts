@@ -25,7 +25,7 @@ function setUp() {
   return { ...c, find, keys, setReady };
 }
 
-test("a new node gets its providerID, zone, region and addresses, and opens for pods", async () => {
+test("a new node gets its providerID, zone, region and addresses, and loses the uninitialized taint", async () => {
   const c = setUp();
   c.cloud.objects.instances = [instance("a", { addresses: ["172.30.0.21"] })];
   c.api.seed(Nodes, node("a"));
@@ -49,7 +49,7 @@ test("a new node gets its providerID, zone, region and addresses, and opens for 
   c.stop.abort();
 });
 
-test("a node that the cloud doesn't know yet waits", async () => {
+test("a node stays uninitialized until the cloud has its instance", async () => {
   const c = setUp();
   c.api.seed(Nodes, node("a"));
   await c.run(500);
@@ -60,7 +60,7 @@ test("a node that the cloud doesn't know yet waits", async () => {
   c.stop.abort();
 });
 
-test("a node leaves with its instance, but not as long as it is Ready", async () => {
+test("a node is deleted with its instance, but not while it is Ready", async () => {
   const c = setUp();
   c.cloud.objects.instances = [instance("a")];
   c.api.seed(Nodes, node("a"));

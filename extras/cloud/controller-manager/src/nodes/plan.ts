@@ -1,7 +1,7 @@
 import { findCondition, jsonEqual, type Node, type Taint } from "@flotilla/api";
 import { type Instance, instanceIdOf, providerIdOf } from "@flotilla/cloud-api";
 
-/** A kubelet with `--cloud-provider=external` registers its node with this taint. No pods come until the cloud has described the node. */
+/** A kubelet with `--cloud-provider=external` registers its node with this taint, which keeps pods off it until it is initialized. */
 export const UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized";
 /** The taint of nodes whose instance is stopped. */
 export const SHUTDOWN: Taint = { key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" };
@@ -15,7 +15,7 @@ export function instanceOf({ metadata, spec }: Node, instances: readonly Instanc
 
 export const isUninitialized = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === UNINITIALIZED) ?? false;
 
-/** Returns the merge patch that gives a new node what the cloud knows of its instance, and opens it for pods. */
+/** Returns the merge patch that sets a new node's instance metadata and removes the `uninitialized` taint. */
 export function planInitialization({ metadata, spec }: Node, instance: Instance): object {
   const { type, zone, region } = instance;
   const labels = {
@@ -54,7 +54,7 @@ export function planLifecycle(node: Node, instance: Instance | undefined): Lifec
   const isTainted = others.length < taints.length;
   const ready = findCondition(node.status?.conditions, "Ready")?.status;
   if (ready === "True") return isTainted ? { kind: "taint", taints: others } : { kind: "nothing" };
-  // A node that has just been made may have no conditions yet.
+  // A newly created node may have no conditions yet.
   if (ready === undefined) return { kind: "nothing" };
   if (!instance) return { kind: "delete" };
   return instance.state === "stopped" && !isTainted ? { kind: "taint", taints: [...others, SHUTDOWN] } : { kind: "nothing" };

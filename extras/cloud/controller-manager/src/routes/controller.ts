@@ -2,12 +2,12 @@ import { type Node, Nodes, type Stored, transitionTime } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { tolerateGone } from "../tolerate-gone.ts";
+import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { planRoutes, withoutCondition } from "./plan.ts";
 
 const ALL = "all";
 
-/** Keeps the routes of the cloud's network, by which pods reach those of other nodes. */
+/** Reconciles the cloud's routes, which carry pod traffic between nodes. */
 export function startRouteController(context: CloudContext): Reconciler {
   const { client, clock, cloud, config, informers } = context;
   const nodes = informers.informer(Nodes);
@@ -19,7 +19,7 @@ export function startRouteController(context: CloudContext): Reconciler {
     reconcile: async () => {
       const present = nodes.lister.list();
       const { create, remove } = planRoutes(present, await cloud.list("routes"));
-      for (const id of remove) await cloud.delete("routes", id); // first, because another node may have got the range
+      for (const id of remove) await cloud.delete("routes", id); // first, because the CIDR may have been reassigned to another node
       const failed = new Map<string, string>();
       for (const { node, instance, destination } of create) {
         await cloud.create("routes", { instance, destination }).catch((error: Error) => {
@@ -46,7 +46,7 @@ export function startRouteController(context: CloudContext): Reconciler {
       lastTransitionTime: transitionTime(old, status, clock.now()),
     };
     const body = { status: { conditions: [condition] } };
-    await tolerateGone(client.patch(Nodes, node.metadata.name, { type: "strategic", body }, { subresource: "status" }));
+    await tolerateNotFound(client.patch(Nodes, node.metadata.name, { type: "strategic", body }, { subresource: "status" }));
   }
 
   controller.watch(nodes, () => ALL, {

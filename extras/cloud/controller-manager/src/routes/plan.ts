@@ -3,18 +3,18 @@ import { instanceIdOf, type Route } from "@flotilla/cloud-api";
 
 export interface RoutePlan {
   create: { node: string; instance: string; destination: string }[];
-  /** Ids of routes to nodes that don't exist any more, or that have other pods now. */
+  /** IDs of routes whose node was deleted or has a different pod CIDR. */
   remove: string[];
 }
 
-/** Returns the ranges of the addresses that the pods of a node have. */
-const podRangesOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
+/** Returns a node's pod CIDRs. */
+const podCidrsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
-/** Compares the routes of the cloud with the nodes: packets for the pods of a node must lead to its instance. Pure. */
+/** Diffs the cloud's routes against the nodes: each pod CIDR must be routed to its node's instance. Pure. */
 export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
   const wanted = nodes.flatMap((node) => {
     const instance = instanceIdOf(node.spec?.providerID);
-    return instance ? podRangesOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
+    return instance ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
   });
   const isSame = (a: Pick<Route, "instance" | "destination">, b: Pick<Route, "instance" | "destination">) =>
     a.instance === b.instance && a.destination === b.destination;
@@ -24,11 +24,11 @@ export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Rout
   };
 }
 
-/** Returns the nodes whose condition NetworkUnavailable doesn't say yet that they have all their routes. */
+/** Returns the nodes that need routes and don't have NetworkUnavailable=False yet. */
 export const withoutCondition = (nodes: readonly Stored<Node>[]): Stored<Node>[] =>
   nodes.filter(
     (node) =>
       instanceIdOf(node.spec?.providerID) !== undefined &&
-      podRangesOf(node).length > 0 &&
+      podCidrsOf(node).length > 0 &&
       !node.status?.conditions?.some(({ type, status }) => type === "NetworkUnavailable" && status === "False"),
   );

@@ -3,10 +3,10 @@ import { type EventRecorder, objectKey, splitKey } from "@flotilla/client";
 import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { tolerateGone } from "../tolerate-gone.ts";
+import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { balancerIdOf, balancerSpecOf, FINALIZER, wantsBalancer } from "./plan.ts";
 
-/** Gives each Service of type LoadBalancer a load balancer of the cloud, and removes it with the Service. */
+/** Provisions a cloud load balancer for each Service of type LoadBalancer, and deletes it with the Service. */
 export function startServiceController(context: CloudContext): Reconciler {
   const { config, informers } = context;
   const services = informers.informer(Services);
@@ -31,7 +31,7 @@ export function startServiceController(context: CloudContext): Reconciler {
       .list()
       .filter(wantsBalancer)
       .map(({ metadata }) => objectKey(metadata));
-  // Load balancers lead to all nodes, except for those that a user or an autoscaler has taken out.
+  // All nodes are backends, except those that a user or an autoscaler has excluded.
   controller.watch(nodes, everyBalanced, {
     changed: (node: Node, old: Node) =>
       node.spec?.providerID !== old.spec?.providerID || takesExternalTraffic(node) !== takesExternalTraffic(old),
@@ -39,15 +39,15 @@ export function startServiceController(context: CloudContext): Reconciler {
   return controller;
 }
 
-/** Asks the cloud for load balancers, and writes their addresses into the Services. */
+/** Provisions load balancers and writes their addresses to the Service status. */
 class Balancers {
   private readonly ports: Pick<CloudContext, "client" | "cloud">;
   private readonly recorder: EventRecorder;
-  /** What the cloud was told last, by the Service's key. */
+  /** The spec last applied to the cloud, by Service key. */
   private readonly told = new Map<string, LoadBalancerSpec>();
 
-  constructor(ports: Balancers["ports"], recorder: EventRecorder) {
-    this.ports = ports;
+  constructor(deps: Balancers["ports"], recorder: EventRecorder) {
+    this.ports = deps;
     this.recorder = recorder;
   }
 
@@ -65,12 +65,12 @@ class Balancers {
       if (jsonEqual(before, spec)) return;
       const isOnlyHosts = before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
       if (!isOnlyHosts) this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
-      // The finalizer must be there first. Otherwise a load balancer could stay behind if the Service is deleted now.
+      // Add the finalizer first, or the load balancer could leak if the Service is deleted now.
       if (!finalizers.includes(FINALIZER)) await this.setFinalizers(service, [...finalizers, FINALIZER]);
-      // After a failure from here on, it isn't known what the cloud has.
+      // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
       const { addresses } = await this.ports.cloud.put("load-balancers", balancerIdOf(service), spec);
-      // Connections end at the load balancer, which makes new ones to the node ports. That is the mode Proxy.
+      // The load balancer terminates connections and opens new ones to the node ports, so the ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
       if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress)) await this.setIngress(service, ingress);
       this.told.set(key, spec);
@@ -85,11 +85,11 @@ class Balancers {
     this.forget(objectKey(service.metadata));
     const current = service.status?.loadBalancer?.ingress ? await this.setIngress(service, null) : service;
     const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
-    await tolerateGone(this.setFinalizers(current, finalizers));
+    await tolerateNotFound(this.setFinalizers(current, finalizers));
     this.recorder.event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
   }
 
-  /** Tells the owner of the Service by an event why something has failed. It is tried again. */
+  /** Runs `work`. On failure, records a warning event and rethrows, so that the Service is requeued. */
   private async explained(service: Service, verb: "ensure" | "delete", work: () => Promise<void>): Promise<void> {
     try {
       await work();

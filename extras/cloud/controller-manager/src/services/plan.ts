@@ -3,14 +3,14 @@ import { instanceIdOf, type LoadBalancerSpec } from "@flotilla/cloud-api";
 
 export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
-/** Returns the id of a Service's load balancer, which follows from its UID as upstream's default does. */
+/** Returns the ID of a Service's load balancer, derived from its UID like upstream's default name. */
 export const balancerIdOf = ({ metadata }: Stored<Service>): string => `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
 
 /** Whether a Service should have a load balancer of this cloud. One with a class belongs to whoever implements the class. */
 export const wantsBalancer = ({ metadata, spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp;
 
-/** Returns what the load balancer of a Service should do. @throws Error if the cloud can't do that */
+/** Returns the desired load balancer spec for a Service. @throws Error if the cloud doesn't support it */
 export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBalancerSpec {
   const { spec = {} } = service;
   const listeners = (spec.ports ?? []).map(({ port = 0, protocol = "TCP", nodePort }) => {
@@ -26,7 +26,7 @@ export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBa
       .filter(takesExternalTraffic)
       .flatMap((node) => instanceIdOf(node.spec?.providerID) ?? [])
       .sort(),
-    // With the policy Local, only nodes with pods of the Service answer there.
+    // With externalTrafficPolicy Local, only nodes with local endpoints pass this health check.
     healthPort: (isLocal && spec.healthCheckNodePort) || KUBE_PROXY_HEALTH_PORT,
     sourceRanges: sourceRangesOf(service),
     affinity_s: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,

@@ -18,7 +18,7 @@ async function setUp() {
   return { ...c, web: () => c.api.all(Services)[0], balancer: () => c.cloud.objects["load-balancers"][0] };
 }
 
-test("a Service gets a load balancer with all nodes, which goes with it", async () => {
+test("a Service gets a load balancer with all nodes as backends, which is deleted with it", async () => {
   const c = await setUp();
   c.api.seed(Services, service());
   await c.run();
@@ -34,7 +34,7 @@ test("a Service gets a load balancer with all nodes, which goes with it", async 
   c.stop.abort();
 });
 
-test("a load balancer follows the nodes, and leaves out those that are about to go", async () => {
+test("a load balancer tracks the nodes, and excludes those marked for deletion", async () => {
   const c = await setUp();
   c.api.seed(Services, service());
   await c.run();
@@ -68,7 +68,7 @@ test("the policy Local, source ranges and session affinity reach the load balanc
   c.stop.abort();
 });
 
-test("when the cloud refuses, an event says why, and it is tried again", async () => {
+test("a cloud error is recorded as an event and retried", async () => {
   const c = await setUp();
   c.cloud.refuse = 1;
   c.api.seed(Services, service());
@@ -78,7 +78,7 @@ test("when the cloud refuses, an event says why, and it is tried again", async (
   c.stop.abort();
 });
 
-test("a Service that is no LoadBalancer any more loses its load balancer, and one of another class never has one", async () => {
+test("changing a Service's type deletes its load balancer, and a Service of another class never gets one", async () => {
   const c = await setUp();
   c.api.seed(Services, service());
   await c.run();
@@ -94,7 +94,7 @@ test("a Service that is no LoadBalancer any more loses its load balancer, and on
   c.stop.abort();
 });
 
-test("a load balancer is set again if the answer to a change was lost and the change is taken back", async () => {
+test("a load balancer is reapplied if the response to an update was lost and the update is reverted", async () => {
   const c = await setUp();
   c.api.seed(Services, service());
   await c.run();

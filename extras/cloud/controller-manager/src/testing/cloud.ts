@@ -6,30 +6,30 @@ export const instance = (name: string, more: Partial<Instance> = {}): Instance =
   ...more,
 });
 
-/** A cloud in memory, which does what it is told. */
+/** An in-memory cloud without validation. */
 export class FakeCloud implements Cloud {
   readonly objects: Record<ResourceName, any[]> = {
     ...{ zones: [], instances: [], "node-groups": [], "load-balancers": [], routes: [], volumes: [], faults: [] },
   };
-  /** The number of requests that will be refused. */
+  /** The number of upcoming requests to reject. */
   refuse = 0;
 
   list = async (resource: ResourceName): Promise<any[]> => this.answer(() => [...this.objects[resource]]);
   find = async (resource: ResourceName, id: string): Promise<any> => this.answer(() => this.objects[resource].find((one) => one.id === id));
   create = async (resource: ResourceName, spec: any): Promise<any> =>
     this.answer(() => {
-      // As in the real cloud, a request for a volume can be repeated.
+      // As in the cloud provider, creating a volume is idempotent.
       const same = resource === "volumes" && this.objects.volumes.find(({ name }) => name === spec.name);
       if (same) return same;
-      const made = { id: `${resource}-${JSON.stringify(spec)}`, ...spec };
-      this.objects[resource].push(made);
-      return made;
+      const created = { id: `${resource}-${JSON.stringify(spec)}`, ...spec };
+      this.objects[resource].push(created);
+      return created;
     });
   put = async (resource: ResourceName, id: string, spec: any): Promise<any> =>
     this.answer(() => {
-      const made = { ...spec, id, addresses: ["172.30.0.200"] };
-      this.objects[resource] = [...this.objects[resource].filter((one) => one.id !== id), made];
-      return made;
+      const created = { ...spec, id, addresses: ["172.30.0.200"] };
+      this.objects[resource] = [...this.objects[resource].filter((one) => one.id !== id), created];
+      return created;
     });
   delete = async (resource: ResourceName, id: string): Promise<void> =>
     this.answer(() => {

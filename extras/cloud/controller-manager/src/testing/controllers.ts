@@ -6,17 +6,17 @@ import { FakeClock } from "@flotilla/testing";
 import { type CloudController, type CloudManagerConfig, defaultConfig } from "../context.ts";
 import { FakeCloud } from "./cloud.ts";
 
-/** Starts controllers with virtual time, an API server in memory and a cloud in memory. */
+/** Starts controllers with a fake clock, a fake API client and a fake cloud. */
 export function startControllers(start: readonly CloudController["start"][], config: Partial<CloudManagerConfig> = {}) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const cloud = new FakeCloud();
   const stop = new AbortController();
-  const ports = { client: api, clock, random: seededRandom(7), log: silentLogger };
-  const informers = createInformerFactory(ports);
-  const recorder = (component: string) => createEventRecorder(ports, { component });
+  const deps = { client: api, clock, random: seededRandom(7), log: silentLogger };
+  const informers = createInformerFactory(deps);
+  const recorder = (component: string) => createEventRecorder(deps, { component });
   for (const one of start) {
-    one({ ...ports, cloud, informers, recorder, config: { ...defaultConfig, ...config }, signal: stop.signal }).start(stop.signal);
+    one({ ...deps, cloud, informers, recorder, config: { ...defaultConfig, ...config }, signal: stop.signal }).start(stop.signal);
   }
   informers.start(stop.signal);
   const run = async (delta_ms = 50) => {

@@ -3,12 +3,12 @@ import { rfc3339 } from "@flotilla/base";
 import { DISK_DRIVER, instanceIdOf } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { tolerateGone } from "../tolerate-gone.ts";
+import { tolerateNotFound } from "../tolerate-not-found.ts";
 
-/** Keeps a VolumeAttachment until the disk has left its instance. */
+/** Blocks the deletion of a VolumeAttachment until its disk is detached. */
 const FINALIZER = `external-attacher/${DISK_DRIVER.replaceAll(".", "-")}`;
-/** How often the cloud is asked whether a disk has left its instance. */
-const DETACHING_MS = 2_000;
+/** How often a detaching disk is polled. */
+const DETACH_POLL_INTERVAL_MS = 2_000;
 
 /** Attaches disks of the cloud to the instances whose nodes have a VolumeAttachment for them, and detaches them afterwards. */
 export function startDiskAttacher(context: CloudContext): Reconciler {
@@ -36,20 +36,20 @@ export function startDiskAttacher(context: CloudContext): Reconciler {
   return controller;
 }
 
-/** Asks the cloud, and writes its answer into the VolumeAttachment. */
+/** Calls the cloud API and records the result in the VolumeAttachment's status. */
 class DiskAttacher {
   private readonly ports: Pick<CloudContext, "client" | "clock" | "cloud">;
 
-  constructor(ports: DiskAttacher["ports"]) {
-    this.ports = ports;
+  constructor(deps: DiskAttacher["ports"]) {
+    this.ports = deps;
   }
 
-  /** @param instance undefined if the node belongs to none */
+  /** @param instance undefined if the node is not a cloud instance */
   async attach(attachment: Stored<VolumeAttachment>, disk: string, instance: string | undefined): Promise<void> {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) await this.setFinalizers(attachment, [...finalizers, FINALIZER]);
     try {
-      if (!instance) throw new Error(`the node ${attachment.spec.nodeName} is no instance of this cloud`);
+      if (!instance) throw new Error(`the node ${attachment.spec.nodeName} is not an instance of this cloud`);
       await this.ports.cloud.act("volumes", disk, "attach", { instance });
     } catch (error) {
       await this.setStatus(attachment, { attached: false, attachError: this.problem(error) });
@@ -63,21 +63,21 @@ class DiskAttacher {
     if (!finalizers.includes(FINALIZER)) return undefined;
     try {
       const found = await this.ports.cloud.find("volumes", disk);
-      // The node may be gone, and another instance may have the disk by now.
+      // The node may have been deleted, and the disk attached to another instance since.
       const isHere = found?.instance !== undefined && found.instance === attachment.status?.attachmentMetadata?.["instance"];
       const after = isHere ? await this.ports.cloud.act("volumes", disk, "detach") : undefined;
       if (after && after.state !== "available") {
         const message = `the volume ${disk} is still ${after.state} from ${after.instance}`;
         const isKnown = attachment.status?.detachError?.message === message;
         if (!isKnown) await this.setStatus(attachment, { detachError: this.problem(new Error(message)) });
-        return { requeueAfter_ms: DETACHING_MS };
+        return { requeueAfter_ms: DETACH_POLL_INTERVAL_MS };
       }
     } catch (error) {
       await this.setStatus(attachment, { detachError: this.problem(error) });
       throw error;
     }
     const others = finalizers.filter((one) => one !== FINALIZER);
-    await tolerateGone(this.setFinalizers(attachment, others));
+    await tolerateNotFound(this.setFinalizers(attachment, others));
     return undefined;
   }
 
@@ -92,6 +92,6 @@ class DiskAttacher {
 
   private setStatus({ metadata }: Stored<VolumeAttachment>, status: object): Promise<void> {
     const patch = { type: "merge", body: { status } } as const;
-    return tolerateGone(this.ports.client.patch(VolumeAttachments, metadata.name, patch, { subresource: "status" }));
+    return tolerateNotFound(this.ports.client.patch(VolumeAttachments, metadata.name, patch, { subresource: "status" }));
   }
 }

@@ -12,7 +12,7 @@ import {
 } from "@flotilla/api";
 import { DISK_DRIVER, type Volume } from "@flotilla/cloud-api";
 
-/** Keeps a volume's object until its disk has been deleted. All external provisioners use this name. */
+/** Blocks the deletion of a PV until its disk is deleted. All external provisioners use this name. */
 export const FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 const ZONE = "topology.kubernetes.io/zone";
 
@@ -20,24 +20,24 @@ export type Provision =
   /** The claim needs another provisioner, or isn't ready for provisioning. */
   { kind: "none" } | { kind: "refuse"; why: string } | { kind: "create"; name: string; size_bytes: number; zone: string | undefined };
 
-/** Decides which disk a claim needs. Without a node that was chosen for its first pod, the cloud chooses the zone. */
+/** Decides which disk a claim needs. Without a selected node, the cloud chooses the zone. */
 export function planProvision(claim: PersistentVolumeClaim, storageClass: StorageClass | undefined, node: Node | undefined): Provision {
   const { metadata, spec } = claim;
-  const asked = STORAGE_PROVISIONER.some((name) => metadata.annotations?.[name] === DISK_DRIVER);
-  if (!asked || spec?.volumeName || metadata.deletionTimestamp || !storageClass) return { kind: "none" };
-  const refuse = (why: string): Provision => ({ kind: "refuse", why });
-  if (spec?.selector) return refuse("claim.Spec.Selector is not supported");
-  if (spec?.volumeMode === "Block") return refuse("block volumes are not supported");
-  if (spec?.dataSource ?? spec?.dataSourceRef) return refuse("volumes cannot be filled from a data source");
+  const requested = STORAGE_PROVISIONER.some((name) => metadata.annotations?.[name] === DISK_DRIVER);
+  if (!requested || spec?.volumeName || metadata.deletionTimestamp || !storageClass) return { kind: "none" };
+  const rejectRequest = (why: string): Provision => ({ kind: "refuse", why });
+  if (spec?.selector) return rejectRequest("claim.Spec.Selector is not supported");
+  if (spec?.volumeMode === "Block") return rejectRequest("block volumes are not supported");
+  if (spec?.dataSource ?? spec?.dataSourceRef) return rejectRequest("volumes cannot be filled from a data source");
   const shared = (spec?.accessModes ?? []).find((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod");
-  if (shared) return refuse(`${shared} is not supported: a disk is attached to one instance at a time`);
+  if (shared) return rejectRequest(`${shared} is not supported: a disk is attached to one instance at a time`);
   const selected = metadata.annotations?.[SELECTED_NODE];
-  if (selected && !node) return refuse(`node "${selected}" not found`);
+  if (selected && !node) return rejectRequest(`node "${selected}" not found`);
   const size_bytes = quantityValue(storageRequest(claim));
   return { kind: "create", name: `pvc-${metadata.uid}`, size_bytes, zone: node?.metadata.labels?.[ZONE] };
 }
 
-/** Describes a disk of the cloud as the volume of a claim. Only nodes in the disk's zone can use it. */
+/** Builds the PV for a claim's disk, with node affinity to the disk's zone. */
 export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageClass, disk: Volume): PersistentVolume {
   const { name, namespace, uid, resourceVersion } = claim.metadata;
   return {
@@ -55,11 +55,11 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
   };
 }
 
-export type Removal = "none" | "let-go" | "delete";
+export type Removal = "none" | "remove-finalizer" | "delete";
 
-/** Decides what happens to the disk of a volume: it is only deleted if nobody claims the volume any more and its policy says so. */
+/** Decides how to reclaim a volume: its disk is only deleted if the volume is released and its reclaim policy is Delete. */
 export function planRemoval({ metadata, spec, status }: PersistentVolume): Removal {
   if (metadata.annotations?.[PROVISIONED_BY] !== DISK_DRIVER || spec?.csi?.driver !== DISK_DRIVER) return "none";
-  if (spec.persistentVolumeReclaimPolicy !== "Delete") return metadata.finalizers?.includes(FINALIZER) ? "let-go" : "none";
+  if (spec.persistentVolumeReclaimPolicy !== "Delete") return metadata.finalizers?.includes(FINALIZER) ? "remove-finalizer" : "none";
   return status?.phase === "Released" || status?.phase === "Failed" ? "delete" : "none";
 }

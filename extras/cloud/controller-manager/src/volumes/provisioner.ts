@@ -12,10 +12,10 @@ import {
 import { objectKey, splitKey } from "@flotilla/client";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
-import { tolerateGone } from "../tolerate-gone.ts";
+import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { FINALIZER, planProvision, planRemoval, volumeFor } from "./provision-plan.ts";
 
-/** Makes a disk of the cloud for each claim that asks for one. */
+/** Provisions a cloud disk for each claim that names this provisioner. */
 export function startDiskProvisioner(context: CloudContext): Reconciler {
   const { client, cloud, informers } = context;
   const claims = informers.informer(PersistentVolumeClaims);
@@ -33,7 +33,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       const className = storageClassOf(claim) ?? "";
       const storageClass = classes.lister.get(className);
       const step = planProvision(claim, storageClass, nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? ""));
-      if (step.kind === "none") return;
+      if (step.kind === "none" || !storageClass) return;
       const failed = (why: string) =>
         recorder.event(claim, "Warning", "ProvisioningFailed", `failed to provision volume with StorageClass "${className}": ${why}`);
       if (step.kind === "refuse") return failed(step.why);
@@ -41,7 +41,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       try {
         const { size_bytes, zone } = step;
         const disk = await cloud.create("volumes", { name: step.name, size_bytes, ...(zone ? { zone } : {}) });
-        await client.create(PersistentVolumes, volumeFor(claim, storageClass!, disk)).catch((error) => {
+        await client.create(PersistentVolumes, volumeFor(claim, storageClass, disk)).catch((error) => {
           if (!isAlreadyExists(error)) throw error;
         });
         recorder.event(claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${disk.name}`);
@@ -59,16 +59,16 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
   return controller;
 }
 
-/** Deletes the disks of volumes that nobody claims any more. */
+/** Deletes the disks of released volumes. */
 export function startDiskRemover(context: CloudContext): Reconciler {
   const { client, cloud, informers } = context;
   const volumes = informers.informer(PersistentVolumes);
   const recorder = context.recorder("cloud-disk-provisioner");
 
-  const letGo = async (volume: PersistentVolume): Promise<void> => {
+  const removeFinalizer = async (volume: PersistentVolume): Promise<void> => {
     const { name = "", resourceVersion } = volume.metadata;
     const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
-    await tolerateGone(client.patch(PersistentVolumes, name, { type: "merge", body: { metadata: { finalizers, resourceVersion } } }));
+    await tolerateNotFound(client.patch(PersistentVolumes, name, { type: "merge", body: { metadata: { finalizers, resourceVersion } } }));
   };
   const controller = new Reconciler(context, {
     name: "cloud_disk_remove",
@@ -76,19 +76,19 @@ export function startDiskRemover(context: CloudContext): Reconciler {
     reconcile: async (name) => {
       const cached = volumes.lister.get(name);
       if (!cached || planRemoval(cached) === "none") return;
-      // This deletes data for good, and the cache may not show yet that somebody wants to keep the volume.
+      // Read from the API server: deletion is irreversible, and the cache may miss a change of the reclaim policy.
       const volume = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       const removal = volume ? planRemoval(volume) : "none";
-      if (removal === "none" || !volume) return;
-      if (removal === "let-go") return letGo(volume);
+      if (removal === "none" || !volume?.spec.csi) return;
+      if (removal === "remove-finalizer") return removeFinalizer(volume);
       try {
-        await cloud.delete("volumes", volume.spec.csi!.volumeHandle);
+        await cloud.delete("volumes", volume.spec.csi.volumeHandle);
       } catch (error) {
         recorder.event(volume, "Warning", "VolumeFailedDelete", (error as Error).message);
         throw error;
       }
-      await letGo(volume);
-      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
+      await removeFinalizer(volume);
+      await tolerateNotFound(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
     },
   });
   controller.watch(volumes, ownKey);

@@ -34,7 +34,7 @@ function setUp() {
   return { ...c, volume };
 }
 
-test("a claim gets a disk in the zone of its node, which is deleted when nobody claims it any more", async () => {
+test("a claim gets a disk in its node's zone, which is deleted once the volume is released", async () => {
   const c = setUp();
   c.api.seed(PersistentVolumeClaims, claim());
   await c.run();
@@ -49,7 +49,7 @@ test("a claim gets a disk in the zone of its node, which is deleted when nobody 
   c.stop.abort();
 });
 
-test("what a disk can't do is refused with the reason", async () => {
+test("unsupported claims are rejected with the reason", async () => {
   const c = setUp();
   c.api.seed(PersistentVolumeClaims, claim({ accessModes: ["ReadWriteMany"] }));
   await c.run();
@@ -57,14 +57,14 @@ test("what a disk can't do is refused with the reason", async () => {
   c.stop.abort();
 });
 
-test("a disk is attached for a VolumeAttachment, and the attachment stays until the disk has left its instance", async () => {
+test("a disk is attached for a VolumeAttachment, which keeps its finalizer until the disk is detached", async () => {
   const c = setUp();
-  const asked: string[] = [];
+  const requested: string[] = [];
   const disk = { id: "vol-1", state: "available", instance: "" };
   c.cloud.objects.volumes = [disk];
   let sticks = true;
   c.cloud.act = async (_resource, _id, action, body: { instance?: string } = {}) => {
-    asked.push(`${action} ${body.instance ?? ""}`);
+    requested.push(`${action} ${body.instance ?? ""}`);
     if (action === "attach") Object.assign(disk, { state: "attached", instance: body.instance });
     else Object.assign(disk, sticks ? { state: "detaching" } : { state: "available", instance: "" });
     return { ...disk } as never;
@@ -80,7 +80,7 @@ test("a disk is attached for a VolumeAttachment, and the attachment stays until 
   await c.run();
   const attachment = () => c.api.all(VolumeAttachments)[0];
   assert.equal(attachment()!.status!.attached, true);
-  assert.deepEqual(asked, ["attach i-a"]);
+  assert.deepEqual(requested, ["attach i-a"]);
   await c.api.delete(VolumeAttachments, "csi-1");
   await c.run(3_000);
   assert.match(attachment()!.status!.detachError!.message!, /vol-1 is still detaching from i-a/);
@@ -90,7 +90,7 @@ test("a disk is attached for a VolumeAttachment, and the attachment stays until 
   c.stop.abort();
 });
 
-test("a disk isn't deleted if the cache doesn't show yet that somebody wants to keep its volume", async () => {
+test("a disk isn't deleted based on a stale reclaim policy in the cache", async () => {
   const c = setUp();
   c.api.seed(PersistentVolumeClaims, claim());
   await c.run();

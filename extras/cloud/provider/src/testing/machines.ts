@@ -1,6 +1,6 @@
 import type { Machine, Machines } from "../machines.ts";
 
-/** Takes the place of flotillad. Its machines exist at once. */
+/** A fake for flotillad that creates machines instantly. */
 export function fakeMachines(names: readonly string[] = []): Machines & { all: Machine[]; fail?: string } {
   const make = (name: string, i: number, labels: Record<string, string> = {}): Machine => ({
     ...{ name, labels, isOn: true },

@@ -16,9 +16,9 @@ import type { FederationContext } from "../context.ts";
 import type { Member } from "../members/members.ts";
 import { CLUSTER_FINALIZER, clusterOfWorks, worksNamespace } from "../names.ts";
 import { removeImports } from "../services/controller.ts";
-import { type Health, inventory, readyCondition, type Streak, taintsOf, withAnswer } from "./plan.ts";
+import { type Health, inventory, readyCondition, type Streak, taintsOf, withHealthResult } from "./plan.ts";
 
-/** Connects with the clusters that have joined, notices how they are, and lets them go. */
+/** Connects to member clusters, monitors their health, and cleans up when they leave. */
 export function startClusterController(context: FederationContext): Reconciler {
   const { client, clock, informers, members, config, recorder } = context;
   const clusters = informers.informer(Clusters);
@@ -39,10 +39,10 @@ export function startClusterController(context: FederationContext): Reconciler {
     const name = cluster.metadata.name;
     const { member, health } = await check(members, cluster);
     const now_ms = clock.monotonic();
-    const streak = withAnswer(streaks.get(name), health, now_ms);
+    const streak = withHealthResult(streaks.get(name), health, now_ms);
     streaks.set(name, streak);
     const ready = readyCondition(findCondition(cluster.status?.conditions, "Ready"), health, streak, now_ms, config);
-    const known = member && health.kind === "ready" ? await look(member).catch(tolerateOutage) : undefined;
+    const known = member && health.kind === "ready" ? await collectInventory(member).catch(tolerateOutage) : undefined;
     const conditions = replaceCondition(cluster.status?.conditions, ready, clock.now());
     const status: ClusterStatus = { ...cluster.status, ...known, conditions };
     const stored = jsonEqual(cluster.status, status) ? cluster : await client.updateStatus(Clusters, { ...cluster, status });
@@ -63,16 +63,17 @@ export function startClusterController(context: FederationContext): Reconciler {
       }
       const finalizers = cluster.metadata.finalizers ?? [];
       if (!cluster.metadata.deletionTimestamp) {
-        const place = worksNamespace(name);
-        if (!namespaces.lister.get(place)) await client.create(Namespaces, { metadata: { name: place } }).catch(tolerateExisting);
+        const executionNamespace = worksNamespace(name);
+        if (!namespaces.lister.get(executionNamespace))
+          await client.create(Namespaces, { metadata: { name: executionNamespace } }).catch(tolerateExisting);
         if (finalizers.includes(CLUSTER_FINALIZER)) return observe(cluster);
         const metadata = { ...cluster.metadata, finalizers: [...finalizers, CLUSTER_FINALIZER] };
         return observe(await client.update(Clusters, { ...cluster, metadata }));
       }
-      // The other controllers take everything out of the cluster first.
+      // Wait until the other controllers have removed all Works.
       if (works.lister.list({ namespace: worksNamespace(name) }).length > 0) return observe(cluster);
       const member = members.get(name);
-      // If the cluster can't be reached, it keeps what it has.
+      // An unreachable cluster keeps its imports.
       if (member) await removeImports(member).catch(tolerateOutage);
       await client.delete(Namespaces, worksNamespace(name)).catch(ignoreNotFound);
       const left = finalizers.filter((one) => one !== CLUSTER_FINALIZER);
@@ -105,9 +106,10 @@ async function check(members: FederationContext["members"], cluster: Stored<Clus
   }
 }
 
-async function look(member: Member): Promise<ReturnType<typeof inventory>> {
+async function collectInventory(member: Member): Promise<ReturnType<typeof inventory>> {
   const { access, kinds, informers } = member;
-  const [nodes, pods] = [informers.informer(Nodes), informers.informer(Pods)];
+  const nodes = informers.informer(Nodes);
+  const pods = informers.informer(Pods);
   const [version, served] = await Promise.all([access.version(), kinds.refresh(), member.filled([nodes, pods])]);
   return inventory(version, served, nodes.lister.list(), pods.lister.list());
 }

@@ -17,21 +17,21 @@ import type { Cluster, ClusterStatus, ClusterTaintPolicy } from "@flotilla/feder
 import type { FederationConfig } from "../context.ts";
 import { matchesCluster } from "../placement/select.ts";
 
-/** What a cluster answered when it was asked how it is. */
+/** The result of a cluster health check. */
 export type Health = { kind: "ready" } | { kind: "not-ready"; why: string } | { kind: "unreachable"; why: string };
 
-/** How a cluster has answered lately: since when its answers have been of this kind, as monotonic time. */
+/** The latest health check outcome, and since when it has been unchanged, on the monotonic clock. */
 export interface Streak {
   isReady: boolean;
   since_ms: number;
 }
 
-export const withAnswer = (streak: Streak | undefined, { kind }: Health, now_ms: number): Streak =>
+export const withHealthResult = (streak: Streak | undefined, { kind }: Health, now_ms: number): Streak =>
   streak?.isReady === (kind === "ready") ? streak : { isReady: kind === "ready", since_ms: now_ms };
 
 /**
- * Returns the condition Ready. A cluster must fail or work for some time before its condition changes, so that a short outage moves
- * nothing. The first answer counts at once.
+ * Returns the Ready condition. It only changes after the failure or success threshold, so that a short outage causes no failover. The first
+ * result applies immediately.
  */
 export function readyCondition(
   before: Condition | undefined,
@@ -51,7 +51,7 @@ export function readyCondition(
   return { type: "Ready", status, reason, message: health.kind === "ready" ? message : `${message}: ${health.why}` };
 }
 
-/** What a cluster has: its version, its kinds, and the resources of its nodes. */
+/** Summarizes a cluster's version, API resources and node resources. */
 export function inventory(
   version: string,
   kinds: readonly ResourceType<KubeObject>[],
@@ -83,7 +83,7 @@ const NOT_READY = "cluster.karmada.io/not-ready";
 
 type Taints = NonNullable<Cluster["spec"]["taints"]>;
 
-/** Returns the taints that a cluster should have: no new objects while it isn't ready, and what the policies say about its conditions. */
+/** Returns a cluster's desired taints: NoSchedule while it isn't ready, plus those from ClusterTaintPolicies. */
 export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTaintPolicy[], now_ms: number): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];

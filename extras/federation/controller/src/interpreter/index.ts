@@ -8,6 +8,6 @@ export type { AnyObject, MemberStatus } from "./rules.ts";
 const RULES: readonly KindRules[] = [deployment, statefulSet, daemonSet, service];
 const NONE: Omit<KindRules, "apiVersion" | "kind"> = {};
 
-/** Returns what is known about an object's kind. Objects of other kinds are distributed as they are. */
+/** Returns the interpreter rules for an object's kind. Objects of other kinds are propagated unchanged. */
 export const rulesFor = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): Omit<KindRules, "apiVersion" | "kind"> =>
   RULES.find((rules) => rules.apiVersion === apiVersion && rules.kind === kind) ?? NONE;

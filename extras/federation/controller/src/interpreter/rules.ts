@@ -14,25 +14,25 @@ export interface MemberStatus {
   cluster: string;
   // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
   status: Record<string, any>;
-  /** Whether the cluster has noticed the newest generation of the object in the federation. */
+  /** Whether the cluster has observed the latest generation of the resource template. */
   isCurrent: boolean;
 }
 
-/** What the federation must know about a kind, apart from its name. Karmada calls this a resource interpreter. */
+/** Kind-specific behavior. Karmada calls this a resource interpreter. */
 export interface KindRules {
   apiVersion: string;
   kind: string;
-  /** The number of pods for which the object asks. Only kinds with this rule can be divided among clusters. */
+  /** The desired replica count. Only kinds with this rule can be divided among clusters. */
   replicas?(object: AnyObject): number;
   podSpec?(object: AnyObject): PodSpec | undefined;
-  /** Changes the object to one that asks for this number of pods. */
+  /** Sets the replica count in place. */
   setReplicas?(object: AnyObject, replicas: number): void;
   health?(object: AnyObject): Health;
   /** Returns the status of the object in the federation. Without this rule, only the ResourceBinding shows it. */
   aggregate?(object: AnyObject, members: readonly MemberStatus[]): Record<string, unknown>;
 }
 
-/** Adds up counts. A count is left out if no cluster has it, as in the status of a single cluster. */
+/** Sums status counters. A counter is omitted if no cluster reports it, as in a single cluster. */
 export function sumOf(members: readonly MemberStatus[], names: readonly string[]): Record<string, number> {
   return Object.fromEntries(
     names.flatMap((name) => {
@@ -42,7 +42,7 @@ export function sumOf(members: readonly MemberStatus[], names: readonly string[]
   );
 }
 
-/** The generation that all clusters have noticed. It tells `kubectl rollout status` that the counts belong to the newest spec. */
+/** The generation that all clusters have observed. `kubectl rollout status` uses it to check that the counts belong to the latest spec. */
 export const observedGeneration = ({ metadata, status }: AnyObject, members: readonly MemberStatus[]): Record<string, unknown> => {
   const generation = members.every(({ isCurrent }) => isCurrent) ? metadata.generation : status?.observedGeneration;
   return generation === undefined ? {} : { observedGeneration: generation };

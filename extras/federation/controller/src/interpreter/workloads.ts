@@ -33,7 +33,7 @@ export const statefulSet: KindRules = {
   apiVersion: "apps/v1",
   kind: "StatefulSet",
   ...replicated,
-  // The status of a StatefulSet must say how many replicas there are, even if there are none.
+  // `status.replicas` is required for StatefulSets, even if it is 0.
   aggregate: (object, members) => ({ ...observedGeneration(object, members), replicas: 0, ...sumOf(members, STATEFUL_COUNTS) }),
 };
 

@@ -2,10 +2,10 @@ import { apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api"
 import type { Clock } from "@flotilla/base";
 import type { ApiAccess } from "./access.ts";
 
-/** A kind that was missing may have been installed after this time. */
-const PATIENCE_MS = 5_000;
+/** Minimum time between discovery requests for a missing kind, which may have been installed since. */
+const DISCOVERY_TTL_MS = 5_000;
 
-/** Knows the kinds of an API server. It asks again when somebody needs a kind that it doesn't know. */
+/** Caches API discovery, and refreshes it on a miss. */
 export class Kinds {
   private readonly clock: Clock;
   private readonly access: Pick<ApiAccess, "kinds">;
@@ -19,11 +19,11 @@ export class Kinds {
 
   /** Returns undefined if the server doesn't have this kind. */
   async find({ apiVersion, kind }: { apiVersion?: string; kind?: string }): Promise<ResourceType<KubeObject> | undefined> {
-    const look = () => this.known.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion);
-    const found = look();
-    if (found || this.clock.monotonic() - this.asked_ms < PATIENCE_MS) return found;
+    const lookUp = () => this.known.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion);
+    const found = lookUp();
+    if (found || this.clock.monotonic() - this.asked_ms < DISCOVERY_TTL_MS) return found;
     await this.refresh();
-    return look();
+    return lookUp();
   }
 
   async refresh(): Promise<readonly ResourceType<KubeObject>[]> {

@@ -13,14 +13,14 @@ import { MANAGED } from "../names.ts";
 import type { ApiAccess } from "./access.ts";
 import { Kinds } from "./kinds.ts";
 
-/** How long a controller waits for the first lists from a cluster. The informers keep trying after this time. */
-const FIRST_LISTS_MS = 5_000;
+/** How long a controller waits for a member's caches to sync. The informers keep retrying afterward. */
+const CACHE_SYNC_TIMEOUT_MS = 5_000;
 
-export interface MemberPorts {
+export interface MemberDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** The API of the federation, which has the credentials. */
+  /** A client for the federation's API server, which stores the credentials. */
   client: ApiClient;
   connect(config: ClientConfig): ApiAccess;
 }
@@ -36,27 +36,27 @@ export class Member {
   private readonly clock: Clock;
   private readonly stop = new AbortController();
 
-  constructor(ports: MemberPorts, name: string, access: ApiAccess, identity: string) {
+  constructor(deps: MemberDeps, name: string, access: ApiAccess, identity: string) {
     this.name = name;
     this.access = access;
     this.identity = identity;
-    this.clock = ports.clock;
-    this.kinds = new Kinds(ports.clock, access);
-    this.informers = createInformerFactory({ ...ports, client: access.client });
+    this.clock = deps.clock;
+    this.kinds = new Kinds(deps.clock, access);
+    this.informers = createInformerFactory({ ...deps, client: access.client });
     this.informers.start(this.stop.signal);
   }
 
-  /** Returns the cache with those objects of a kind that the federation has made. */
+  /** Returns the informer for the objects of a kind that the federation manages. */
   managed(type: ResourceType<KubeObject>): Informer<KubeObject> {
     return this.informers.informer(type, { labelSelector: `${MANAGED.label}=${MANAGED.value}` });
   }
 
-  /** Waits until these caches are filled. @throws ApiError if this takes too long, such as when the cluster has just failed */
+  /** Waits for these caches to sync. @throws ApiError on timeout, for example if the cluster has just failed */
   async filled(caches: readonly InformerSync[]): Promise<void> {
     const ended = new AbortController();
     await Promise.race([
       Promise.all(caches.map((cache) => cache.synced())),
-      sleep(this.clock, FIRST_LISTS_MS, ended.signal, this.stop.signal),
+      sleep(this.clock, CACHE_SYNC_TIMEOUT_MS, ended.signal, this.stop.signal),
     ]);
     ended.abort();
     const empty = caches.find((cache) => !cache.hasSynced());
@@ -70,16 +70,16 @@ export class Member {
 }
 
 /** Called for each member once it is connected, and again if its address or credentials have changed. */
-type Joined = (member: Member) => void;
+type JoinListener = (member: Member) => void;
 
 /** Owns the connections to the members. The cluster controller opens and closes them. */
 export class Members {
-  private readonly ports: MemberPorts;
+  private readonly ports: MemberDeps;
   private readonly members = new Map<string, Member>();
-  private readonly listeners: Joined[] = [];
+  private readonly listeners: JoinListener[] = [];
 
-  constructor(ports: MemberPorts) {
-    this.ports = ports;
+  constructor(deps: MemberDeps) {
+    this.ports = deps;
   }
 
   get(name: string): Member | undefined {
@@ -91,11 +91,14 @@ export class Members {
   }
 
   /** Must be called before the controllers start. */
-  onJoin(listener: Joined): void {
+  onJoin(listener: JoinListener): void {
     this.listeners.push(listener);
   }
 
-  /** Returns the connection to a cluster. It is made anew if the address or the credentials have changed. @throws ApiError, Error if no credentials are there */
+  /**
+   * Returns the connection to a cluster, reconnecting if its address or credentials have changed. @throws ApiError, or Error if credentials
+   * are missing
+   */
   async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
     const name = metadata.name;
     if (!spec.apiEndpoint || !spec.secretRef) throw new Error("spec.apiEndpoint and spec.secretRef are needed");

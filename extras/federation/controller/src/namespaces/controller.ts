@@ -5,7 +5,7 @@ import type { FederationContext } from "../context.ts";
 import { isReserved, WORK_FINALIZER, workName, worksNamespace } from "../names.ts";
 import { manifestFor } from "../works/manifest.ts";
 
-/** Makes each namespace of the federation exist in all clusters, so that objects and Services have the same names everywhere. */
+/** Propagates each namespace to all clusters, so that objects and Services have the same names everywhere. */
 export function startNamespaceController(context: FederationContext): Reconciler {
   const { client, informers } = context;
   const namespaces = informers.informer(Namespaces);
@@ -37,7 +37,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
     },
   });
   controller.watch(namespaces, ({ metadata }) => metadata.name, { on: ["add", "delete"] });
-  // A namespace that was made again gets its new Work when the old one is gone.
+  // A recreated namespace gets its new Work once the old one is deleted.
   controller.watch(works, namespaceIn, { on: ["add", "delete"] });
   controller.watch(clusters, () => namespaces.lister.list().map(({ metadata }) => metadata.name), {
     changed: (cluster, old) => cluster.metadata.deletionTimestamp !== old.metadata.deletionTimestamp,

@@ -4,23 +4,23 @@ import type { Cluster, PropagationPolicy, ResourceBinding } from "@flotilla/fede
 import { rulesFor } from "../interpreter/index.ts";
 import { APPLIED_PLACEMENT, bindingName, CLUSTER_POLICY_NAME, POLICY_NAME, POLICY_NAMESPACE } from "../names.ts";
 import { withEvictions, withoutDoneTasks } from "./evict.ts";
-import { type Decision, isDivided, schedule, staysInPlace } from "./schedule.ts";
+import { type Decision, isDivided, schedule, targetsAreFeasible } from "./schedule.ts";
 import type { PolicyRef } from "./select.ts";
 
 type Spec = ResourceBinding["spec"];
 type Status = NonNullable<ResourceBinding["status"]>;
 
-/** Returns the policy that a binding follows. */
+/** Returns the policy recorded in a binding's annotations. */
 export function policyOf(binding: ResourceBinding | undefined): PolicyRef | undefined {
-  const notes = binding?.metadata.annotations ?? {};
-  if (notes[POLICY_NAME]) return { name: notes[POLICY_NAME], namespace: notes[POLICY_NAMESPACE] };
-  return notes[CLUSTER_POLICY_NAME] ? { name: notes[CLUSTER_POLICY_NAME] } : undefined;
+  const ownAnnotations = binding?.metadata.annotations ?? {};
+  if (ownAnnotations[POLICY_NAME]) return { name: ownAnnotations[POLICY_NAME], namespace: ownAnnotations[POLICY_NAMESPACE] };
+  return ownAnnotations[CLUSTER_POLICY_NAME] ? { name: ownAnnotations[CLUSTER_POLICY_NAME] } : undefined;
 }
 
-const policyNotes = ({ metadata }: Stored<PropagationPolicy>): Record<string, string> =>
+const policyAnnotations = ({ metadata }: Stored<PropagationPolicy>): Record<string, string> =>
   metadata.namespace ? { [POLICY_NAME]: metadata.name, [POLICY_NAMESPACE]: metadata.namespace } : { [CLUSTER_POLICY_NAME]: metadata.name };
 
-/** What a binding says about its object and the policy. Without a policy, the binding keeps what the last one has said. */
+/** Builds the binding spec from the object and its policy. Without a policy, the previous policy's settings are kept. */
 function wantedSpec(object: KubeObject, policy: PropagationPolicy | undefined, before: Spec | undefined): Spec {
   const { apiVersion = "", kind = "", metadata } = object;
   const { name = "", namespace, uid } = metadata;
@@ -47,34 +47,34 @@ export interface BindingPlan {
   binding: ResourceBinding;
   /** The status that it should have once this spec is stored, except for `schedulerObservedGeneration`. */
   status: Status;
-  /** When to look again even if nothing changes, as a Unix time in ms. */
+  /** When to requeue even if nothing changes, as a Unix time in ms. */
   next_ms: number;
 }
 
-export interface Facts {
+export interface BindingInput {
   object: KubeObject;
-  /** Undefined if no policy selects the object any more. It then stays where it is. */
+  /** Undefined if no policy selects the object any more. It then keeps its placement. */
   policy: Stored<PropagationPolicy> | undefined;
   binding: ResourceBinding | undefined;
   clusters: readonly Stored<Cluster>[];
   now_ms: number;
 }
 
-/** Decides in which clusters an object is. Pure. */
-export function planBinding({ object, policy, binding, clusters, now_ms }: Facts): BindingPlan {
+/** Schedules an object to clusters. Pure. */
+export function planBinding({ object, policy, binding, clusters, now_ms }: BindingInput): BindingPlan {
   const wanted = wantedSpec(object, policy, binding?.spec);
   const staying = new Set(clusters.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name));
   const known = (wanted.clusters ?? []).filter(({ name }) => staying.has(name));
   const evicted = withEvictions({ ...wanted, ...(wanted.clusters ? { clusters: known } : {}) }, clusters, now_ms);
   const isCurrent = binding?.status?.schedulerObservedGeneration === binding?.metadata.generation;
-  const settled = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, now_ms);
-  const { spec } = settled;
+  const pruned = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, now_ms);
+  const { spec } = pruned;
   const placement = JSON.stringify(spec.placement ?? {});
-  const isAsked = (spec.rescheduleTriggeredAt ?? "") > (binding?.status?.lastScheduledTime ?? "");
-  const isDue = isAsked || binding?.metadata.annotations?.[APPLIED_PLACEMENT] !== placement || mustSchedule(spec, binding, clusters);
-  const decision: Decision = isDue ? schedule(spec, clusters, isAsked) : { kind: "scheduled", clusters: spec.clusters ?? [] };
+  const isTriggered = (spec.rescheduleTriggeredAt ?? "") > (binding?.status?.lastScheduledTime ?? "");
+  const isDue = isTriggered || binding?.metadata.annotations?.[APPLIED_PLACEMENT] !== placement || mustSchedule(spec, binding, clusters);
+  const decision: Decision = isDue ? schedule(spec, clusters, isTriggered) : { kind: "scheduled", clusters: spec.clusters ?? [] };
   const targets = decision.kind === "scheduled" ? decision.clusters : decision.kind === "no-fit" ? [] : (spec.clusters ?? []);
-  const annotations = { ...binding?.metadata.annotations, ...(policy ? policyNotes(policy) : {}), [APPLIED_PLACEMENT]: placement };
+  const annotations = { ...binding?.metadata.annotations, ...(policy ? policyAnnotations(policy) : {}), [APPLIED_PLACEMENT]: placement };
   const { namespace } = object.metadata;
   return {
     binding: {
@@ -82,16 +82,16 @@ export function planBinding({ object, policy, binding, clusters, now_ms }: Facts
       metadata: { ...binding?.metadata, name: bindingName(wanted.resource), ...(namespace ? { namespace } : {}), annotations },
       spec: { ...spec, clusters: targets },
     },
-    status: statusOf(binding?.status, decision, isAsked || !jsonEqual(targets, binding?.spec.clusters), now_ms),
-    next_ms: Math.min(evicted.next_ms, settled.next_ms),
+    status: statusOf(binding?.status, decision, isTriggered || !jsonEqual(targets, binding?.spec.clusters), now_ms),
+    next_ms: Math.min(evicted.next_ms, pruned.next_ms),
   };
 }
 
-/** Whether the clusters have to be chosen again. Replicas that are divided only move if they must. */
+/** Whether the binding must be rescheduled. Divided replicas only move if necessary. */
 function mustSchedule(spec: Spec, binding: ResourceBinding | undefined, clusters: readonly Stored<Cluster>[]): boolean {
   if (!isDivided(spec) || !isConditionTrue(binding?.status?.conditions, "Scheduled")) return true;
   const placed = (spec.clusters ?? []).reduce((sum, { replicas = 0 }) => sum + replicas, 0);
-  return placed !== spec.replicas || !staysInPlace(spec, clusters);
+  return placed !== spec.replicas || !targetsAreFeasible(spec, clusters);
 }
 
 function statusOf(before: Status = {}, decision: Decision, hasChanged: boolean, now_ms: number): Status {

@@ -16,10 +16,10 @@ import { parseKey, templateKey } from "../templates.ts";
 import { planBinding, policyOf } from "./binding.ts";
 import { choosePolicy } from "./select.ts";
 
-/** How often to look for a kind that a policy selects and that the API doesn't have. */
+/** How often to retry a kind that a policy selects but the API server doesn't serve. */
 const MISSING_KIND_MS = 10_000;
 
-/** Gives each object that a policy selects a ResourceBinding, and decides in which clusters the object is. */
+/** Creates a ResourceBinding for each object that a policy selects, and schedules it to clusters. */
 export function startPlacementController(context: FederationContext): Reconciler {
   const { client, clock, informers, templates } = context;
   const policies = [informers.informer(PropagationPolicies), informers.informer(ClusterPropagationPolicies)];
@@ -31,7 +31,7 @@ export function startPlacementController(context: FederationContext): Reconciler
     reads: [...policies, clusters, ...bindings.informers],
     reconcile: async (key): Promise<Result> => {
       const { ref, meta } = parseKey(key);
-      // The key of a whole kind. Its definition may be installed later.
+      // A key without a name stands for a kind, whose CRD may be installed later.
       if (!meta.name) return (await templates.watch(ref)) ? undefined : { requeueAfter_ms: MISSING_KIND_MS };
       if (meta.namespace && isReserved(meta.namespace)) return undefined;
       const object = await templates.findByKey(key);
@@ -51,7 +51,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       return plan.next_ms === Infinity ? undefined : { requeueAfter_ms: plan.next_ms - clock.now() };
     },
   });
-  followChanges(context, controller, policies, clusters, bindings);
+  addEventHandlers(context, controller, policies, clusters, bindings);
   return controller;
 }
 
@@ -76,8 +76,8 @@ async function write(
   }
 }
 
-/** Objects are looked at again when they, their binding, a policy or a cluster has changed. */
-function followChanges(
+/** Requeues objects when they, their binding, a policy or a cluster changes. */
+function addEventHandlers(
   { templates }: FederationContext,
   controller: Reconciler,
   policies: readonly Informer<PropagationPolicy>[],
@@ -85,38 +85,38 @@ function followChanges(
   bindings: Bindings,
 ): void {
   templates.onChange((key) => controller.queue.add(key));
-  const everything = () => {
+  const requeueAll = () => {
     for (const key of templates.keys()) controller.queue.add(key);
   };
   // A policy may select a kind that is not watched yet. Once it is, its objects arrive as changes.
   const watch = (ref: { apiVersion?: string; kind?: string }) => controller.queue.add(templateKey(ref, { name: "" }));
   for (const informer of policies) {
-    const look = (policy: PropagationPolicy) => {
+    const onPolicy = (policy: PropagationPolicy) => {
       policy.spec.resourceSelectors.forEach(watch);
-      everything();
+      requeueAll();
     };
-    informer.subscribe({ add: look, update: look, delete: everything });
+    informer.subscribe({ add: onPolicy, update: onPolicy, delete: requeueAll });
   }
   clusters.subscribe({
-    add: everything,
-    delete: everything,
+    add: requeueAll,
+    delete: requeueAll,
     update: (cluster, old) => {
-      if (!jsonEqual(essence(cluster), essence(old))) everything();
+      if (!jsonEqual(schedulingFields(cluster), schedulingFields(old))) requeueAll();
     },
   });
-  const own: EventHandler<ResourceBinding> = {};
-  own.add =
-    own.update =
-    own.delete =
+  const onBinding: EventHandler<ResourceBinding> = {};
+  onBinding.add =
+    onBinding.update =
+    onBinding.delete =
       ({ spec }) => {
         watch(spec.resource);
         controller.queue.add(templateKey(spec.resource, spec.resource));
       };
-  for (const informer of bindings.informers) informer.subscribe(own);
+  for (const informer of bindings.informers) informer.subscribe(onBinding);
 }
 
-/** What matters for the choice of clusters. */
-const essence = ({ metadata, spec, status }: Cluster) => ({
+/** The cluster fields that affect scheduling. */
+const schedulingFields = ({ metadata, spec, status }: Cluster) => ({
   labels: metadata.labels,
   isLeaving: metadata.deletionTimestamp !== undefined,
   spec,

@@ -4,12 +4,12 @@ import type { AggregatedStatusItem, Cluster, EvictionTask, ResourceBinding } fro
 
 type Spec = ResourceBinding["spec"];
 
-/** How long a cluster at most keeps an object that has to leave, if it doesn't become healthy elsewhere. */
+/** The maximum time for which an evicted object stays in a cluster while it isn't healthy elsewhere. */
 export const EVICTION_TIMEOUT_MS = 10 * 60_000;
 
 /**
- * Returns when an object has to leave a cluster because of taints with the effect NoExecute, as a Unix time in ms. Infinity: never.
- * As with pods on nodes, `tolerationSeconds` begins when the taint was added.
+ * Returns when an object must be evicted from a cluster because of NoExecute taints, as a Unix time in ms, or Infinity. As for pods,
+ * `tolerationSeconds` counts from when the taint was added.
  */
 export function evictionTime({ spec }: Cluster, placement: Spec["placement"]): number {
   const times = (spec.taints ?? [])
@@ -23,7 +23,10 @@ export function evictionTime({ spec }: Cluster, placement: Spec["placement"]): n
   return Math.min(Infinity, ...times);
 }
 
-/** Takes the object from clusters that it must leave. Each gets a task, by which the object stays there until it runs elsewhere. */
+/**
+ * Moves clusters whose toleration has expired from the targets to graceful eviction tasks, which keep the object there until it runs
+ * elsewhere.
+ */
 export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: number): { spec: Spec; next_ms: number } {
   const targets = spec.clusters ?? [];
   const due = targets.map((target) => {
@@ -52,7 +55,7 @@ export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: 
   };
 }
 
-/** Removes the tasks that are done: the object is healthy in all clusters that should have it, or the time is up. */
+/** Removes finished eviction tasks: the object is healthy in all target clusters, or the task has timed out. */
 export function withoutDoneTasks(
   spec: Spec,
   observed: readonly AggregatedStatusItem[],
@@ -64,7 +67,7 @@ export function withoutDoneTasks(
   const targets = spec.clusters ?? [];
   const isHealthy = targets.every(({ name, replicas }) => {
     const item = observed.find(({ clusterName }) => clusterName === name);
-    // The status may still be that of fewer replicas.
+    // The status may predate a scale-up.
     const running = item?.status?.["replicas"];
     return item?.health === "Healthy" && (replicas === undefined || running === undefined || running === replicas);
   });

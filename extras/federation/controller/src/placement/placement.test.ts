@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { KubeObject, Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import type { Cluster, PropagationPolicy, ReplicaScheduling, ResourceBinding, TargetCluster } from "@flotilla/federation-api";
-import { roomFor } from "./capacity.ts";
+import { availableReplicas } from "./capacity.ts";
 import { divideByWeight } from "./divide.ts";
 import { evictionTime } from "./evict.ts";
 import { type Decision, schedule } from "./schedule.ts";
@@ -41,10 +41,10 @@ const cluster = (name: string, cpu: number, spec: Partial<Cluster["spec"]> = {},
 
 const NOT_READY = [{ key: "not-ready", effect: "NoSchedule" }];
 
-test("a cluster has room for as many replicas as its scarcest resource allows", () => {
-  assert.equal(roomFor(cluster("a", 8), { cpu: "1500m" }), 5);
-  assert.equal(roomFor(cluster("a", 8), {}), 90);
-  assert.equal(roomFor(cluster("a", 8), { "example.com/gpu": "1" }), 0);
+test("a cluster's available replicas are limited by its scarcest resource", () => {
+  assert.equal(availableReplicas(cluster("a", 8), { cpu: "1500m" }), 5);
+  assert.equal(availableReplicas(cluster("a", 8), {}), 90);
+  assert.equal(availableReplicas(cluster("a", 8), { "example.com/gpu": "1" }), 0);
 });
 
 function placed(
@@ -59,10 +59,13 @@ function placed(
   return decision.kind === "scheduled" ? show(decision.clusters) : decision.message;
 }
 
-test("a Deployment is placed as its strategy says", () => {
+test("a Deployment is scheduled according to its strategy", () => {
   const two = [cluster("a", 4), cluster("b", 8)];
   const aggregated: ReplicaScheduling = { replicaSchedulingType: "Divided", replicaDivisionPreference: "Aggregated" };
-  const byRoom: ReplicaScheduling = { replicaSchedulingType: "Divided", weightPreference: { dynamicWeight: "AvailableReplicas" } };
+  const divideByCapacity: ReplicaScheduling = {
+    replicaSchedulingType: "Divided",
+    weightPreference: { dynamicWeight: "AvailableReplicas" },
+  };
   const weights: ReplicaScheduling = {
     replicaSchedulingType: "Divided",
     weightPreference: {
@@ -75,16 +78,16 @@ test("a Deployment is placed as its strategy says", () => {
   assert.equal(placed(3, undefined, two), "a:3 b:3", "duplicated");
   assert.equal(placed(3, { replicaSchedulingType: "Divided" }, two), "a:2 b:1", "equal weights");
   assert.equal(placed(4, weights, two), "a:3 b:1");
-  assert.equal(placed(6, byRoom, two), "a:2 b:4");
+  assert.equal(placed(6, divideByCapacity, two), "a:2 b:4");
   assert.equal(placed(6, aggregated, two), "b:6", "one cluster has enough room");
   assert.equal(placed(10, aggregated, two), "a:3 b:7");
-  assert.equal(placed(13, byRoom, two), "Clusters available replicas 12 are not enough to schedule.");
+  assert.equal(placed(13, divideByCapacity, two), "Clusters available replicas 12 are not enough to schedule.");
   const clusters = [{ name: "a", replicas: 2 }];
   assert.equal(placed(4, aggregated, two, { clusters }), "a:4", "further replicas go where there are some already");
   assert.equal(placed(1, aggregated, two, { clusters }), "a:1");
 });
 
-test("a cluster that can't have an object is left out, and the message says why", () => {
+test("infeasible clusters are filtered out, and the message gives the reasons", () => {
   assert.equal(placed(2, undefined, [cluster("a", 4, { taints: NOT_READY }), cluster("b", 4)]), "b:2");
   assert.equal(
     placed(2, undefined, [cluster("a", 4, { taints: NOT_READY })], { clusters: [{ name: "a", replicas: 2 }] }),
@@ -113,7 +116,7 @@ test("clusters are selected by name, label, region and zone", () => {
   assert.ok(matchesCluster(madrid, field("provider", "NotIn", "other")));
 });
 
-test("tolerations say how long an object stays in a cluster that fails", () => {
+test("tolerations determine how long an object stays in a failed cluster", () => {
   const timeAdded = "2025-01-01T00:00:00Z";
   const failed = cluster("a", 1, { taints: [{ key: "not-ready", effect: "NoExecute", timeAdded }] });
   const toleration = { key: "not-ready", operator: "Exists", effect: "NoExecute" };
@@ -123,7 +126,7 @@ test("tolerations say how long an object stays in a cluster that fails", () => {
   assert.equal(evictionTime(failed, { clusterTolerations: [{ ...toleration, tolerationSeconds: 60 }] }), Date.parse(timeAdded) + 60_000);
 });
 
-test("the policy for an object is the most important and most precise one, and stays the same", () => {
+test("the policy with the highest priority and the most specific selector claims an object, and keeps it", () => {
   const object: KubeObject = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a", namespace: "d", labels: { app: "x" } } };
   const selector = { apiVersion: "v1", kind: "ConfigMap" };
   const policy = (name: string, more: object, priority = 0, namespace: string | undefined = "d"): Stored<PropagationPolicy> =>

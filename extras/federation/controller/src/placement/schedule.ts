@@ -1,6 +1,6 @@
 import { findUntoleratedTaint, type Stored } from "@flotilla/api";
 import type { Cluster, ResourceBinding, TargetCluster } from "@flotilla/federation-api";
-import { roomFor } from "./capacity.ts";
+import { availableReplicas } from "./capacity.ts";
 import { divideByWeight } from "./divide.ts";
 import { matchesCluster } from "./select.ts";
 
@@ -8,20 +8,20 @@ type Spec = ResourceBinding["spec"];
 
 export type Decision =
   | { kind: "scheduled"; clusters: TargetCluster[] }
-  /** No cluster may have the object. */
+  /** No cluster passes the filters. */
   | { kind: "no-fit"; message: string }
-  /** The clusters don't have enough room, so everything stays as it is. */
-  | { kind: "no-room"; message: string };
+  /** The clusters have insufficient capacity, so the placement is unchanged. */
+  | { kind: "no-capacity"; message: string };
 
 const has = (spec: Spec, name: string): boolean => (spec.clusters ?? []).some((target) => target.name === name);
 
-/** Says why a cluster can't have an object, or returns undefined if it can. The words are Karmada's. */
-function obstacle(cluster: Stored<Cluster>, spec: Spec): string | undefined {
+/** Returns why a cluster is infeasible for an object, or undefined. The messages are Karmada's. */
+function filterReason(cluster: Stored<Cluster>, spec: Spec): string | undefined {
   const { placement = {}, resource } = spec;
   const name = cluster.metadata.name;
   if (!matchesCluster(cluster, placement.clusterAffinity)) return "cluster(s) did not match the placement cluster affinity constraint";
   if (spec.gracefulEvictionTasks?.some(({ fromCluster }) => fromCluster === name)) return "cluster(s) is in the process of eviction";
-  // A cluster that has the object already keeps it. Only an eviction takes it away.
+  // A cluster that already has the object keeps it until it is evicted.
   if (has(spec, name)) return undefined;
   const taint = findUntoleratedTaint(cluster.spec.taints, placement.clusterTolerations, ["NoSchedule", "NoExecute"]);
   if (taint) return `cluster(s) had untolerated taint {${taint.key}: ${taint.value ?? ""}}`;
@@ -31,29 +31,29 @@ function obstacle(cluster: Stored<Cluster>, spec: Spec): string | undefined {
   return isServed ? undefined : "cluster(s) did not have the API resource";
 }
 
-/** Whether every cluster that has an object may keep it. */
-export const staysInPlace = (spec: Spec, clusters: readonly Stored<Cluster>[]): boolean =>
-  clusters.every((cluster) => !has(spec, cluster.metadata.name) || obstacle(cluster, spec) === undefined);
+/** Whether all current target clusters are still feasible. */
+export const targetsAreFeasible = (spec: Spec, clusters: readonly Stored<Cluster>[]): boolean =>
+  clusters.every((cluster) => !has(spec, cluster.metadata.name) || filterReason(cluster, spec) === undefined);
 
 /** "0/3 clusters are available: 1 cluster(s) …, 2 cluster(s) …." */
-function fitError(obstacles: readonly string[]): string {
-  if (obstacles.length === 0) return "0/0 clusters are available: no clusters exist.";
+function fitError(filterReasons: readonly string[]): string {
+  if (filterReasons.length === 0) return "0/0 clusters are available: no clusters exist.";
   const counts = new Map<string, number>();
-  for (const text of obstacles) counts.set(text, (counts.get(text) ?? 0) + 1);
+  for (const text of filterReasons) counts.set(text, (counts.get(text) ?? 0) + 1);
   const reasons = [...counts].map(([text, count]) => `${count} ${text}`).sort();
-  return `0/${obstacles.length} clusters are available: ${reasons.join(", ")}.`;
+  return `0/${filterReasons.length} clusters are available: ${reasons.join(", ")}.`;
 }
 
 /**
- * Chooses the clusters for an object, and how many replicas each of them gets.
- * @param afresh whether to forget the present distribution. Otherwise, as few replicas as possible move
+ * Chooses the clusters for an object, and the replica count for each.
+ * @param fromScratch whether to ignore the current assignment. Otherwise, as few replicas as possible move
  */
-export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], afresh = false): Decision {
-  const judged = clusters
+export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], fromScratch = false): Decision {
+  const filtered = clusters
     .filter(({ metadata }) => !metadata.deletionTimestamp)
-    .map((cluster) => ({ cluster, why: obstacle(cluster, spec) }));
-  const fitting = judged.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
-  if (fitting.length === 0) return { kind: "no-fit", message: fitError(judged.map(({ why }) => why!)) };
+    .map((cluster) => ({ cluster, why: filterReason(cluster, spec) }));
+  const fitting = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
+  if (fitting.length === 0) return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
   const { replicas = 0, placement } = spec;
   const strategy = placement?.replicaScheduling;
   const named = (extra: { replicas?: number }) => fitting.map(({ metadata }) => ({ name: metadata.name, ...extra }));
@@ -68,7 +68,7 @@ export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], afres
     const equal = weights.every(({ weight }) => weight === 0);
     return scheduled(divideByWeight(replicas, equal ? weights.map((one) => ({ ...one, weight: 1 })) : weights));
   }
-  return byRoom(spec, fitting, afresh);
+  return divideByCapacity(spec, fitting, fromScratch);
 }
 
 const scheduled = (clusters: TargetCluster[]): Decision => ({
@@ -76,16 +76,16 @@ const scheduled = (clusters: TargetCluster[]): Decision => ({
   clusters: clusters.filter(({ replicas = 0 }) => replicas > 0),
 });
 
-/** Whether the clusters share the replicas. Objects without replicas are always in all clusters that fit. */
+/** Whether replicas are divided among clusters. Objects without replicas go to all feasible clusters. */
 export const isDivided = ({ placement, replicas = 0 }: Spec): boolean =>
   replicas > 0 && placement?.replicaScheduling !== undefined && placement.replicaScheduling.replicaSchedulingType !== "Duplicated";
 
-/** Divides replicas by the room that clusters have. Only the difference to the present number of replicas is placed. */
-function byRoom(spec: Spec, fitting: readonly Stored<Cluster>[], afresh: boolean): Decision {
+/** Divides replicas by the clusters' available capacity. Only the difference from the current replica count is assigned. */
+function divideByCapacity(spec: Spec, fitting: readonly Stored<Cluster>[], fromScratch: boolean): Decision {
   const { replicas = 0, placement, replicaRequirements } = spec;
   const names = new Set(fitting.map(({ metadata }) => metadata.name));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));
-  const present = afresh ? [] : before;
+  const present = fromScratch ? [] : before;
   const placed = present.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
   if (placed === replicas) return scheduled(present);
   if (placed > replicas)
@@ -97,24 +97,28 @@ function byRoom(spec: Spec, fitting: readonly Stored<Cluster>[], afresh: boolean
     );
   const missing = replicas - placed;
   const countIn = (list: readonly TargetCluster[], name: string) => list.find((target) => target.name === name)?.replicas ?? 0;
-  let rooms = fitting
+  let capacities = fitting
     .map((cluster) => {
       const name = cluster.metadata.name;
-      // Replicas that may move leave room where they are now.
-      return { name, weight: roomFor(cluster, replicaRequirements?.resourceRequest) + (afresh ? countIn(before, name) : 0) };
+      // When rescheduling from scratch, the capacity used by the current replicas is available, too.
+      return { name, weight: availableReplicas(cluster, replicaRequirements?.resourceRequest) + (fromScratch ? countIn(before, name) : 0) };
     })
     .sort((a, b) => b.weight - a.weight);
-  const total = rooms.reduce((sum, { weight }) => sum + weight, 0);
-  if (total < missing) return { kind: "no-room", message: `Clusters available replicas ${total} are not enough to schedule.` };
+  const total = capacities.reduce((sum, { weight }) => sum + weight, 0);
+  if (total < missing) return { kind: "no-capacity", message: `Clusters available replicas ${total} are not enough to schedule.` };
   if (placement?.replicaScheduling?.replicaDivisionPreference === "Aggregated")
-    rooms = fewest(rooms, missing, (name) => countIn(present, name) > 0);
-  const added = divideByWeight(missing, rooms);
+    capacities = fewest(capacities, missing, (name) => countIn(present, name) > 0);
+  const added = divideByWeight(missing, capacities);
   return scheduled([...names].map((name) => ({ name, replicas: countIn(present, name) + countIn(added, name) })));
 }
 
-/** Returns the first clusters that together have enough room. Those that have replicas already come first. */
-function fewest<T extends { name: string; weight: number }>(rooms: readonly T[], missing: number, isUsed: (name: string) => boolean): T[] {
-  const ordered = [...rooms.filter(({ name }) => isUsed(name)), ...rooms.filter(({ name }) => !isUsed(name))];
+/** Returns the shortest prefix of clusters with enough capacity. Those that already have replicas come first. */
+function fewest<T extends { name: string; weight: number }>(
+  capacities: readonly T[],
+  missing: number,
+  isUsed: (name: string) => boolean,
+): T[] {
+  const ordered = [...capacities.filter(({ name }) => isUsed(name)), ...capacities.filter(({ name }) => !isUsed(name))];
   let sum = 0;
   const enough = ordered.findIndex(({ weight }) => (sum += weight) >= missing);
   return ordered.slice(0, enough + 1);

@@ -31,8 +31,8 @@ export function matchesCluster({ metadata, spec }: Stored<Cluster>, affinity: Cl
 }
 
 /**
- * Says how precisely a selector names an object, from 1 to 3. 0: it doesn't select it.
- * @param namespace the namespace of the selector's policy, or undefined if the policy is for the whole federation
+ * Returns how specifically a selector matches an object, from 1 to 3, or 0 if it doesn't match.
+ * @param namespace the namespace of the selector's policy, or undefined if it is cluster-scoped
  */
 export function precisionOf(selector: ResourceSelector, object: KubeObject, namespace: string | undefined): number {
   const { metadata } = object;
@@ -48,7 +48,7 @@ export function precisionOf(selector: ResourceSelector, object: KubeObject, name
 export const bestPrecision = (selectors: readonly ResourceSelector[], object: KubeObject, namespace: string | undefined): number =>
   Math.max(0, ...selectors.map((selector) => precisionOf(selector, object, namespace)));
 
-/** Names a policy. Those without a namespace are for the whole federation. */
+/** Identifies a policy. Those without a namespace are cluster-scoped. */
 export interface PolicyRef {
   name: string;
   namespace?: string;
@@ -58,10 +58,9 @@ const isPolicy = ({ metadata }: PropagationPolicy, ref: PolicyRef): boolean =>
   metadata.name === ref.name && metadata.namespace === ref.namespace;
 
 /**
- * Chooses the policy for an object. An object stays with its policy as long as that selects it, also if a better one appears. Otherwise
- * policies of the object's namespace come before those of the whole federation, then the highest priority counts, then the selector that
- * names the object most precisely, and then the alphabet.
- * @param current the policy that the object has followed until now
+ * Chooses the policy for an object. The current policy is kept while it matches, even if a better one appears. Otherwise the order is:
+ * namespaced before cluster-scoped, higher priority, more specific selector, name.
+ * @param current the policy that has claimed the object
  */
 export function choosePolicy(
   policies: readonly Stored<PropagationPolicy>[],

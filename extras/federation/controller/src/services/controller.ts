@@ -31,9 +31,10 @@ import {
 
 const RETRY_MS = 5_000;
 const OF_SERVICE = "kubernetes.io/service-name";
-const byService = { service: ({ metadata }: EndpointSlice) => [`${metadata.namespace}/${metadata.labels?.[OF_SERVICE] ?? ""}`] };
+const serviceKeyOf = ({ metadata }: EndpointSlice): string => `${metadata.namespace}/${metadata.labels?.[OF_SERVICE] ?? ""}`;
+const byService = { service: (slice: EndpointSlice) => [serviceKeyOf(slice)] };
 
-/** What a member has for Services of several clusters. */
+/** A member's informers for Multi-Cluster Services. */
 const cachesOf = ({ informers }: Member) => ({
   exports: informers.informer(ServiceExports),
   imports: informers.informer(ServiceImports),
@@ -46,17 +47,17 @@ export function startServiceExportController(context: FederationContext): Reconc
   const { clock, informers, members } = context;
   const clusters = informers.informer(Clusters);
   const isReady = (name: string) => isConditionTrue(clusters.lister.get(name)?.status?.conditions, "Ready");
-  /** The members whose caches are filled. */
+  /** The members whose caches have synced. */
   const prepared = new WeakSet<Member>();
   const isStaying = (name: string) => clusters.lister.get(name)?.metadata.deletionTimestamp === undefined;
   const current = () => members.all().filter((member) => prepared.has(member) && isStaying(member.name));
-  const isUnread = (name: string) => clusters.lister.get(name) && isStaying(name) && !current().some((member) => member.name === name);
-  /** Returns the clusters that have exported a Service, as its imports say, and whose caches aren't filled, such as after a restart. */
-  const unreadExporters = (name: string, namespace: string) =>
+  const isUnsynced = (name: string) => clusters.lister.get(name) && isStaying(name) && !current().some((member) => member.name === name);
+  /** Returns the clusters that a Service's imports list as exporters and whose caches haven't synced, such as after a restart. */
+  const unsyncedExporters = (name: string, namespace: string) =>
     current()
       .flatMap((member) => cachesOf(member).imports.lister.get(name, namespace)?.status?.clusters ?? [])
       .map(({ cluster }) => cluster)
-      .filter(isUnread);
+      .filter(isUnsynced);
   const allKeys = () => current().flatMap((member) => [...keysIn(cachesOf(member).exports), ...keysIn(cachesOf(member).imports)]);
 
   const controller = new Reconciler(context, {
@@ -68,22 +69,22 @@ export function startServiceExportController(context: FederationContext): Reconc
       if (member) {
         await prepare(context, member);
         prepared.add(member);
-        follow(member, controller);
+        watchMember(member, controller);
         for (const key of allKeys()) controller.queue.add(key);
         return undefined;
       }
       const { name, namespace = "" } = splitKey(key);
       if (!namespace) return undefined;
-      // Without one of its exporters, the plan would remove imports. The Service is queued again when that cluster is read, fails or leaves.
-      const unread = unreadExporters(name, namespace);
-      if (unread.some(isReady)) return undefined;
+      // Without one of its exporters, the plan would delete imports. The Service is requeued when that cluster syncs, fails or leaves.
+      const unsynced = unsyncedExporters(name, namespace);
+      if (unsynced.some(isReady)) return undefined;
       const plan = planService(name, namespace, sourcesOf(current(), name, namespace, isReady), clock.now());
       const outcomes = await Promise.all(
         current()
           .filter(({ name }) => isReady(name))
-          .map((member) => bring(context, member, name, namespace, plan, unread.length > 0)),
+          .map((member) => syncMember(context, member, name, namespace, plan, unsynced.length > 0)),
       );
-      return outcomes.includes("again") ? { requeueAfter_ms: RETRY_MS } : undefined;
+      return outcomes.includes("retry") ? { requeueAfter_ms: RETRY_MS } : undefined;
     },
   });
   members.onJoin(({ name }) => controller.queue.add(name));
@@ -98,7 +99,7 @@ export function startServiceExportController(context: FederationContext): Reconc
 const keysIn = (informer: Informer<ServiceExport> | Informer<ServiceImport>): string[] =>
   informer.lister.list().map(({ metadata }) => objectKey(metadata));
 
-/** Installs the kinds of Multi-Cluster Services in a cluster that doesn't have them, and fills the caches. */
+/** Installs the Multi-Cluster Services CRDs in a cluster if they are missing, and waits for its caches to sync. */
 async function prepare({ client }: FederationContext, member: Member): Promise<void> {
   for (const { group, resource } of [ServiceExports, ServiceImports]) {
     const { metadata, spec } = await client.get(CustomResourceDefinitions, `${resource}.${group}`);
@@ -110,22 +111,22 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
   await member.filled(Object.values(cachesOf(member)));
 }
 
-/** Each change of an exported Service, of its endpoints, or of what was imported leads to the Service's name. */
-function follow(member: Member, { queue }: Reconciler): void {
+/** Enqueues a Service's key when the exported Service, its endpoints or the imported objects change. */
+function watchMember(member: Member, { queue }: Reconciler): void {
   const { exports, imports, services, slices } = cachesOf(member);
   const watch = <T extends KubeObject>(informer: Informer<T>, keysOf: KeysOf<T>) => {
-    const tell = (object: Stored<T>) => {
+    const onEvent = (object: Stored<T>) => {
       for (const key of [keysOf(object) ?? []].flat() as string[]) queue.add(key);
     };
-    informer.subscribe({ add: tell, update: tell, delete: tell });
+    informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
   };
   const exported = (key: string) => (exports.lister.get(splitKey(key).name, splitKey(key).namespace) ? key : undefined);
   const importedKey = ({ metadata }: Stored) =>
-    metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace! });
+    metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace });
   watch(exports, ownKey);
   watch(imports, ownKey);
   watch(services, (service) => importedKey(service) || exported(objectKey(service.metadata)));
-  watch(slices, (slice) => importedKey(slice) || exported(byService.service(slice)[0]!));
+  watch(slices, (slice) => importedKey(slice) || exported(serviceKeyOf(slice)));
 }
 
 /** Deletes what a cluster that leaves has imported from others. */
@@ -140,7 +141,7 @@ export async function removeImports({ access }: Member): Promise<void> {
 async function deleteImported(client: ApiClient, type: ResourceType<unknown>, object: Stored | undefined): Promise<void> {
   if (!object || !isImported(object) || object.metadata.deletionTimestamp) return;
   const { name, namespace, uid } = object.metadata;
-  await client.delete(type, name, { namespace: namespace!, preconditions: { uid } }).catch(ignoreNotFound);
+  await client.delete(type, name, { namespace, preconditions: { uid } }).catch(ignoreNotFound);
 }
 
 function sourcesOf(members: readonly Member[], name: string, namespace: string, isReady: (cluster: string) => boolean): ServiceSource[] {
@@ -155,17 +156,18 @@ function sourcesOf(members: readonly Member[], name: string, namespace: string, 
 }
 
 /**
- * Brings one cluster to what the plan says. "again": it is not ready for that.
- * @param keepsImport whether a cluster that is down may still export the Service. Its endpoints go then, but its address stays
+ * Applies the plan to one cluster. Returns "retry" if that isn't possible yet.
+ * @param keepsImport whether a cluster that is down may still export the Service. Its endpoints are then removed, but its cluster IP is
+ *   kept
  */
-async function bring(
+async function syncMember(
   { log }: FederationContext,
   member: Member,
   name: string,
   namespace: string,
   { conditions, imported }: ServicePlan,
   keepsImport: boolean,
-): Promise<"done" | "again"> {
+): Promise<"done" | "retry"> {
   const { exports, imports, services, slices } = cachesOf(member);
   const { client } = member.access;
   const put = async <T extends KubeObject>(informer: Informer<T>, wanted: T): Promise<T> => {
@@ -201,19 +203,19 @@ async function bring(
         service: `${namespace}/${name}`,
         object: foreign.metadata.name,
       });
-      return "again";
+      return "retry";
     }
     // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
     const derived = await put(services as Informer<any>, derivedService(name, namespace, imported.ports));
     // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
     for (const slice of imported.slices) await put(slices as Informer<any>, slice);
-    const made = await put(imports, serviceImport(name, namespace, imported.ports, derived));
+    const applied = await put(imports, serviceImport(name, namespace, imported.ports, derived));
     const members = { clusters: imported.clusters.map((cluster) => ({ cluster })) };
-    if (!jsonEqual(made.status, members)) await client.updateStatus(ServiceImports, { ...made, status: members });
+    if (!jsonEqual(applied.status, members)) await client.updateStatus(ServiceImports, { ...applied, status: members });
     return "done";
   } catch (error) {
-    // The namespace may come a moment later, and a cluster that can't be reached gets everything when it returns.
-    if (isApiError(error, "ServiceUnavailable", "NotFound", "Conflict")) return "again";
+    // The namespace may not have been propagated yet, and an unreachable cluster is synced when it recovers.
+    if (isApiError(error, "ServiceUnavailable", "NotFound", "Conflict")) return "retry";
     throw error;
   }
 }

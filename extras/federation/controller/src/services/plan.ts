@@ -1,7 +1,7 @@
 import { type Condition, type EndpointSlice, type KubeObject, replaceCondition, type Service } from "@flotilla/api";
 import type { ServiceExport, ServiceImport } from "@flotilla/federation-api";
 
-/** On what belongs to an imported Service: the Service's name (KEP-1645). */
+/** Label on the objects of an imported Service: the Service's name (KEP-1645). */
 export const IMPORTED_NAME = "multicluster.kubernetes.io/service-name";
 const SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
 const SLICE_OF = "kubernetes.io/service-name";
@@ -12,7 +12,7 @@ const MANAGED_BY = "app.kubernetes.io/managed-by";
 /** Whether the federation has written an object for an import. Other implementations of KEP-1645 use the same names and labels. */
 export const isImported = ({ metadata }: KubeObject): boolean => metadata.labels?.[MANAGED_BY] === MANAGER;
 
-/** What one cluster has under a Service's name. */
+/** One cluster's export of a Service. */
 export interface ServiceSource {
   cluster: string;
   /** Whether its endpoints can be reached. */
@@ -24,7 +24,7 @@ export interface ServiceSource {
 
 type Port = ServiceImport["spec"]["ports"][number];
 
-/** Says why a Service can't be exported. */
+/** Returns why a Service can't be exported, or undefined. */
 function invalid(service: Service | undefined): { reason: string; message: string } | undefined {
   if (!service) return { reason: "NoService", message: "there is no Service of this name" };
   if (service.spec?.type === "ExternalName")
@@ -44,13 +44,13 @@ const samePort = (a: Port, b: Port): boolean => a.port === b.port && a.protocol 
 export interface ServicePlan {
   /** The conditions of the export in each cluster. */
   conditions: Map<string, Condition[]>;
-  /** Undefined if no cluster offers the Service. */
+  /** Undefined if no cluster exports the Service. */
   imported?: { ports: Port[]; clusters: string[]; slices: EndpointSlice[] };
 }
 
 /**
- * Combines the Services of the same name in all clusters that export them. A port exists if one of them has it. If two Services have
- * different ports of the same name, that of the older export counts. Pure.
+ * Merges the same-named Services of all exporting clusters. The ports are the union; if two with the same name conflict, the older export
+ * wins. Pure.
  */
 export function planService(name: string, namespace: string, sources: readonly ServiceSource[], now_ms: number): ServicePlan {
   const age = ({ metadata }: ServiceExport) => metadata.creationTimestamp ?? "";
@@ -61,9 +61,9 @@ export function planService(name: string, namespace: string, sources: readonly S
   for (const source of ordered) {
     const problem = invalid(source.service);
     const conflicts: string[] = [];
-    if (!problem) {
+    if (!problem && source.service) {
       valid.push(source);
-      for (const port of portsOf(source.service!)) {
+      for (const port of portsOf(source.service)) {
         const known = ports.find((other) => (other.name ?? "") === (port.name ?? ""));
         if (!known) ports.push(port);
         else if (!samePort(known, port)) conflicts.push(`port "${port.name ?? ""}" is ${known.port}/${known.protocol} in an older export`);
@@ -97,7 +97,7 @@ export const derivedName = (name: string): string => `derived-${name}`;
 
 const labelsFor = (name: string) => ({ [IMPORTED_NAME]: name, [MANAGED_BY]: MANAGER });
 
-/** The endpoints of another cluster. Nodes and pods of these names may exist here, too, so they aren't mentioned. */
+/** Copies an EndpointSlice from another cluster. Node and pod references are dropped, since they could match local objects. */
 const importedSlice = (
   { metadata, addressType, endpoints, ports }: EndpointSlice,
   cluster: string,
@@ -114,7 +114,7 @@ const importedSlice = (
   ports: ports ?? [],
 });
 
-/** The Service by which a cluster reaches an imported one. Its address is that of the import. */
+/** The local Service that backs an import and provides its cluster IP. */
 export const derivedService = (name: string, namespace: string, ports: readonly Port[]): Service => ({
   metadata: { name: derivedName(name), namespace, labels: labelsFor(name) },
   spec: { type: "ClusterIP", ports: ports.map((port) => ({ ...port })) },

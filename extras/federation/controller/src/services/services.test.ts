@@ -16,7 +16,7 @@ async function exporting() {
   await f.run(10);
   const imported = () => berlin.client.all(Services).map(({ metadata }) => metadata.uid);
   assert.equal(imported().length, 1);
-  /** Makes the federation connect to madrid anew, and keeps it from reading its Services. @returns a function that ends this */
+  /** Forces a reconnect to madrid and blocks reads of its Services. @returns a function that unblocks them */
   const reconnect = async () => {
     const allow = madrid.client.react("create", "customresourcedefinitions", () => {
       throw apiError("InternalError", "not now");
@@ -31,7 +31,7 @@ async function exporting() {
   return { ...f, madrid, berlin, imported, reconnect };
 }
 
-test("an imported Service stays while its exporter hasn't been read, even if that is down", async () => {
+test("an imported Service is kept until its exporter has synced, even if the exporter is down", async () => {
   const f = await exporting();
   const before = f.imported();
   await f.reconnect();
@@ -42,7 +42,7 @@ test("an imported Service stays while its exporter hasn't been read, even if tha
   await f.end();
 });
 
-test("an imported Service goes if its export was deleted before the exporter was read", async () => {
+test("an imported Service is removed if its export was deleted before the exporter synced", async () => {
   const f = await exporting();
   const allow = await f.reconnect();
   await f.madrid.client.delete(ServiceExports, "web", AT);
@@ -52,7 +52,7 @@ test("an imported Service goes if its export was deleted before the exporter was
   await f.end();
 });
 
-test("a cluster that returns loses what was withdrawn while it was down", async () => {
+test("a recovered cluster loses the imports that were withdrawn while it was down", async () => {
   const f = await exporting();
   f.berlin.power(false);
   await f.run(60);

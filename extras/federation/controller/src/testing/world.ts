@@ -33,19 +33,19 @@ import type { ApiAccess } from "../members/access.ts";
 
 const KINDS = [Deployments, ConfigMaps, Services, Namespaces, Pods, Nodes, ServiceExports, ServiceImports] as ResourceType<KubeObject>[];
 
-/** A cluster of the federation whose API server is in memory. Its Deployments become ready by `serve`. */
+/** A member cluster with a fake API client. `serve` makes its Deployments ready. */
 export class FakeMember implements ApiAccess {
   readonly name: string;
   readonly client: FakeApiClient;
   isDown = false;
 
-  constructor(name: string, clock: FakeClock, room: number) {
+  constructor(name: string, clock: FakeClock, capacity: number) {
     this.name = name;
     this.client = new FakeApiClient(clock);
     this.client.react("*", "*", () => {
       if (this.isDown) throw apiError("ServiceUnavailable", "connect ECONNREFUSED");
     });
-    const status = { allocatable: { cpu: String(room), pods: "110" }, conditions: [{ type: "Ready", status: "True" }] };
+    const status = { allocatable: { cpu: String(capacity), pods: "110" }, conditions: [{ type: "Ready", status: "True" }] };
     this.client.seed(Nodes, { metadata: { name: "worker1" }, status } as Node);
     this.client.seed(Namespaces, { metadata: { name: "default" } });
   }
@@ -59,7 +59,7 @@ export class FakeMember implements ApiAccess {
   ready = () => this.answer(undefined);
   close(): void {}
 
-  /** Switches the cluster off or on. Its watches end. */
+  /** Powers the cluster off or on. Powering off disconnects its watches. */
   power(isOn: boolean): void {
     this.isDown = !isOn;
     if (this.isDown) this.client.disconnectWatches();
@@ -117,11 +117,11 @@ const definitionOf = ({ group, version, resource: plural, kind }: ResourceType<u
   },
 });
 
-/** Clusters with virtual time and API servers in memory, with all controllers of the federation. @param rooms processors of each cluster */
-export function startFederation(rooms: Record<string, number>) {
+/** Starts all federation controllers with a fake clock and fake members. @param capacities the CPUs of each cluster */
+export function startFederation(capacities: Record<string, number>) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const members = new Map(Object.entries(rooms).map(([name, room]) => [name, new FakeMember(name, clock, room)]));
+  const members = new Map(Object.entries(capacities).map(([name, capacity]) => [name, new FakeMember(name, clock, capacity)]));
   const stop = new AbortController();
   const federation = createFederation(
     {
@@ -151,7 +151,7 @@ export function startFederation(rooms: Record<string, number>) {
   }
   for (const type of [ServiceExports, ServiceImports]) api.seed(CustomResourceDefinitions, definitionOf(type));
   const running = federation.run(stop.signal);
-  /** Lets time pass, in which healthy clusters do what they should. */
+  /** Advances time while healthy clusters roll out their Deployments. */
   const run = async (seconds = 1) => {
     for (let i = 0; i < Math.max(4, seconds); i++) {
       await clock.advanceAsync((seconds * 1000) / Math.max(4, seconds));

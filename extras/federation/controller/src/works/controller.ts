@@ -18,7 +18,7 @@ export const bindingKeyOf = ({ metadata }: Work): string | undefined => {
 /** The index of Works by their binding. */
 export const BY_BINDING = { binding: (work: Work) => [bindingKeyOf(work) ?? ""] };
 
-/** Writes a Work for each cluster that should have an object, and deletes those that nobody needs any more. */
+/** Ensures a Work for each target cluster of an object, and deletes orphaned Works. */
 export function startWorkController(context: FederationContext): Reconciler {
   const { client, informers, templates, recorder } = context;
   const bindings = bindingCaches(informers);
@@ -27,9 +27,9 @@ export function startWorkController(context: FederationContext): Reconciler {
   const overrides = [informers.informer(ClusterOverridePolicies), informers.informer(OverridePolicies)];
 
   const act = async ({ kind, work }: WorkAction): Promise<void> => {
-    if (kind === "create") await client.create(Works, work);
-    else if (kind === "update") await client.update(Works, work);
-    else await client.delete(Works, work.metadata.name!, { namespace: work.metadata.namespace! }).catch(ignoreNotFound);
+    if (kind === "delete") await client.delete(Works, work.metadata.name, { namespace: work.metadata.namespace }).catch(ignoreNotFound);
+    else if (kind === "create") await client.create(Works, work);
+    else await client.update(Works, work);
   };
   const controller = new Reconciler(context, {
     name: "work-controller",
@@ -44,14 +44,14 @@ export function startWorkController(context: FederationContext): Reconciler {
         return;
       }
       const object = await templates.findByBinding(binding);
-      if (!object) return; // the binding goes with its object
+      if (!object) return; // the binding is deleted with its object
       const policies = overrides.flatMap(({ lister }) => lister.list());
       try {
-        const facts = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: present };
-        for (const action of planWorks(facts)) await act(action);
+        const input = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: present };
+        for (const action of planWorks(input)) await act(action);
       } catch (error) {
         if (!(error instanceof JsonPatchError || error instanceof OverrideError)) throw error;
-        // Only a change of the policy or of the object helps, and both lead here again.
+        // Not retried: only a change to the policy or the object helps, and both requeue the key.
         recorder.event(object, "Warning", "ApplyOverridePolicyFailed", `An override doesn't fit this object: ${error.message}`);
       }
     },
@@ -62,9 +62,9 @@ export function startWorkController(context: FederationContext): Reconciler {
     const { ref, meta } = parseKey(key);
     controller.queue.add(objectKey({ name: bindingName({ ...ref, ...meta }), ...(meta.namespace ? { namespace: meta.namespace } : {}) }));
   });
-  const everything = (): string[] => bindings.informers.flatMap(({ lister }) => lister.list().map(({ metadata }) => objectKey(metadata)));
-  for (const informer of overrides) controller.watch(informer, everything);
-  controller.watch(clusters, everything, { changed: (cluster, old) => !jsonEqual(labelsAndSpec(cluster), labelsAndSpec(old)) });
+  const requeueAll = (): string[] => bindings.informers.flatMap(({ lister }) => lister.list().map(({ metadata }) => objectKey(metadata)));
+  for (const informer of overrides) controller.watch(informer, requeueAll);
+  controller.watch(clusters, requeueAll, { changed: (cluster, old) => !jsonEqual(labelsAndSpec(cluster), labelsAndSpec(old)) });
   return controller;
 }
 

@@ -18,13 +18,13 @@ import { clusterOfWorks, TEMPLATE_GENERATION, WORK_FINALIZER, WORK_NAME, WORK_NA
 import { CONFLICT_RESOLUTION } from "./manifest.ts";
 import { belongsTo, isDeletedWithWork, isNamespace, releasePatch, withOrigin } from "./ownership.ts";
 
-/** A cluster that can't be reached isn't asked again before this time. Its return leads here earlier. */
+/** Retry interval for an unreachable cluster. Its recovery requeues the Work earlier. */
 const RETRY_MS = 10_000;
 
-/** Changes when somebody changes what an object should be. Objects without a generation change their version instead. */
+/** Changes with an object's spec. Objects without a generation use their resourceVersion. */
 const versionOf = ({ metadata }: KubeObject): string => `${metadata.uid} ${metadata.generation ?? metadata.resourceVersion}`;
 
-/** Makes each cluster have the objects that its Works describe, and writes into the Works how the objects are. */
+/** Applies each Work's manifests to its cluster, and writes their status back to the Work. */
 export function startExecutionController(context: FederationContext): Reconciler {
   const { informers, members } = context;
   const works = informers.informer(Works);
@@ -42,10 +42,10 @@ export function startExecutionController(context: FederationContext): Reconciler
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
       if (work.metadata.deletionTimestamp) return executor.remove(work, members.get(cluster), { isReady, isLeaving: isLeaving(cluster) });
       const member = members.get(cluster);
-      if (!member) return undefined; // its connection leads here again
+      if (!member) return undefined; // requeued when it connects
       try {
         const isApplied = await executor.apply(work, member, (key) => controller.queue.add(key));
-        // The server may take it later, for example when a quota has room again.
+        // The server may accept it later, for example once quota is available.
         return isApplied ? undefined : { requeueAfter_ms: RETRY_MS };
       } catch (error) {
         if (isApiError(error, "ServiceUnavailable")) return { requeueAfter_ms: RETRY_MS };
@@ -71,9 +71,9 @@ export function startExecutionController(context: FederationContext): Reconciler
 
 class Executor {
   private readonly context: FederationContext;
-  /** What was written last, by the key of the Work: the Work's generation and the version of the object that resulted. */
+  /** The last apply, by Work key: the Work's generation and the resulting object's version. */
   private readonly applied = new Map<string, string>();
-  /** The caches whose changes lead to Works. */
+  /** The informers that already have an event handler that enqueues Works. */
   private readonly followed = new WeakSet<object>();
 
   constructor(context: FederationContext) {
@@ -84,7 +84,7 @@ class Executor {
     this.applied.delete(key);
   }
 
-  /** Returns false if the cluster has refused an object. */
+  /** Returns false if the cluster rejected an object. */
   async apply(work: Work, member: Member, enqueue: (key: string) => void): Promise<boolean> {
     const statuses: ManifestStatus[] = [];
     let failure: string | undefined;
@@ -114,11 +114,11 @@ class Executor {
     const informer = member.managed(type);
     if (!this.followed.has(informer)) {
       this.followed.add(informer);
-      const tell = (object: KubeObject) => {
+      const onEvent = (object: KubeObject) => {
         const { [WORK_NAME]: work, [WORK_NAMESPACE]: space } = object.metadata.annotations ?? {};
         if (work && space) enqueue(`${space}/${work}`);
       };
-      informer.subscribe({ add: tell, update: tell, delete: tell });
+      informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
     const cached = informer.lister.get(name, namespace);
     const markOf = (live: KubeObject) => `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
@@ -137,7 +137,7 @@ class Executor {
     }
     const body = { ...withOrigin(manifest, existing, key), apiVersion: apiVersionOf(type), kind: type.kind };
     try {
-      // Unlike apply, create fails if somebody else has just created the namespace.
+      // Unlike apply, create fails if another client has just created the namespace.
       const live =
         !existing && isNamespace(manifest)
           ? await client.create(type, body)
@@ -187,7 +187,7 @@ class Executor {
   }
 }
 
-/** Deletes or releases an object in a cluster, unless it belongs to somebody else. */
+/** Deletes or releases an object in a cluster, unless this Work doesn't own it. */
 async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work: string, isLeaving: boolean): Promise<void> {
   const type = await kinds.find(manifest);
   if (!type) return;

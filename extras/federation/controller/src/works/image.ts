@@ -2,7 +2,7 @@ import type { Overriders } from "@flotilla/federation-api";
 
 type Change = Pick<NonNullable<Overriders["imageOverrider"]>[number], "component" | "operator" | "value">;
 
-/** The parts of "registry.example:5000/team/web:1.2". The last part also includes its ":" or "@", which a digest begins with. */
+/** Splits an image reference such as "registry.example:5000/team/web:1.2". The tag includes its leading ":", or "@" for a digest. */
 function partsOf(image: string): { Registry: string; Repository: string; Tag: string } {
   const [, path = "", tag = ""] = /^(.*?)((?:@.*|:[^:/@]*(?:@.*)?)?)$/s.exec(image) ?? [];
   const slash = path.indexOf("/");
@@ -12,7 +12,7 @@ function partsOf(image: string): { Registry: string; Repository: string; Tag: st
   return { Registry: registry, Repository: registry ? path.slice(slash + 1) : path, Tag: tag };
 }
 
-/** Changes a part of an image's name. `add` appends to the part, `replace` sets it, and `remove` leaves it out. */
+/** Overrides one component of an image reference. `add` appends to it, `replace` sets it, and `remove` drops it. */
 export function overrideImage(image: string, { component, operator, value = "" }: Change): string {
   const parts = partsOf(image);
   if (component === "Tag") {

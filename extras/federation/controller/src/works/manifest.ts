@@ -4,21 +4,21 @@ import { type AnyObject, rulesFor } from "../interpreter/index.ts";
 import { MANAGED, TEMPLATE_GENERATION, WORK_NAME, WORK_NAMESPACE } from "../names.ts";
 import { isDivided } from "../placement/schedule.ts";
 
-/** What `kubectl apply` remembers about the object in the federation. */
+/** The annotation of client-side `kubectl apply`, which is only valid for the resource template. */
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
-/** On an object in a member: whether an object that somebody else has made may be taken over. */
+/** On an object in a member: whether an existing object may be adopted. */
 export const CONFLICT_RESOLUTION = "work.karmada.io/conflict-resolution";
 
-/** Leaves out what the API server of the federation has added, and what only makes sense there. */
+/** Strips the fields that were set by the federation's API server or only apply there. */
 export function withoutServerFields(object: KubeObject): AnyObject {
   const { status: _, ...rest } = cloneJson(object) as AnyObject;
   const { name, namespace, labels, annotations = {} } = object.metadata;
-  const { [LAST_APPLIED]: __, ...notes } = annotations;
+  const { [LAST_APPLIED]: __, ...ownAnnotations } = annotations;
   const pruned: AnyObject = {
     ...rest,
-    metadata: { name, ...(namespace ? { namespace } : {}), ...(labels ? { labels: { ...labels } } : {}), annotations: notes },
+    metadata: { name, ...(namespace ? { namespace } : {}), ...(labels ? { labels: { ...labels } } : {}), annotations: ownAnnotations },
   };
-  // Each cluster gives a Service an address of its own.
+  // Each cluster allocates its own cluster IP.
   if (object.apiVersion === "v1" && object.kind === "Service" && pruned.spec.clusterIP !== "None") {
     delete pruned.spec.clusterIP;
     delete pruned.spec.clusterIPs;
@@ -27,7 +27,7 @@ export function withoutServerFields(object: KubeObject): AnyObject {
 }
 
 /**
- * Returns the object as one cluster gets it.
+ * Returns the manifest for one cluster.
  * @param override runs before the federation adds its labels and annotations, so that it can't remove or forge them
  */
 export function manifestFor(

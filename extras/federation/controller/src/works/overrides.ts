@@ -28,7 +28,7 @@ class Budget {
 
 const identityOf = ({ apiVersion, kind, metadata }: Partial<KubeObject>) => [apiVersion, kind, metadata?.name, metadata?.namespace];
 
-/** The pod of an object: a Pod itself, or the template of a workload. */
+/** The JSON pointer to the pod spec of a Pod or a workload. */
 const podPath = ({ kind }: KubeObject): string =>
   kind === "Pod" ? "/spec" : kind === "CronJob" ? "/spec/jobTemplate/spec/template/spec" : "/spec/template/spec";
 
@@ -107,9 +107,9 @@ function applyOverriders(object: KubeObject, rules: Overriders, budget: Budget):
 }
 
 /**
- * Changes an object for one cluster, as the policies say. Those of the whole federation come first, so those of the namespace have the
- * last word. Among these, a selector that names the object more precisely comes later, and then the alphabet counts.
- * @throws JsonPatchError if an operation doesn't fit the object, OverrideError if it isn't allowed
+ * Applies the override policies for one cluster. Later ones win; the order is cluster-scoped before namespaced, less specific selector
+ * first, then name.
+ * @throws JsonPatchError if an operation can't be applied, OverrideError if it isn't allowed
  */
 export function withOverrides(object: KubeObject, policies: readonly Stored<OverridePolicy>[], cluster: Stored<Cluster>): KubeObject {
   const ranked = policies

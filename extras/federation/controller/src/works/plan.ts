@@ -6,7 +6,7 @@ import { withOverrides } from "./overrides.ts";
 
 export type WorkAction = { kind: "create" | "update"; work: Work } | { kind: "delete"; work: Stored<Work> };
 
-export interface WorkFacts {
+export interface WorksInput {
   binding: ResourceBinding;
   object: KubeObject;
   clusters: readonly Stored<Cluster>[];
@@ -16,11 +16,10 @@ export interface WorkFacts {
 }
 
 /**
- * Decides which Works an object needs: one for each of its clusters. A cluster that has to give up the object gracefully keeps its Work
- * unchanged until the eviction is complete. Pure.
- * @throws JsonPatchError if an override doesn't fit the object, OverrideError if it isn't allowed
+ * Plans one Work per target cluster. A cluster under graceful eviction keeps its Work unchanged until the eviction completes. Pure.
+ * @throws JsonPatchError if an override can't be applied, OverrideError if it isn't allowed
  */
-export function planWorks({ binding, object, clusters, overrides, works }: WorkFacts): WorkAction[] {
+export function planWorks({ binding, object, clusters, overrides, works }: WorksInput): WorkAction[] {
   const { spec, metadata } = binding;
   const targets = (spec.clusters ?? []).flatMap(({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? []);
   const wanted = targets.map((cluster): WorkAction[] => {

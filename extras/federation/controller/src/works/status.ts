@@ -9,7 +9,7 @@ import { BY_BINDING, bindingKeyOf } from "./controller.ts";
 
 type Status = NonNullable<ResourceBinding["status"]>;
 
-/** What the Works say about an object, with one entry for each cluster. */
+/** Collects the status of an object from its Works, with one entry per cluster. */
 export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
   return works
     .map((work) => {
@@ -26,7 +26,7 @@ export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
     .sort((a, b) => (a.clusterName < b.clusterName ? -1 : 1));
 }
 
-/** Adds to a binding's status how its object is in all clusters. */
+/** Returns a binding's status with the aggregated status and the FullyApplied condition. */
 export function withAggregated({ spec, status = {} }: ResourceBinding, works: readonly Work[], now_ms: number): Status {
   const items = aggregated(works);
   const isApplied = (name: string) => items.some(({ clusterName, applied }) => clusterName === name && applied);
@@ -45,7 +45,7 @@ export function withAggregated({ spec, status = {} }: ResourceBinding, works: re
 /** Returns the status that an object in the federation should have, or undefined if its kind has no rule for that. */
 export function templateStatus(object: AnyObject, { spec }: ResourceBinding, items: readonly AggregatedStatusItem[]): KubeObject["status"] {
   const targets = (spec.clusters ?? []).map(({ name }) => name);
-  // A cluster that has to give up the object doesn't count. If it is dead, its last status would stay forever.
+  // Clusters under eviction are excluded. The last status of a failed one would otherwise stay forever.
   const members = items
     .filter(({ clusterName, status }) => targets.includes(clusterName) && status)
     .map(({ clusterName, status = {} }): MemberStatus => {
@@ -60,7 +60,7 @@ export function templateStatus(object: AnyObject, { spec }: ResourceBinding, ite
   return rulesFor(object).aggregate?.(object, [...members, ...missing.map((cluster) => ({ cluster, status: {}, isCurrent: false }))]);
 }
 
-/** Gathers the status of an object from all clusters, for its binding and for the object itself. */
+/** Aggregates an object's status from all clusters into its binding and the resource template. */
 export function startStatusController(context: FederationContext): Reconciler {
   const { client, clock, informers, templates } = context;
   const bindings = bindingCaches(informers);
@@ -78,7 +78,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       const wanted = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !wanted || jsonEqual(object["status"] ?? {}, wanted)) return;
       const type = await templates.typeOf(binding.spec.resource);
-      await client.updateStatus(type!, { ...object, status: wanted }).catch(ignoreNotFound);
+      if (type) await client.updateStatus(type, { ...object, status: wanted }).catch(ignoreNotFound);
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, ownKey);

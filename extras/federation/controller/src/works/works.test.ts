@@ -7,7 +7,7 @@ import { overrideImage } from "./image.ts";
 import { withoutServerFields } from "./manifest.ts";
 import { withOverrides } from "./overrides.ts";
 
-test("a part of an image's name is changed", () => {
+test("one component of an image reference is overridden", () => {
   const cases: [string, Parameters<typeof overrideImage>[1], string][] = [
     ["nginx", { component: "Registry", operator: "add", value: "example.com" }, "example.com/nginx"],
     ["example.com/a/nginx:1", { component: "Registry", operator: "replace", value: "localhost:5000" }, "localhost:5000/a/nginx:1"],
@@ -41,7 +41,7 @@ const override = (
     spec: { overrideRules: [{ targetCluster: { clusterNames }, overriders }] },
   });
 
-test("an object differs between clusters as the policies say", () => {
+test("override policies customize an object per cluster", () => {
   const changed: any = withOverrides(
     web(),
     [
@@ -63,7 +63,7 @@ test("an object differs between clusters as the policies say", () => {
   assert.throws(() => withOverrides(web(), [override("x", { plaintext: [{ path: "/no/such", operator: "remove" }] })], madrid));
 });
 
-test("what the federation's API server has added stays there", () => {
+test("server-populated fields are not propagated", () => {
   const service: KubeObject = {
     apiVersion: "v1",
     kind: "Service",
@@ -120,7 +120,7 @@ test("overrides don't modify the cached policy", () => {
   assert.deepEqual(policy, before);
 });
 
-test("overrides whose cost grows quadratically are refused", () => {
+test("overrides whose cost grows quadratically are rejected", () => {
   const append = { component: "Repository", operator: "add", value: "x".repeat(100) } as const;
   const policy = override("x", { imageOverrider: Array.from({ length: 1000 }, () => append) });
   assert.throws(() => withOverrides(web(), [policy], madrid), /too expensive/);

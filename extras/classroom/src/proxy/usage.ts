@@ -7,21 +7,21 @@ import { LAST_USED } from "../types.ts";
 /** The annotation is written at most this often. */
 const PRECISION_MS = 60_000;
 
-/** Whether a browser asks for a whole page, and not for a part of one that is open. */
+/** Whether a request is a page navigation, as opposed to a request made by an open page. */
 export const isVisit = ({ method, headers }: IncomingMessage): boolean =>
   method === "GET" && (headers.accept?.includes("text/html") ?? false);
 
-/** Whether a request shows that somebody works with the cluster. A page that is merely open doesn't: it reads all the time. */
+/** Whether a request indicates user activity. Background reads by an open dashboard don't. */
 export const isUse = (request: IncomingMessage): boolean => isVisit(request) || request.method === "POST";
 
-/** Writes down when each cluster was last used. The controller wakes and pauses clusters by that. */
-export class Usage {
+/** Records in an annotation when each cluster was last used. The controller resumes and pauses clusters based on it. */
+export class UsageRecorder {
   private readonly ports: { client: ApiClient; clock: Clock; log: Logger };
   private readonly namespace: string;
   private readonly noted = new Map<string, number>();
 
-  constructor(ports: { client: ApiClient; clock: Clock; log: Logger }, namespace: string) {
-    this.ports = ports;
+  constructor(deps: { client: ApiClient; clock: Clock; log: Logger }, namespace: string) {
+    this.ports = deps;
     this.namespace = namespace;
   }
 
@@ -32,7 +32,7 @@ export class Usage {
     const body = { metadata: { annotations: { [LAST_USED]: rfc3339(now_ms) } } };
     this.ports.client.patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace }).catch((error) => {
       this.noted.delete(cluster);
-      this.ports.log.warn("could not note that a cluster is used", { cluster, error });
+      this.ports.log.warn("failed to record a cluster's last use", { cluster, error });
     });
   }
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { listenOn } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 import { WebSocketServer } from "ws";
-import { askLabs } from "./page-labs.ts";
+import { fetchLabResults } from "./lab-client.ts";
 
 const CLASSROOM = JSON.stringify({ classroom: { student: "eve", labs: [{ number: "01", name: "parts", done: 1, steps: 4 }] } });
 const results = (text: unknown) => JSON.stringify({ results: { name: "eve.json", text } });
@@ -18,7 +18,7 @@ async function collect(messages: string[], location = "/secret/") {
   });
   const listening = await listenOn(pod, "127.0.0.1", 0);
   try {
-    return await askLabs(new FakeClock(), `127.0.0.1:${listening.port}`, "token", "eve");
+    return await fetchLabResults(new FakeClock(), `127.0.0.1:${listening.port}`, "token", "eve");
   } finally {
     listening.close();
   }

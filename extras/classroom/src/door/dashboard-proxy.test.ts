@@ -8,13 +8,13 @@ import { type Listening, listenOn } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { WebSocket, WebSocketServer } from "ws";
 import { sessionOf } from "../links.ts";
-import { Door } from "./door.ts";
+import { DashboardProxy } from "./dashboard-proxy.ts";
 
 const HTML = { accept: "text/html" };
 const COOKIE = { cookie: `flotilla=${sessionOf("x")}` };
 let page: Server;
 let pageAt: Listening;
-let door: Listening;
+let proxy: Listening;
 let isRunning = true;
 let token = "x";
 let address = "127.0.0.1";
@@ -31,14 +31,14 @@ before(async () => {
     socket.on("message", (text) => socket.send(`heard ${text}`));
   });
   pageAt = await listenOn(page, "127.0.0.1", 0);
-  const places = {
+  const locator = {
     tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
     serverOf: () => (isRunning ? `${address}:${pageAt.port}` : undefined),
   };
-  door = await new Door(places, { note: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
+  proxy = await new DashboardProxy(locator, { note: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
 });
 after(() => {
-  door.close();
+  proxy.close();
   pageAt.close();
 });
 beforeEach(() => {
@@ -49,11 +49,11 @@ beforeEach(() => {
 });
 
 const open = (path: string) =>
-  new WebSocket(`ws://127.0.0.1:${door.port}${path}`, { headers: { ...COOKIE, host: "math-ana.class.example.com" } });
+  new WebSocket(`ws://127.0.0.1:${proxy.port}${path}`, { headers: { ...COOKIE, host: "math-ana.class.example.com" } });
 
 function ask(path: string, headers: object = {}, method = "GET", host = "math-ana.class.example.com") {
   return new Promise<{ code: number; headers: IncomingHttpHeaders; body: string }>((resolve, reject) => {
-    const options = { port: door.port, path, method, headers: { host, ...headers } };
+    const options = { port: proxy.port, path, method, headers: { host, ...headers } };
     const request = httpRequest(options, async (response) => {
       const body = Buffer.concat(await response.toArray()).toString();
       resolve({ code: response.statusCode!, headers: response.headers, body });
@@ -62,13 +62,13 @@ function ask(path: string, headers: object = {}, method = "GET", host = "math-an
   });
 }
 
-test("requests reach the page of the student's cluster with the name that the browser used", async () => {
+test("requests are proxied to the student's dashboard with the original Host header", async () => {
   const { code, headers, body } = await ask("/secret/table?at=1", COOKIE);
   assert.deepEqual([code, headers["x-host"], body], [201, "math-ana.class.example.com", "GET /secret/table?at=1"]);
   assert.equal((await ask("/", {}, "GET", "other.class.example.com")).code, 404);
 });
 
-test("only what a student does counts as use", async () => {
+test("only user activity counts as use", async () => {
   for (const [path, headers, method] of [
     ["/", HTML],
     ["/secret/table", COOKIE],
@@ -85,7 +85,7 @@ test("only what a student does counts as use", async () => {
   assert.equal(used.length, 3);
 });
 
-test("while the cluster sleeps, a visitor gets a page that asks again, and wakes it", async () => {
+test("a visit to a paused cluster resumes it and gets a page that refreshes itself", async () => {
   isRunning = false;
   const visit = await ask("/?token=x", HTML);
   assert.deepEqual([visit.code, used], [503, ["math-ana"]]);
@@ -94,7 +94,7 @@ test("while the cluster sleeps, a visitor gets a page that asks again, and wakes
   assert.deepEqual([part.code, part.headers["content-type"]], [503, "text/plain; charset=utf-8"]);
 });
 
-test("WebSockets pass, and keys in a terminal count as use", async () => {
+test("WebSockets are proxied, and keystrokes in a terminal count as use", async () => {
   const heard: string[] = [];
   for (const path of ["/secret/stream", "/secret/terminal?columns=80"]) {
     const socket = open(path);
@@ -108,7 +108,7 @@ test("WebSockets pass, and keys in a terminal count as use", async () => {
   assert.ok(used.length > 0);
 });
 
-test("a wrong token or cookie neither wakes a cluster nor reaches it", async () => {
+test("a wrong token or cookie neither resumes a cluster nor reaches it", async () => {
   assert.equal((await ask("/?token=wrong", HTML)).code, 401);
   assert.equal((await ask("/secret/", { ...HTML, cookie: "flotilla=wrong" })).code, 401);
   assert.deepEqual(used, []);

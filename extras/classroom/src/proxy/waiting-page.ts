@@ -1,4 +1,4 @@
-/** What a browser shows until the cluster's own page answers. It asks for the same address again by itself. */
+/** Served until the cluster's dashboard responds. It refreshes itself. */
 export const WAITING_PAGE = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

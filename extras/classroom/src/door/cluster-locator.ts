@@ -4,10 +4,10 @@ import type { InformerFactory } from "@flotilla/client";
 import { tokenOf } from "../links.ts";
 import { STUDENT } from "../types.ts";
 
-const PAGE_PORT = 7069;
+const DASHBOARD_PORT = 7069;
 
-/** Where the students' clusters are just now. */
-export class Places {
+/** Looks up the token and the dashboard address of a student's cluster in the informer caches. */
+export class ClusterLocator {
   private readonly informers: InformerFactory;
   private readonly namespace: string;
   private readonly key: string;
@@ -20,19 +20,19 @@ export class Places {
     this.pods();
   }
 
-  /** Returns the current token of a student's cluster, also if it is paused. Undefined if there is no such cluster. */
+  /** Returns the current token of a student's cluster, even if it is paused. Undefined if there is no such cluster. */
   tokenOf(cluster: string): string | undefined {
     const set = this.sets().lister.get(cluster, this.namespace);
     return set?.metadata.labels?.[STUDENT] === undefined ? undefined : tokenOf(this.key, set);
   }
 
-  /** Returns host:port of the live page, or undefined while the cluster is paused or its pod has not started. */
+  /** Returns the dashboard's host:port, or undefined while the cluster is paused or its pod has not started. */
   serverOf(cluster: string): string | undefined {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
     if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
     // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address is IPv6.
     const ipv4 = pod.status.podIPs?.find(({ ip }) => familyOf(ip) === "IPv4")?.ip;
-    return joinHostPort(ipv4 ?? pod.status.podIP, PAGE_PORT);
+    return joinHostPort(ipv4 ?? pod.status.podIP, DASHBOARD_PORT);
   }
 
   private sets() {

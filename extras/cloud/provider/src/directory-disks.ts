@@ -5,22 +5,22 @@ import { removeTree } from "@flotilla/process";
 import type { Disks } from "./volumes.ts";
 
 /**
- * Keeps each volume as a folder. A machine to which it is attached has a link to this folder where Linux has the links to disks.
- * @param folder with the data of all volumes
- * @param machines folder with the root folders of all machines
+ * Stores each volume as a directory. Attaching it creates a symlink under the node's dev/disk/by-id.
+ * @param dir contains the data of all volumes
+ * @param machines contains the root directories of all nodes
  */
-export function diskFolders(folder: string, machines: string): Disks {
+export function directoryDisks(dir: string, machines: string): Disks {
   const device = (volume: string, machine: string) => join(machines, machine, devicePath(volume));
   const unplug = (volume: string, machine: string) => rm(device(volume, machine), { force: true });
   return {
     async create(volume) {
-      await mkdir(join(folder, volume), { recursive: true });
+      await mkdir(join(dir, volume), { recursive: true });
     },
-    remove: (volume) => removeTree(join(folder, volume)),
+    remove: (volume) => removeTree(join(dir, volume)),
     async plug(volume, machine) {
       await unplug(volume, machine);
       await mkdir(dirname(device(volume, machine)), { recursive: true });
-      await symlink(join(folder, volume), device(volume, machine));
+      await symlink(join(dir, volume), device(volume, machine));
     },
     unplug,
   };

@@ -12,14 +12,16 @@ import { beforeFirst, type Logger } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { isAuthenticated } from "../links.ts";
-import type { Places } from "./places.ts";
-import { isUse, isVisit, type Usage } from "./usage.ts";
-import { WAITING_PAGE } from "./waiting-page.ts";
+import { isUse, isVisit, type UsageRecorder } from "../proxy/usage.ts";
+import { WAITING_PAGE } from "../proxy/waiting-page.ts";
+import type { ClusterLocator } from "./cluster-locator.ts";
 
-/** The page's own stream only sends, so what browsers say on the others comes from the student: keys in a terminal, answers in a lab. */
-const SPEAKING = /\/(terminal|labs)(\?|$)/;
+/**
+ * WebSockets on which browser messages are user input: keystrokes in a terminal, answers in a lab. The dashboard's event stream is one-way.
+ */
+const INTERACTIVE_PATH = /\/(terminal|labs)(\?|$)/;
 
-/** A pod that has just ended may take packets without ever answering. */
+/** Connections to a pod that has just terminated may hang instead of being refused. */
 const CONNECT_MS = 3000;
 
 /** Open requests and WebSockets of one cluster, so that one student can't use up the proxy's memory and file descriptors. */
@@ -28,17 +30,17 @@ const CONNECTIONS_PER_CLUSTER_MAX = 200;
 const TEXT = { "content-type": "text/plain; charset=utf-8" };
 
 /**
- * The way to the live pages of all students. The first part of the host name says to which: math-ana.class.example.com. If that cluster
- * is paused, the request wakes it, and the browser waits. Only requests with the token of the current link, or its cookie, get through.
+ * Reverse proxy for all students' dashboards. The first label of the hostname selects the cluster: math-ana.class.example.com. A request to
+ * a paused cluster resumes it while the browser waits. Requests must carry the token of the current link, or its session cookie.
  */
-export class Door {
-  private readonly places: Pick<Places, "tokenOf" | "serverOf">;
-  private readonly usage: Pick<Usage, "note">;
+export class DashboardProxy {
+  private readonly places: Pick<ClusterLocator, "tokenOf" | "serverOf">;
+  private readonly usage: Pick<UsageRecorder, "note">;
   private readonly log: Logger;
   private readonly connections = new Map<string, number>();
 
-  constructor(places: Pick<Places, "tokenOf" | "serverOf">, usage: Pick<Usage, "note">, log: Logger) {
-    this.places = places;
+  constructor(locator: Pick<ClusterLocator, "tokenOf" | "serverOf">, usage: Pick<UsageRecorder, "note">, log: Logger) {
+    this.places = locator;
     this.usage = usage;
     this.log = log;
   }
@@ -49,7 +51,7 @@ export class Door {
     return listenOn(server, address, port);
   }
 
-  /** Returns why a request is refused. Otherwise it counts as a connection of the cluster until `client` closes. */
+  /** Returns the reason if a request is rejected. Otherwise it counts against the cluster's connection limit until `client` closes. */
   private admit(request: IncomingMessage, client: ServerResponse | Duplex): { code: number; message: string } | undefined {
     const cluster = clusterOf(request);
     const token = this.places.tokenOf(cluster);
@@ -67,21 +69,21 @@ export class Door {
   }
 
   private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const refusal = this.admit(request, response);
-    if (refusal) return void response.writeHead(refusal.code, TEXT).end(refusal.message);
+    const rejection = this.admit(request, response);
+    if (rejection) return void response.writeHead(rejection.code, TEXT).end(rejection.message);
     const cluster = clusterOf(request);
     if (isUse(request)) this.usage.note(cluster);
     const server = this.places.serverOf(cluster);
     if (!server) return unavailable(request, response);
     try {
-      const outgoing = requestTo(server, request, passedOn(request));
+      const outgoing = requestTo(server, request, forwardedHeaders(request));
       response.once("close", () => outgoing.destroy());
-      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      const upstream = await new Promise<IncomingMessage>((resolve, reject) => {
         outgoing.on("response", resolve).on("error", reject);
         pipeline(request, outgoing).catch(reject);
       });
-      response.writeHead(answer.statusCode!, passedOn(answer));
-      await pipeline(answer, response);
+      response.writeHead(upstream.statusCode!, forwardedHeaders(upstream));
+      await pipeline(upstream, response);
     } catch (error) {
       // The student controls the pod, so no error from it may affect more than this request.
       this.log.debug("could not proxy a request", { cluster, error });
@@ -92,18 +94,18 @@ export class Door {
 
   private async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     socket.on("error", () => socket.destroy());
-    const refusal = this.admit(request, socket);
-    if (refusal) return refuseUpgrade(socket, refusal.code);
+    const rejection = this.admit(request, socket);
+    if (rejection) return rejectUpgrade(socket, rejection.code);
     const cluster = clusterOf(request);
     const server = this.places.serverOf(cluster);
-    if (!server) return refuseUpgrade(socket, 503);
+    if (!server) return rejectUpgrade(socket, 503);
     try {
       const outgoing = requestTo(server, request, request.headers);
       const token = this.places.tokenOf(cluster);
-      const isSpeaking = SPEAKING.test(request.url ?? "");
+      const isInteractive = INTERACTIVE_PATH.test(request.url ?? "");
       socket.on("data", () => {
         if (this.places.tokenOf(cluster) === token) {
-          if (isSpeaking) this.usage.note(cluster);
+          if (isInteractive) this.usage.note(cluster);
           return;
         }
         // The link has been revoked. Closing the pod's side too keeps this input from reaching it.
@@ -123,7 +125,7 @@ export class Door {
 
 const clusterOf = ({ headers }: IncomingMessage): string => beforeFirst(headers.host ?? "", ".");
 
-function refuseUpgrade(socket: Duplex, code: number): void {
+function rejectUpgrade(socket: Duplex, code: number): void {
   socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\nConnection: close\r\n\r\n`, () => socket.destroy());
 }
 
@@ -133,15 +135,16 @@ function unavailable(request: IncomingMessage, response: ServerResponse): void {
   else response.writeHead(503, { ...headers, ...TEXT }).end("The cluster is paused or starting\n");
 }
 
-/** The headers that a proxy passes on. */
-const passedOn = ({ headers }: IncomingMessage) => Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name)));
+/** The headers to forward, without hop-by-hop headers. */
+const forwardedHeaders = ({ headers }: IncomingMessage) =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name)));
 
 /** @param server host:port, with an IPv6 address in brackets */
 function requestTo(server: string, { method, url }: IncomingMessage, headers: IncomingMessage["headers"]): ClientRequest {
   const outgoing = httpRequest(`http://${server}`, { method, path: url, headers, agent: false });
   outgoing.on("socket", (socket) => {
     socket.setTimeout(CONNECT_MS, () => outgoing.destroy(new Error("it doesn't answer")));
-    // Some answers take long, such as that of an experiment.
+    // Only connecting is limited, because some responses are slow, such as that of an experiment.
     socket.once("connect", () => socket.setTimeout(0));
   });
   return outgoing;
