@@ -1,6 +1,6 @@
 import type { ContainerStatus, Pod } from "@flotilla/api";
 
-/** Returns the states of all containers of a pod, in the order in which they start. */
+/** Returns the statuses of a pod's init and regular containers, in start order. */
 export const containerStatuses = ({ status }: Pod): readonly ContainerStatus[] => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),

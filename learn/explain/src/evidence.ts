@@ -21,7 +21,7 @@ export const eventOf = (event: Event): Evidence => ({
   at_ms: eventTime_ms(event),
 });
 
-/** @param value a text, or anything that is shown as JSON */
+/** @param value a string, or any value to render as JSON */
 export const fieldOf = (object: KubeObject, path: string, value: unknown): Evidence => ({
   kind: "field",
   of: refOf(object),

@@ -184,7 +184,7 @@ spec: {selector: {app: web}, type: LoadBalancer, ports: [{port: 80}]}`,
     "service/web waiting: It is waiting for an address from a load balancer.",
   ],
 );
-test("a kind that could not be read is not taken for an empty one", () => {
+test("a kind that could not be listed is not treated as empty", () => {
   const service = { kind: "Service", metadata: { name: "web", namespace: "default" }, spec: { selector: { app: "web" } } };
   assert.deepEqual(explain(service, new ClusterSnapshot(new Map([["Service", [service]]]), NOW_MS)), []);
 });
@@ -276,7 +276,7 @@ volumeBindingMode: WaitForFirstConsumer`,
   ["persistentvolumeclaim/data waiting: It gets a volume as soon as a pod uses it."],
 );
 
-test("a whole cluster: causes come first, and the pods of a lost node are not repeated", () => {
+test("cluster-wide: root causes come first, and pods of a lost node are not repeated", () => {
   const pod = (name: string) => `
 kind: Pod
 metadata: {name: ${name}}

@@ -3,23 +3,23 @@ import type { Evidence, Finding } from "./rule.ts";
 import { RULES, SUBJECTS } from "./rules/index.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
-/** A finding, the object that it is about, and how many objects of the same owner have the same one. */
+/** A finding, its object, and the number of other objects with the same owner and the same finding. */
 export interface Explanation extends Finding {
   about: KubeObject;
   alike: number;
 }
 
-/** A Service may have thousands of pods. After this many objects, further causes are not looked at. */
+/** Bounds the traversal of causes: a Service may have thousands of pods. */
 const OBJECTS_MAX = 50;
 
-/** Explains one object, and then the objects in which the causes of its problems lie. */
+/** Explains one object, then the objects that cause its problems. */
 export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
   session.follow(object, true);
   return session.found;
 }
 
-/** Tells what is wrong in the whole cluster. Facts are left out. */
+/** Lists the problems of the whole cluster. Omits findings of weight "fact". */
 export function explainCluster(snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
   for (const type of SUBJECTS) for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
@@ -31,7 +31,7 @@ class Session {
   private readonly snapshot: ClusterSnapshot;
   private readonly seen = new Set<KubeObject>();
   private readonly shown = new Set<string>();
-  /** What the conditions and fields that were told have said, by their object. */
+  /** Text of the conditions and fields reported so far, by object. */
   private readonly texts = new Map<string, string>();
 
   constructor(snapshot: ClusterSnapshot) {
@@ -63,7 +63,7 @@ class Session {
     }
     // A ReplicaSet only repeats what its Deployment says.
     if (owner && this.found.some((other) => other.about.metadata.uid === owner && other.text.en === finding.text.en)) return;
-    // Several rules may find the same event. It is only told once, by the rule that understands it best.
+    // Several rules may find the same event. Only the first, most specific rule reports it.
     const fresh = finding.evidence.filter((evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence));
     if (finding.evidence.length > 0 && fresh.length === 0) return;
     for (const evidence of fresh) {

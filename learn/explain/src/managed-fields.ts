@@ -8,11 +8,11 @@ export interface Writer {
   at_ms: number;
   /** "status" if it wrote through that subresource. */
   subresource: string | undefined;
-  /** Paths such as ".spec.replicas", without those that only contain others. */
+  /** Leaf paths, such as ".spec.replicas". */
   fields: string[];
 }
 
-/** Returns who owns fields of an object, the last writer first. */
+/** Returns an object's field managers, most recent first. */
 export function writersOf({ metadata }: KubeObject): Writer[] {
   return (metadata.managedFields ?? [])
     .map(({ manager = "", operation = "", time = "", subresource, fieldsV1 }) => {

@@ -76,7 +76,7 @@ metadata: {name: settings}`,
   ],
 );
 
-test("an event isn't told again if a condition has said the same", () => {
+test("an event is omitted if a condition has the same message", () => {
   const message = "0/1 nodes are available";
   const snapshot = worldOf(`
 kind: Pod
@@ -96,7 +96,7 @@ involvedObject: {kind: Pod, namespace: default, name: web, uid: pod/web}`);
   ]);
 });
 
-test("a similar name has few typing errors", () => {
+test("similarName tolerates a few typos", () => {
   const similar = (name: string) => similarName(name, ["settings", "web", "kube-root-ca.crt"]);
   assert.deepEqual(["setings", "Settings", "settigns", "wbe", "db", "kube-root"].map(similar), [
     "settings",

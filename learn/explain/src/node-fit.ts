@@ -16,7 +16,7 @@ import { fieldOf, names } from "./evidence.ts";
 import type { Evidence, Finding, Text, Weight } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
-/** A reason why a node can't take a pod as both are now. */
+/** A reason why a pod currently doesn't fit on a node. */
 interface Obstacle {
   node: Node;
   /** Nodes with the same reason are listed in one sentence. */
@@ -29,8 +29,8 @@ interface Obstacle {
 const ZERO = parseQuantity("0");
 
 /**
- * Finds what keeps a pod from a node: cordons, taints, labels and resources. The scheduler checks more than that, so a node
- * without an obstacle doesn't necessarily fit.
+ * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node without an obstacle isn't
+ * necessarily feasible.
  */
 export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle | undefined {
   const { tolerations } = pod.spec;
@@ -51,7 +51,7 @@ export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obs
   return shortageOf(pod, node, snapshot);
 }
 
-/** Compares the pod's requests with what the other pods on the node leave. */
+/** Compares the pod's requests with the node's allocatable resources minus the requests of its other pods. */
 function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle | undefined {
   const others = snapshot
     .all(Pods)
@@ -73,7 +73,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
   return undefined;
 }
 
-/** Returns a finding for each reason, with the nodes that it concerns. */
+/** Returns one finding per reason, listing the affected nodes. */
 export function tellObstacles(obstacles: readonly Obstacle[], weight: Weight): Finding[] {
   return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].map((group) => {
     const say = (language: "en" | "es") =>

@@ -1,15 +1,15 @@
 import { type KubeObject, resourceType } from "@flotilla/api";
 
 /**
- * A machine, or a process of the cluster itself, such as a scheduler. There is no such object in Kubernetes. Whoever knows these parts can
- * put them into the snapshot, because they tell why nothing happens while an API server still answers.
+ * The state of a node or of a component process, such as a scheduler. This is not a Kubernetes resource. Callers may add these to the
+ * snapshot to explain why nothing progresses although an API server responds.
  */
 export interface Part extends KubeObject {
   status: {
-    /** "kube-scheduler", or empty for the machine itself, whose name is that of its node */
+    /** For example "kube-scheduler". Empty for the node itself. */
     component: string;
     machine: string;
-    /** "running", "paused", "exited" or "not ready". Machines are "running", "paused", "dead" or "stopped". */
+    /** "running", "paused", "exited" or "not ready". Nodes are "running", "paused", "dead" or "stopped". */
     state: string;
   };
 }

@@ -11,21 +11,21 @@ export interface Evidence {
   of: string;
   /** The condition's type, the event's reason, the field's path, or the name of the manager that owns fields. */
   name: string;
-  /** What it says, in the words of the component that wrote it. */
+  /** The message, as the component wrote it. */
   text: string;
   /** When it was written, in Unix milliseconds. */
   at_ms?: number;
 }
 
-/** "problem" needs somebody to act, "waiting" may pass by itself, and "fact" is neither. */
+/** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
 export type Weight = "problem" | "waiting" | "fact";
 
 export interface Finding {
   weight: Weight;
-  /** Whole sentences about the object, which they call "it". */
+  /** Complete sentences that refer to the object as "it". */
   text: Text;
   evidence: readonly Evidence[];
-  /** Objects in whose state the cause lies. They are explained next. */
+  /** Objects that cause this finding. They are explained next. */
   because?: readonly KubeObject[];
   /** A command that shows more. */
   next?: string;
@@ -34,10 +34,13 @@ export interface Finding {
 /** Explains one thing about objects of some kinds. The order of all rules is in rules/index.ts. */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Rule<T = any> {
-  /** The kinds that it explains. Without it, the rule applies to every object. */
+  /** The kinds that the rule applies to. Default: all. */
   about?: readonly ResourceType<T>[];
   /** The other kinds that it reads from the snapshot. */
   reads: readonly ResourceType[];
-  /** Must only say what the object, the snapshot and their events show. If a kind could not be read, `snapshot.all` is undefined. */
+  /**
+   * Must only report what the object, the snapshot and their events show. `snapshot.all` returns undefined for a kind that could not be
+   * listed.
+   */
   explain(object: T, snapshot: ClusterSnapshot): Finding[];
 }

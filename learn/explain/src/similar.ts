@@ -3,10 +3,10 @@ import { editDistance } from "@flotilla/base";
 import type { Text } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
-/** Longer names may have more typing errors. */
+/** Longer names may have more typos. */
 const errorsMax = (name: string): number => Math.min(3, Math.max(1, Math.floor(name.length / 3)));
 
-/** Returns the name that somebody probably meant who has written `name`, or undefined if none is like it. */
+/** Returns the closest candidate to `name`, or undefined if none is close enough. */
 export function similarName(name: string, candidates: Iterable<string>): string | undefined {
   const wanted = name.toLowerCase();
   const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: editDistance(wanted, candidate.toLowerCase()) }));

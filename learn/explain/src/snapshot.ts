@@ -42,15 +42,15 @@ export class ClusterSnapshot {
     return this.byName.get(keyOf(type.kind, namespace, name)) as T | undefined;
   }
 
-  /** Returns the events about an object, newest first. Objects that had the same name before are left out. */
+  /** Returns an object's events, newest first. Excludes those of earlier objects with the same name. */
   events({ kind, metadata }: KubeObject): readonly Event[] {
-    // Events about nodes are in the namespace "default", and some of them name the node in place of its UID.
+    // Node events are in the "default" namespace, and some use the node's name as its UID.
     const found = this.eventsOf.get(keyOf(kind, metadata.namespace, metadata.name)) ?? [];
     const uids = [undefined, "", metadata.uid, metadata.name];
     return found.filter(({ involvedObject }) => uids.includes(involvedObject.uid));
   }
 
-  /** Returns the objects of a kind whose owner this is. */
+  /** Returns the objects of a kind that have an owner reference to `owner`. */
   owned<T>(type: ResourceType<T>, owner: KubeObject): readonly T[] {
     const all = (this.all(type, owner.metadata.namespace) ?? []) as readonly KubeObject[];
     return all.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid)) as T[];

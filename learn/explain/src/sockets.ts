@@ -1,14 +1,14 @@
 import { type KubeObject, resourceType } from "@flotilla/api";
 
 /**
- * The TCP ports on which the programs of a pod really listen. There is no such object in Kubernetes. Whoever can look into the networks of
- * pods can put these into the snapshot. They have the names and namespaces of their pods.
+ * The TCP ports that a pod's processes listen on. This is not a Kubernetes resource. Callers that can inspect pod network namespaces may
+ * add these to the snapshot, under the pod's name and namespace.
  */
 export interface PodSocket extends KubeObject {
   status: {
     ports: readonly {
       port: number;
-      /** Listens only at 127.0.0.1 or ::1, so nobody outside of the pod can connect. */
+      /** Bound to loopback only, so unreachable from outside the pod. */
       onlyInside: boolean;
     }[];
   };

@@ -5,31 +5,31 @@ export interface TutorConfig {
   command: string;
   args: string[];
   language: Language;
-  /** The learner's name, which decides the values of each lab. "": the same as the last time. */
+  /** The learner's name, which seeds each lab's values. Empty: reuse the previous name. */
   student: string;
-  /** The folder that contains the labs. */
+  /** The directory that contains the labs. */
   labs: string;
-  /** The folder of Flotilla's programs. */
+  /** The directory of Flotilla's bundles. */
   dist: string;
-  /** The folder of all clusters. Journals are kept here, so that they outlive the clusters. */
+  /** The parent of all state directories. Journals are stored here so that they outlive clusters. */
   home: string;
-  /** The folder of this cluster. */
+  /** This cluster's state directory. */
   stateDir: string;
   /** The cluster's name. */
   cluster: string;
-  /** Where the learner's kubectl may find the cluster, each as in KUBECONFIG. */
+  /** Kubeconfigs that may contain the cluster's context, each in KUBECONFIG format. */
   kubeconfigs: string[];
   /** The command line of flotilla as the learner types it, such as `./flotilla`. */
   program: string;
-  /** Words that start flotilla's command line from any folder. */
+  /** The argv that runs the flotilla CLI from any directory. */
   flotilla: string[];
   json: boolean;
-  /** `check`: go on until the lab is done. `results`: where to write the file. */
+  /** `check`: keep watching until the lab is complete. `results`: the output file. */
   watch: boolean;
   file: string;
   /** `test`: how long a step may take after its solution. */
   limit_ms: number;
-  /** Whether somebody sits at a terminal and can type answers. */
+  /** Whether stdin and stdout are a TTY. */
   terminal: boolean;
   /** Environment of scripts. */
   env: Record<string, string>;

@@ -1,12 +1,12 @@
 import type { Language } from "@flotilla/labs";
 import { MESSAGES, type Messages } from "./words/messages.ts";
 
-/** The learner can do something about it. The message says what, in plain words. */
+/** An error that the learner can act on, with a localized message. */
 export class TutorError extends Error {
   override name = "TutorError";
   private readonly tell: (words: Messages) => string;
 
-  /** @param text in all languages, or only in English if it is for authors of labs */
+  /** @param text selects a localized message; a plain English string for errors aimed at lab authors */
   constructor(text: string | ((words: Messages) => string), options?: ErrorOptions) {
     const tell = typeof text === "string" ? () => text : text;
     super(tell(MESSAGES.en), options);

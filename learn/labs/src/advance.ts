@@ -3,10 +3,7 @@ import type { Entry, Run } from "./journal.ts";
 import { judge, truthOf } from "./judge.ts";
 import type { Lab, Step } from "./lab.ts";
 
-/**
- * Decides what to write into the journal after a look at the cluster: facts that can be read for the first time, and that the
- * present step is done.
- */
+/** Returns the journal entries that follow from an observation: newly available facts, and completion of the current step. */
 export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   const step = lab.spec.steps[run.step];
   if (!step) return [];
@@ -31,7 +28,7 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
 /** What is still missing in a step. */
 export type Missing = { kind: "answer" | "wrong-answer"; question: string } | { kind: "state" };
 
-/** Lists what the present step still needs. */
+/** Lists what the current step still requires. */
 export function missingIn({ record, predict, ask, done }: Step, run: Run, observation: Observation): Missing[] {
   const missing: Missing[] = [];
   for (const question of [...predict, ...ask]) {
@@ -40,7 +37,7 @@ export function missingIn({ record, predict, ask, done }: Step, run: Run, observ
     if (answer === undefined) missing.push({ kind: "answer", question: question.name });
     else if (truth !== undefined && !judge(answer, truth, question.within)) missing.push({ kind: "wrong-answer", question: question.name });
   }
-  // An answer can only be judged when the run has shown the truth.
+  // An answer can be graded only once the correct value has been recorded.
   const judged = ask.every((question) => truthOf(question, run) !== undefined);
   const reached = judged && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
   if (!reached || record.some(({ name }) => !(name in run.seen))) missing.push({ kind: "state" });
@@ -56,5 +53,5 @@ const variablesOf = ({ started_ms, values: my, seen, at }: Run, { at_ms, objects
   at,
 });
 
-/** Measured numbers are shown to people, who don't need more than hundredths. */
+/** Measurements are displayed to people, so two decimals are enough. */
 const rounded = (value: unknown): unknown => (typeof value === "number" ? Math.round(value * 100) / 100 : value);

@@ -1,19 +1,19 @@
-// What `flotilla lab follow` and a program that shows labs, such as the live page, say to each other. Each message is a line of JSON.
+// The protocol between `flotilla lab follow` and a UI such as the dashboard. Each message is a line of JSON.
 import type { Needs } from "./lab.ts";
 import type { LabView } from "./view.ts";
 
-/** The labs of a cluster, and the one that is going on. */
+/** A cluster's labs, and the one in progress. */
 export interface Classroom {
   /** The learner's name, which decides the values in the labs. */
   student: string;
   /** All labs. Empty if this cluster can't have any. */
   labs: LabRow[];
   lab?: LabView;
-  /** What is being done to the cluster just now: a lab is prepared or ended, here or by a command. */
+  /** Set while this or another process is setting up or tearing down a lab. */
   working?: "preparing" | "ending";
-  /** Whether the preparation of the lab was interrupted, so that it has to begin anew. */
+  /** Whether setup was interrupted, so that the lab must be restarted. */
   isIncomplete?: true;
-  /** Whether other programs take the machine's processors just now, so that measured times say little about the cluster. */
+  /** Whether the host's CPUs are overloaded, which makes timing measurements unreliable. */
   isBusy?: true;
 }
 
@@ -40,7 +40,7 @@ export type ClassroomNews =
 /** What `lab follow` reads. */
 export type Wish =
   | { wish: "start"; lab: string }
-  /** Begins the same lab anew. */
+  /** Restarts the current lab. */
   | { wish: "reset" }
   | { wish: "stop" }
   | { wish: "answer"; question: string; value: string }

@@ -25,33 +25,33 @@ export interface ProbeResult {
   gap: number;
   /** Seconds since the last successful request. */
   silence: number;
-  /** How often each answer came. */
+  /** Counts by response body. */
   answers: Record<string, number>;
-  /** If the answers are JSON: how fast each number in them grows per second, from the first answer to the last. */
+  /** For JSON responses: the per-second rate of each number, between the first and the last response. */
   rates: Record<string, number>;
-  /** Seconds from the first answer to the last. */
+  /** Seconds between the first and the last response. */
   seconds: number;
 }
 
-/** What can be seen of the cluster at one moment. Parts that are not known yet are missing. */
+/** The cluster's observed state at one point in time. Unknown fields are omitted. */
 export interface Observation {
   at_ms: number;
   /** For each observed resource its objects, by plural name. */
   objects: Record<string, readonly KubeObject[]>;
   machines?: readonly { name: string; role: string; state: string }[];
   components?: readonly { name: string; component: string; machine: string; state: string; restarts: number }[];
-  /** The machines of the leaders. "" if there is none. */
+  /** The leaders' nodes. "" if there is no leader. */
   etcdLeader?: string;
   schedulerLeader?: string;
   controllerManagerLeader?: string;
-  /** Raft's term of the store's leader. */
+  /** The etcd leader's Raft term. */
   term?: number;
-  /** Directions between two machines in which nothing gets through, because somebody cut them. */
+  /** Directed links between nodes on which a fault drops all packets. */
   cuts?: readonly { from: string; to: string }[];
-  /** Machines on which somebody made the disk of the store slow. */
+  /** Nodes whose etcd has a slow disk fault. */
   slowDisks?: readonly string[];
   probe?: Record<string, ProbeResult>;
-  /** What the step's command has printed last, without blanks at the ends. */
+  /** The latest output of the step's command, trimmed. */
   output?: string;
 }
 
@@ -76,16 +76,13 @@ const isTrue = (object: KubeObject, type: string): boolean => {
   const { conditions = [] } = (object["status"] ?? {}) as { conditions?: Condition[] };
   return conditions.some((condition) => condition.type === type && condition.status === "True");
 };
-/** Whether an object is neither being deleted nor a pod that has ended. */
+/** Whether an object is neither terminating nor a pod in a terminal phase. */
 const isAlive = ({ metadata, status }: KubeObject): boolean =>
   !metadata.deletionTimestamp && !["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");
 
 const objectsIn = (list: Value) => toJson(list) as KubeObject[];
 
-/**
- * Calculations with an int and a double, which CEL itself refuses. A time or rate that was measured is an int if it happens to be whole,
- * such as 2 s.
- */
+/** Mixed int and double arithmetic, which standard CEL rejects. A measured time or rate is an int if it happens to have no fraction. */
 const MIXED: Library = Object.entries({
   "_+_": (a: number, b: number) => a + b,
   "_-_": (a: number, b: number) => a - b,
@@ -107,7 +104,7 @@ const HELPERS: Library = [
   }),
 ];
 
-/** An expression in CEL, the language of Kubernetes' own policies. */
+/** A compiled CEL expression. */
 export class Expression {
   private readonly program: Program;
 
@@ -126,7 +123,7 @@ export class Expression {
     return this.program.variables.has(variable);
   }
 
-  /** Returns the result as JSON, or undefined if something that the expression needs isn't there yet. */
+  /** Returns the result as JSON, or undefined if evaluation fails, for example because a value is not available yet. */
   evaluate(variables: Readonly<Record<string, unknown>>): unknown {
     try {
       return toJson(this.program.evaluate(variables));

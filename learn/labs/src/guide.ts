@@ -61,7 +61,7 @@ function readSection(source: string, language: Language): Section {
   };
 }
 
-/** Replaces {{name}} by values of the learner and figures of the run. Unknown names become "?". */
+/** Replaces {{name}} with the learner's values and the run's measurements. Unknown names become "?". */
 export const fill = (text: string, values: Readonly<Record<string, unknown>>, language: Language): string =>
   text.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => shown(values[name], language));
 

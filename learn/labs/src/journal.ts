@@ -1,6 +1,6 @@
 import type { Lab } from "./lab.ts";
 
-/** What happened in a run. The journal of these entries is all that is stored: everything else follows from it. */
+/** An event in a run. Only the journal of these entries is stored; all other state is derived from it. */
 export type Entry = { at_ms: number } & (
   | { type: "started"; run: string; lab: string; student: string; values: Record<string, string | number> }
   | { type: "answered"; question: string; value: string }
@@ -13,7 +13,7 @@ export interface Run {
   student: string;
   started_ms: number;
   values: Record<string, string | number>;
-  /** Index of the step that the learner is at. After the last one, it is the number of steps. */
+  /** Index of the current step. Equals the number of steps once the lab is complete. */
   step: number;
   /** The last answer to each question, and how many there were. */
   answers: Map<string, { value: string; tries: number }>;
@@ -29,9 +29,9 @@ export interface Run {
 export const minutesOf = ({ started_ms, ended_ms }: Run): number => Math.round((ended_ms - started_ms) / 6000) / 10;
 
 /**
- * Puts the state of a run together from its journal. Entries that don't belong to the present step are ignored, for two programs
- * may write the same one at the same time.
- * @throws Error if the journal doesn't begin with the start
+ * Rebuilds a run's state from its journal. Ignores entries that don't belong to the current step, because two processes may write the same
+ * entry concurrently.
+ * @throws Error if the first entry is not "started"
  */
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;

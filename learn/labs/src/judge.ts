@@ -10,7 +10,7 @@ function numberIn(text: string): number | undefined {
   return found === undefined ? undefined : Number(found.replace(",", "."));
 }
 
-/** Tells whether an answer agrees with the truth. A list means that each of its items is right. */
+/** Returns whether an answer matches the correct value. If that is a list, any item matches. */
 export function judge(answer: string, truth: unknown, within = 0): boolean {
   const text = answer.trim().toLowerCase();
   if (Array.isArray(truth)) return truth.some((each) => judge(answer, each, within));
@@ -25,15 +25,15 @@ export function judge(answer: string, truth: unknown, within = 0): boolean {
 export interface Verdict {
   question: Question;
   answer: string;
-  /** What was true in this run. */
+  /** The actual value in this run. */
   truth: unknown;
   right: boolean;
 }
 
-/** Returns the truth for a question, or undefined if the run hasn't shown it yet. */
+/** Returns the correct answer to a question, or undefined if it has not been recorded yet. */
 export const truthOf = (question: Question, { values: my, seen, at }: Run): unknown => question.is.evaluate({ my, seen, at });
 
-/** Compares all predictions with the run, as far as it has shown the truth. */
+/** Grades all predictions whose actual value is known. */
 export const verdictsOf = (lab: Lab, run: Run): Verdict[] =>
   lab.spec.steps
     .flatMap(({ predict }) => predict)
@@ -43,7 +43,7 @@ export const verdictsOf = (lab: Lab, run: Run): Verdict[] =>
       return answer === undefined || truth === undefined ? [] : [{ question, answer, truth, right: judge(answer, truth, question.within) }];
     });
 
-/** Returns the predictions whose truth the run has shown in this step. */
+/** Returns the predictions that this step resolved. */
 export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {
   const before = verdictsOf(lab, withoutFactsFrom(lab.spec.steps.slice(step), run)).map(({ question }) => question.name);
   const until = verdictsOf(lab, withoutFactsFrom(lab.spec.steps.slice(step + 1), run));

@@ -6,7 +6,7 @@ export type Language = "en" | "es";
 export interface Needs {
   controlPlanes: number;
   workers: number;
-  /** Whether the machines must be real ones, and not those that a browser's tab pretends. */
+  /** Whether the lab needs real nodes rather than the playground's simulated ones. */
   realMachines: boolean;
   /** Whether the learner works on hosts that the lab makes (`flotilla hosts`). Commands in its texts are then not for the lab's cluster. */
   ownHosts: boolean;
@@ -16,9 +16,9 @@ export interface Needs {
 export interface LabSpec<E = string> {
   /** How long a learner takes. */
   minutes: number;
-  /** The cluster that the lab needs at least. */
+  /** The minimum cluster. */
   needs: Needs;
-  /** Images that the lab has without the Internet. */
+  /** Images that are built locally for the lab. */
   images: ("web" | "dockercoins" | "store")[];
   /** Each learner gets one value of each list. Scripts and texts use them by these names. */
   values: Record<string, (string | number)[]>;
@@ -26,7 +26,7 @@ export interface LabSpec<E = string> {
   observe: string[];
   /** A shell script that prepares the namespace. */
   setUp: string;
-  /** A shell script that takes back what is outside of the namespace. */
+  /** A shell script that reverts changes outside the namespace. */
   cleanUp: string;
   steps: Step<E>[];
 }
@@ -44,13 +44,13 @@ export interface Step<E = Expression> {
   name: string;
   /** Requests that are made as long as the step lasts. */
   probes: Probe[];
-  /** What is written down from the learner's own run, in this order, each as soon as it can be read and `when` is true. */
+  /** Facts to record, in this order, each as soon as it is available and `when` is true. */
   record: { name: string; value: E; when?: E }[];
-  /** Questions that are answered before the learner knows. Every answer is accepted, and compared later. */
+  /** Predictions. Any answer is accepted, and compared with the outcome later. */
   predict: Question<E>[];
   /** Questions whose answer the learner finds in the cluster. Only the right one is accepted. */
   ask: Question<E>[];
-  /** A shell script that runs again and again. Expressions read what it has printed last as `output`. */
+  /** A shell script that runs periodically. Expressions read its latest output as `output`. */
   command?: string;
   done?: E;
   /** A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a question. */
@@ -59,9 +59,9 @@ export interface Step<E = Expression> {
 
 export interface Question<E = Expression> {
   name: string;
-  /** The true answer. It only depends on what was recorded, so that others can judge the answer again later. */
+  /** The correct answer. It depends only on recorded facts, so that it can be verified later. */
   is: E;
-  /** By how much a number may differ. */
+  /** Tolerance for numeric answers. */
   within: number;
 }
 
@@ -69,8 +69,8 @@ export interface Probe {
   name: string;
   /** Milliseconds between two requests. */
   every_ms: number;
-  /** Changes an object in the API, which the store has to write. */
+  /** Updates an API object, which forces an etcd write. */
   write?: true;
-  /** Asks a Service of type NodePort in the lab's namespace. */
+  /** Sends an HTTP GET to a NodePort Service in the lab's namespace. */
   http?: { service: string; path: string };
 }

@@ -68,7 +68,7 @@ test("a run: prediction, break, measurement, question", () => {
   );
 });
 
-test("what a learner sees: the present step, then what it has shown about the prediction", () => {
+test("the view shows the current step, then the outcome of the prediction", () => {
   const guide = readGuide(
     `# Heal
 Kill one of {{replicas}} pods.
@@ -128,19 +128,19 @@ It took {{gap}} s.`,
   assert.equal(view().minutes, "1.5");
 });
 
-test("entries that two programs wrote at the same time count once", () => {
+test("duplicate entries from concurrent processes count once", () => {
   const answered: Entry = { at_ms: 1, type: "answered", question: "seconds", value: "1" };
   const done: Entry = { at_ms: 2, type: "done", step: "predict" };
   assert.equal(replay(LAB, [START, answered, done, done]).step, 1);
 });
 
-test("expressions can calculate with a measured time that happens to be whole", () => {
+test("expressions accept a measured time that happens to be an integer", () => {
   const variables = { seen: { silence: 2 }, at: { silence: 7.5, agents: 1 } };
   assert.equal(Expression.compile("at.silence - seen.silence - at.agents").evaluate(variables), 4.5);
   assert.equal(Expression.compile("seen.silence + at.silence").evaluate(variables), 9.5);
 });
 
-test("pods that are being deleted or have ended don't count as ready", () => {
+test("terminating and terminal pods don't count as ready", () => {
   const deleted = { ...pod("a"), metadata: { name: "a", deletionTimestamp: "2026-12-01T12:00:00Z" } };
   const ended = { ...pod("b"), status: { ...pod("b").status, phase: "Succeeded" } };
   const run = replay(LAB, [
@@ -173,7 +173,7 @@ test("a student always gets the same values, and others get different ones", () 
   assert.ok(new Set(students).size > 8, `only ${new Set(students).size} different sets`);
 });
 
-test("a lab with mistakes is refused, with the path of each", () => {
+test("an invalid lab is rejected with the field path of each error", () => {
   const wrong = `
 apiVersion: flotilla.dev/v1alpha1
 kind: Lab
@@ -192,7 +192,7 @@ spec:
   );
 });
 
-test("a text is read: questions, hints and explanation, with values filled in", () => {
+test("readGuide parses questions, hints and the explanation, and values are substituted", () => {
   const guide = readGuide(
     "# Título\nHola.\n\n## Uno\nHaz esto.\n\n- `seconds`: ¿Cuántos?\n\n### Pistas\n- Primera\n- Segunda\n\n### Qué ha pasado\n{{gap}} s\n",
     "es",

@@ -34,11 +34,11 @@ test("HTML and links to scripts stay text", () => {
   assert.deepEqual(readMarkdown(text), [{ kind: "paragraph", parts: [text] }]);
 });
 
-test("code without an end goes until the end", () => {
+test("an unterminated code block extends to the end", () => {
   assert.deepEqual(readMarkdown("```\na"), [{ kind: "code", text: "a" }]);
 });
 
-test("no mark of Markdown is left in the texts of the labs", () => {
+test("no Markdown syntax is left in the rendered labs", () => {
   const plain = (part: Inline): string => {
     if (typeof part === "string") return part;
     return "parts" in part ? part.parts.map(plain).join("") : "";

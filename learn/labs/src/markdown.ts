@@ -1,6 +1,6 @@
 import { type MarkedToken, marked, type Token, type Tokens } from "marked";
 
-/** A part of a line. Everything else of Markdown, such as HTML, stays text. */
+/** An inline element. Unsupported Markdown, such as HTML, stays plain text. */
 export type Inline =
   | string
   | { kind: "code"; text: string }
@@ -13,10 +13,10 @@ export type Block =
   /** @param start the first number of an ordered list */
   | { kind: "list"; ordered: boolean; start: number; items: Inline[][] };
 
-/** Reads the Markdown that texts of labs consist of. */
+/** Parses the subset of Markdown that labs use. */
 export const readMarkdown = (text: string): Block[] => marked.lexer(text).flatMap((token) => blockOf(token as MarkedToken) ?? []);
 
-/** Reads a text without blocks. */
+/** Parses inline Markdown. */
 export const readLine = (text: string): Inline[] => joined(marked.Lexer.lexInline(text).flatMap(inlineOf));
 
 function blockOf(token: MarkedToken): Block | undefined {
@@ -59,10 +59,10 @@ function inlineOf(generic: Token): Inline[] {
   }
 }
 
-/** Only links to other web sites work. A lab of somebody else could otherwise bring a script. */
+/** Only http(s) links are allowed, so that a third-party lab can't inject a script. */
 const isWebLink = ({ raw, href }: Tokens.Link): boolean => raw.startsWith("[") && /^https?:\/\//.test(href);
 
-/** Joins texts that follow each other. */
+/** Merges adjacent strings. */
 function joined(parts: readonly Inline[]): Inline[] {
   const result: Inline[] = [];
   for (const part of parts) {

@@ -70,7 +70,7 @@ const SCHEMA = object(
   ["apiVersion", "kind", "metadata", "spec"],
 );
 
-/** Reads a lab's file. @param file its name, for messages @throws ConfigFileError with every fault */
+/** Parses and validates lab.yaml. @param file its name, for messages @throws ConfigFileError with all errors */
 export function readLab(source: string, file: string): Lab {
   const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: LabSpec }>(source, SCHEMA, file);
   const errors = new FieldErrors();
@@ -105,7 +105,7 @@ export function readLab(source: string, file: string): Lab {
   return { name: metadata.name, spec: { ...spec, steps } };
 }
 
-/** Steps, questions and recorded facts are each known by their names. */
+/** Names must be unique among steps, among questions and among recorded facts. */
 function refuseSameNames(steps: readonly Step<string>[], errors: FieldErrors): void {
   for (const names of [
     steps.map((step) => step.name),

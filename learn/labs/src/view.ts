@@ -3,14 +3,14 @@ import { minutesOf, type Run } from "./journal.ts";
 import { judge, truthOf, verdictsOfStep } from "./judge.ts";
 import type { Lab, Language, Question, Step } from "./lab.ts";
 
-/** What a learner sees of a lab. All texts are Markdown, with the values and the figures of the learner's own run. */
+/** The learner's view of a lab. All texts are Markdown, with values and measurements substituted. */
 export interface LabView {
   name: string;
   title: string;
   intro: string;
   /** The number of all steps. */
   count: number;
-  /** The steps that are done, and the present one. */
+  /** The completed steps and the current one. */
   steps: StepView[];
   /** How long the learner took, if all steps are done. */
   minutes?: string;
@@ -23,14 +23,14 @@ export interface StepView {
   /** The hints that the learner has asked for. */
   hints: string[];
   hasMoreHints: boolean;
-  /** Only if the step is done: what it has shown. */
+  /** Set once the step is complete. */
   result?: { predictions: PredictionView[]; explanation: string };
 }
 
 export interface QuestionView {
   name: string;
   text: string;
-  /** Whether the learner should say what he expects, so that every answer is accepted. */
+  /** Whether this is a prediction, for which any answer is accepted. */
   isPrediction: boolean;
   /** The last answer, and whether the cluster shows something else. */
   answer?: string;

@@ -1,8 +1,7 @@
-// What the live page shows of a cluster at one moment, as a flat table. Each entry has a key such as "machine/cp1" or
-// "pod/default/web-1", whose first part is its type. A table can be sent as changes, recorded, and put together again for
-// any moment of the past.
+// The cluster state that the dashboard shows, as a flat table. Each entry has a key such as "machine/cp1" or "pod/default/web-1", whose
+// first segment is its type. A table can be streamed as deltas, recorded, and rebuilt for any past time.
 //
-// Entries only contain what the page draws all the time. Whole Kubernetes objects are read one by one when somebody looks at them.
+// Entries contain only what the dashboard always renders. Full Kubernetes objects are fetched on demand.
 
 /** The types of entries, and the keys that each type has. */
 export interface EntryTypes {
@@ -10,17 +9,17 @@ export interface EntryTypes {
   cluster: ClusterEntry;
   /** "machine/<machine>" */
   machine: MachineEntry;
-  /** "process/<machine>/<component>", such as "process/cp1/kube-apiserver": a part of the cluster itself. */
+  /** "process/<machine>/<component>", such as "process/cp1/kube-apiserver": a cluster component. */
   process: ProcessEntry;
-  /** "member/<machine>": a member of the store. */
+  /** "member/<machine>": an etcd member. */
   member: MemberEntry;
-  /** "leader/<component>", for "kube-scheduler" and "kube-controller-manager". The store's leader is in its MemberEntry. */
+  /** "leader/<component>", for "kube-scheduler" and "kube-controller-manager". The etcd leader is in its MemberEntry. */
   leader: LeaderEntry;
-  /** "traffic/<machine>": what the API server of this machine does. */
+  /** "traffic/<machine>": request statistics of this node's API server. */
   traffic: TrafficEntry;
-  /** "fault/<id>": a fault that lasts now. */
+  /** "fault/<id>": an active fault. */
   fault: FaultEntry;
-  /** "pod/<namespace>/<name>", except for the static pods of the cluster's own parts, which are processes. */
+  /** "pod/<namespace>/<name>", except for the components' static pods, which are listed as processes. */
   pod: PodEntry;
   /** "workload/<namespace>/<kind>/<name>": a Deployment, StatefulSet, DaemonSet or Job. */
   workload: WorkloadEntry;
@@ -39,11 +38,11 @@ export interface ClusterEntry {
   /** The API servers' address for users, "https://127.0.0.1:6443". */
   server: string;
   failover: "default" | "fast";
-  /** The port of this machine that leads to all Services and Ingresses. Undefined while it is closed. */
+  /** The host port of the reverse proxy for Services and Ingresses. Undefined while it is closed. */
   servicesPort?: number;
   /**
-   * What can't be known just now, because the part that would tell doesn't answer. For example, the page keeps the last known
-   * pods while no API server answers, and says so.
+   * State that is stale because its source is unreachable. For example, while no API server responds, the dashboard shows the last known
+   * pods with a warning.
    */
   unknown: ("objects" | "store")[];
 }
@@ -55,12 +54,12 @@ export interface MachineEntry {
   ready?: boolean;
   /** `kubectl cordon` */
   unschedulable?: boolean;
-  /** Processor time in thousandths of a core, and memory in bytes, as the kubelet reports them. */
+  /** CPU usage in millicores and memory in bytes, as reported by the kubelet. */
   cpuMillicores?: number;
   memoryBytes?: number;
 }
 export interface ProcessEntry {
-  /** "unreachable" if it is on another host and silent, so that nobody knows whether it runs. */
+  /** "unreachable": it is on another host that doesn't respond, so its state is unknown. */
   state: "running" | "paused" | "exited" | "unreachable";
   pid: number;
   /** Unix milliseconds */
@@ -68,7 +67,7 @@ export interface ProcessEntry {
   restarts: number;
 }
 export interface MemberEntry {
-  /** "unreachable" if the member doesn't answer. The other fields are then the last known ones. */
+  /** "unreachable" if the member doesn't respond. The other fields are then the last known values. */
   role: "leader" | "follower" | "candidate" | "learner" | "unreachable";
   /** The member's id in hexadecimal digits, as etcdctl prints it. */
   id: string;
@@ -77,7 +76,7 @@ export interface MemberEntry {
   last: number;
   committed: number;
   applied: number;
-  /** The revision of the store's data. */
+  /** The MVCC revision. */
   revision: number;
   dbBytes: number;
 }
@@ -97,9 +96,9 @@ export interface TrafficEntry {
 export interface FaultEntry {
   /** The name that the kind of fault has in control.proto, such as "process" or "network". */
   kind: string;
-  /** The machines, processes or pods that it breaks. */
+  /** The affected nodes, processes or pods. */
   targets: Key[];
-  /** Network faults: each direction between two machines that is broken. "" stands for everything else. */
+  /** Network faults: each affected direction between two nodes. "" stands for all others. */
   flows?: { from: string; to: string }[];
   /** What it does, in the terms of the command line: "pause", "cut", "loss 20%", "delay 100ms". */
   action: string;
@@ -126,7 +125,7 @@ export interface WorkloadEntry {
 export interface ServiceEntry {
   type: string;
   address: string;
-  /** Pods that get its requests now. */
+  /** The pods that currently receive its traffic. */
   endpoints: Key<"pod">[];
   /** The hosts under which browsers find it at the cluster's `servicesPort`: "web.default.svc.localhost". */
   hosts?: string[];

@@ -1,17 +1,17 @@
-// What happened in the cluster, and when. The page draws events on its time axis, and correlates them: a request, the write in the
-// store, the pod that was scheduled because of it, and so on.
+// Cluster events. The dashboard draws them on its timeline and correlates them: a request, its etcd write, the pod that was scheduled as a
+// result, and so on.
 //
-// Events contain facts and no sentences, so that the page can show them in every language.
+// Events contain structured data rather than sentences, so that they can be localized.
 import type { Key } from "./entries.ts";
 
 interface Happened {
   /**
-   * Unix milliseconds, good to 10 ms: all sources run on one machine and therefore have the same clock. Some events become known
-   * late, so a frame may contain events that are older than those of the frame before.
+   * Unix milliseconds, accurate to 10 ms: all sources share the host's clock. Some events are reported late, so a frame may contain events
+   * older than those of the previous frame.
    */
   at: number;
 }
-/** The rows of the time axis, from top to bottom, and the events in each of them. */
+/** The timeline's rows, from top to bottom, and the events in each. */
 export interface EventRows {
   faults: FaultStarted | FaultEnded | Acted;
   processes: ProcessStarted | ProcessExited | MachineChanged;
@@ -59,7 +59,7 @@ export interface FaultEnded extends Happened {
   type: "fault-ended";
   fault: Key<"fault">;
 }
-/** Somebody killed, paused, resumed or restarted something, by the page or by `flotilla kill` and its like. */
+/** A user killed, paused, resumed or restarted a target, from the dashboard or the CLI. */
 export interface Acted extends Happened {
   type: "acted";
   action: "kill" | "pause" | "resume" | "restart";
@@ -80,25 +80,25 @@ export interface MachineChanged extends Happened {
   machine: Key<"machine">;
   state: "running" | "paused" | "dead" | "stopped" | "ready" | "not-ready";
 }
-/** A member of the store changed its role in Raft. */
+/** An etcd member changed its Raft role. */
 export interface RoleChanged extends Happened {
   type: "role-changed";
   member: Key<"member">;
   role: string;
   term: number;
 }
-/** Another replica of the scheduler or the controller manager leads now. */
+/** Another replica of the scheduler or controller manager became the leader. */
 export interface LeaderChanged extends Happened {
   type: "leader-changed";
   component: string;
   machine: string;
 }
-/** An API server answered a request that writes. `at` is when the answer was complete. Requests of the cluster's own parts are left out. */
+/** An API server served a mutating request. `at` is when the response was complete. Requests from cluster components are omitted. */
 export interface RequestServed extends Happened {
   type: "request";
   /** The audit ID, which the client also finds in the header Audit-Id. */
   id: string;
-  /** Whose API server it was. */
+  /** The API server's node. */
   machine: string;
   user: string;
   /** "kubectl", "helm" … from the header User-Agent. */
@@ -154,9 +154,8 @@ export interface EndpointsChanged extends Happened {
   removed: Key<"pod">[];
 }
 /**
- * The result of a check by flotillad, which is only reported when it changes. The check "api" reads objects, and the check "writes"
- * writes one. For "writes", the time of `ok: false` is when the first failed write began, and that of `ok: true` is when the next
- * write succeeded.
+ * The result of a flotillad probe, reported only when it changes. The "api" probe reads objects, and the "writes" probe writes one. For
+ * "writes", the time of `ok: false` is the start of the first failed write, and that of `ok: true` is the next success.
  */
 export interface ProbeResult extends Happened {
   type: "probe";

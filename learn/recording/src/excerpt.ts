@@ -12,7 +12,7 @@ export interface ObjectVersion {
   object: unknown;
 }
 
-/** What a recording contains of the time between two moments. It fits into one file, which can be looked at without a cluster. */
+/** A time range of a recording. It fits into one file, which can be viewed without a cluster. */
 export interface Excerpt {
   from: number;
   to: number;
@@ -25,7 +25,7 @@ export interface Excerpt {
   objects: ObjectVersion[];
 }
 
-/** What can be asked about the past, of a recording and of a part of one. */
+/** Historical queries, implemented by recordings and excerpts. */
 export interface Past {
   history(from: number, to: number): Promise<History>;
   table(at: number): Promise<Frame>;

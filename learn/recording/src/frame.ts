@@ -1,11 +1,11 @@
-// A frame is a step of the recording: what has changed in the table of entries, and what happened since the frame before.
+// One step of the recording: the table's changes and the events since the previous frame.
 import type { Entry, EntryType, EntryTypes, Key } from "./entries.ts";
 import type { ClusterEvent } from "./events.ts";
 
 export interface Frame {
   /** Unix milliseconds */
   at: number;
-  /** If true, `entries` is the whole table, and everything known before is void. Each recording file and each connection begins so. */
+  /** If true, `entries` is the whole table and replaces all earlier state. Each segment and each connection starts with a full frame. */
   full?: boolean;
   /** New and changed entries, each of them complete. Null: the entry is gone. */
   entries: Record<Key, Entry | null>;
@@ -18,7 +18,7 @@ export type Table = ReadonlyMap<Key, Entry>;
 export function applyFrame(table: Table, frame: Frame): Map<Key, Entry> {
   return changeTable(new Map(table), frame);
 }
-/** Does the same, but changes the table itself. This is faster where many frames follow each other. */
+/** Like `applyFrame`, but in place, which is faster for many consecutive frames. */
 export function changeTable(table: Map<Key, Entry>, frame: Frame): Map<Key, Entry> {
   if (frame.full) table.clear();
   for (const key of Object.keys(frame.entries) as Key[]) {
@@ -28,7 +28,7 @@ export function changeTable(table: Map<Key, Entry>, frame: Frame): Map<Key, Entr
   }
   return table;
 }
-/** Changes a frame so that it has the same effect as itself and the one that follows it. */
+/** Merges `next` into `frame`, in place. */
 export function extendFrame(frame: Frame, next: Frame): void {
   frame.at = next.at;
   if (next.full) Object.assign(frame, { full: true, entries: {} });

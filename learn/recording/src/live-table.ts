@@ -2,20 +2,17 @@ import type { Entry, EntryType, EntryTypes, Key } from "./entries.ts";
 import type { ClusterEvent } from "./events.ts";
 import { type Frame, fullFrame, type Table } from "./frame.ts";
 
-/** Limits the memory while nobody takes frames. Then the oldest events are lost. */
+/** Bounds the buffer while no frames are taken. The oldest events are dropped. */
 const EVENTS_MAX = 10_000;
 
-/**
- * The table of entries as it is now. Those who observe the cluster set entries and report events, and `take` returns what is new
- * as a frame.
- */
+/** The current table. Collectors set entries and report events, and `take` returns the changes as a frame. */
 export class LiveTable {
   private readonly entries = new Map<Key, Entry>();
   private readonly changed = new Set<Key>();
   private events: ClusterEvent[] = [];
   private readonly onChange: () => void;
 
-  /** @param onChange called after each change, so that somebody takes the next frame soon */
+  /** @param onChange called after each change, so that the caller can schedule the next frame */
   constructor(onChange: () => void) {
     this.onChange = onChange;
   }
@@ -65,7 +62,7 @@ export class LiveTable {
   }
 }
 
-/** Most entries are set many times without a change, so this must be fast. Few fields are more than a number or a text. */
+/** Hot path: most entries are set many times without a change. Few fields are non-primitive. */
 function isSame(one: object, other: object): boolean {
   const [before, now] = [one as Record<string, unknown>, other as Record<string, unknown>];
   const names = Object.keys(before);

@@ -1,8 +1,8 @@
-// What the live page asks flotillad, over HTTP on 127.0.0.1. Every request needs the cookie that the link with the token sets.
+// The dashboard's HTTP API, served by flotillad on 127.0.0.1. Every request needs the cookie that the link with the token sets.
 //
 // The cookie is bound to a secret path, and all other paths are below it: /SECRET/stream. Browsers send the cookies of
 // 127.0.0.1:7070 to all other ports of 127.0.0.1 as well, such as a web site in a pod that was forwarded there, and that site must
-// not get them. The page therefore only uses relative addresses.
+// not get them. The dashboard therefore uses only relative URLs.
 //
 //   GET    /?token=T                sets the cookie and leads to the page at /SECRET/ (headers Refresh and Location)
 //   GET    /                        the page
@@ -46,16 +46,16 @@ export interface History {
   thinned: boolean;
 }
 
-/** What a request caused, step by step. */
+/** The effects of a request, step by step. */
 export interface Trace {
   request: RequestServed;
   steps: TraceStep[];
 }
 export interface TraceStep {
   at: number;
-  /** In the usual order. "written" is the commit in the store; a controller's reaction is "created". */
+  /** In the usual order. "written" is the etcd commit; a controller's reaction is "created". */
   what: "received" | "written" | "created" | "scheduled" | "image-pulled" | "container-started" | "ready" | "endpoint" | "deleted";
-  /** The object or part that it happened to. */
+  /** The affected object or component. */
   subject: Key | string;
   /** Where it happened. */
   machine?: string;
@@ -74,7 +74,7 @@ export interface ActionRequest {
   target: string;
 }
 export interface FaultRequest {
-  /** "cut", "delay", "loss" between two machines; "pause", "down" for a machine or a component; "slow-disk" for a member of the store. */
+  /** "cut", "delay", "loss" between two nodes; "pause", "down" for a node or a component; "slow-disk" for an etcd member. */
   action: "cut" | "delay" | "loss" | "pause" | "down" | "slow-disk";
   /** One target, or the two ends of a link. */
   targets: string[];
@@ -82,27 +82,27 @@ export interface FaultRequest {
   oneWay?: boolean;
   delayMs?: number;
   lossPercent?: number;
-  /** The fault ends by itself after this time. */
+  /** The fault expires after this time. */
   durationMs: number;
 }
 export interface ActionReply {
-  /** The command that does the same: "flotilla kill etcd@cp1". Empty if there is none. */
+  /** The equivalent CLI command, such as "flotilla kill etcd@cp1". Empty if there is none. */
   command: string;
   message: string;
 }
 
 /**
- * What the API server answered. Its refusals have the HTTP status 200, too, because they are no errors of the page, and browsers write
- * all other statuses to the console.
+ * The API server's result. Rejections also use HTTP status 200, because they are not dashboard errors and browsers log error statuses to
+ * the console.
  */
 export type Outcome<T> = { done: T } | { problem: Problem };
 
-/** Why something wasn't done. */
+/** Why a request failed. */
 export interface Problem {
   message: string;
-  /** The fields that the API server refuses, or that somebody else has changed. */
+  /** The invalid or conflicting fields. */
   causes?: { field: string; message: string }[];
-  /** If somebody else has changed the object meanwhile: their version, and that with the user's changes. */
+  /** On a conflict: the latest version, and that version with the user's changes merged in. */
   merged?: EditRequest;
 }
 
@@ -126,22 +126,22 @@ export interface ObjectList {
   more: boolean;
 }
 export interface EditRequest {
-  /** The YAML that the user was given. Its resourceVersion shows whether somebody else has changed the object since. */
+  /** The YAML that the user started from. Its resourceVersion detects conflicts. */
   before: string;
   /** The YAML after the user's changes. */
   text: string;
 }
 
-/** Something that is true of an object, in a sentence. */
+/** One finding about an object. */
 export interface Explanation {
   /** "pod/web-1" */
   object: string;
   namespace?: string;
-  /** "problem" needs somebody to act, "waiting" may pass by itself, and "fact" is neither. */
+  /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
   weight: "problem" | "waiting" | "fact";
   text: { en: string; es: string };
   evidence: { kind: "condition" | "event" | "field" | "manager"; name: string; text: string; at_ms?: number | null }[];
-  /** Of how many more objects of the same owner the same is true. */
+  /** The number of other objects with the same owner and the same finding. */
   alike: number;
   /** A command that shows more. */
   next?: string;
@@ -152,7 +152,7 @@ export interface ExperimentFile {
   name: string;
   description: string;
 }
-/** A file that comes with Flotilla, or the text of another one. */
+/** A bundled experiment's file name, or an experiment's YAML. */
 export type ExperimentRequest = { file: string } | { text: string };
 export interface ExperimentRun {
   /** Undefined if nothing runs. */

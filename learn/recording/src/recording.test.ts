@@ -62,7 +62,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       }
       seen.push({ at, table: [...live.table].sort(), version });
       if (random.next() > 0.01) continue;
-      // flotillad dies while it writes. The next one begins with an empty table, and sees the same cluster again.
+      // flotillad crashes mid-write. Its successor starts with an empty table and observes the same cluster.
       for (const part of Object.values(parts)) if (part.texts.size > 0) part.append(Math.max(...part.texts.keys()), '{"at":99,"ent');
       recording = new Recording(files, () => live.table);
       if (version) recording.addObject(at, "pod/default/web", version);
@@ -86,7 +86,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
   });
 }
 
-test("a recording stays within its size, and begins later then", async () => {
+test("a recording stays within its size limit by dropping its oldest data", async () => {
   const { parts, files } = disk();
   const live = new LiveTable(() => {});
   const bytesMax = 8_000_000;
@@ -124,7 +124,7 @@ test("with 10,000 pods, a change of one pod is a small frame, and any moment is 
   assert.ok(used_ms < 1000, `it took ${used_ms} ms of processor time`);
 });
 
-test("after a full disk the recording goes on, and only what didn't fit is missing", async () => {
+test("recording resumes after a full disk, and only the failed writes are missing", async () => {
   const { parts, files } = disk();
   const live = new LiveTable(() => {});
   const recording = new Recording(files, () => live.table);

@@ -6,26 +6,26 @@ import { type SegmentFiles, Segments } from "./segments.ts";
 
 const MEGABYTE = 1024 * 1024;
 export const RECORDING_BYTES = 64 * MEGABYTE;
-/** How a recording's space is divided among its three parts. */
+/** Each stream's share of the size limit. */
 const SHARES = { frames: 0.5, objects: 0.375, events: 0.125 };
 const SEGMENT_CHARS = MEGABYTE;
-/** Each part has at least this many files, so that only a small share is lost when the oldest one is removed. */
+/** Minimum number of segments per stream, so that deleting the oldest loses only a small share. */
 const SEGMENTS_MIN = 6;
 /** In a cluster with thousands of pods, objects that were created after this size was reached aren't recorded. */
 const NEWEST_CHARS_MAX = 32 * MEGABYTE;
 /** Events may be reported this late, so they can be in a later file. */
 const LATE_MS = 60_000;
 
-/** A history has at most this many events, so that the page stays fast. */
+/** Maximum number of events in a history response, to keep the dashboard fast. */
 const EVENTS_MAX = 5000;
-/** The rows that a long history can do without, the least important one first. */
+/** The rows that may be dropped from a long history, least important first. */
 const EXPENDABLE: readonly EventRow[] = ["reports", "pods", "endpoints", "requests", "processes"];
 
 /**
- * Everything that was seen of a cluster, on the disk. It has three parts, since each of them is read in a different way:
- * 1. frames without their events: the table of entries at any moment
- * 2. events: what happened between two moments
- * 3. objects: each version of each Kubernetes object
+ * A cluster's history on disk. It has three streams, each with its own access pattern:
+ * 1. frames without their events: the table at any time
+ * 2. events: queried by time range
+ * 3. objects: every version of every Kubernetes object
  */
 export class Recording implements Past {
   private readonly frames: Segments;
@@ -80,7 +80,7 @@ export class Recording implements Past {
     return objectAt([...parsed<ObjectVersion>(lines)], key, at);
   }
 
-  /** Returns everything that is recorded of the time between two moments. */
+  /** Returns everything recorded in a time range. */
   async excerpt(from: number, to: number): Promise<Excerpt> {
     const start = Math.max(from, this.frames.start ?? to);
     const frames = [...parsed<Frame>(await this.frames.between(start, to))].filter(({ at }) => at <= to);
@@ -113,7 +113,7 @@ function* parsed<T>(lines: readonly string[]): Generator<T> {
   for (const line of lines) yield JSON.parse(line) as T;
 }
 
-/** Leaves out the oldest events of the least important rows until there are few enough. */
+/** Drops the oldest events of the least important rows until the limit is met. */
 function thin(events: ClusterEvent[]): ClusterEvent[] {
   let left = events;
   for (const row of EXPENDABLE) {

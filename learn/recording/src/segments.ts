@@ -1,4 +1,4 @@
-/** A file with a part of a recording. */
+/** One file of a recording. */
 export interface Segment {
   /** Unix milliseconds at which it begins. It is also the file's name. */
   start: number;
@@ -25,11 +25,9 @@ export interface SegmentLimits {
 }
 
 /**
- * A log of lines of JSON in several files. Each file begins with lines that describe the whole state at that moment, so it can be
- * read without those before it. Invariants:
- * 1. Only the newest file is written to. After a restart and after a failed write a new one begins, since the end of the old one
- *    may be damaged.
- * 2. A line that wasn't written completely is ignored when it is read.
+ * A segmented log of JSON lines. Each segment starts with a snapshot of the state, so it can be read independently. Invariants:
+ * 1. Only the newest segment is written. A restart or a failed write starts a new one, because the old one's tail may be torn.
+ * 2. Readers ignore a torn last line.
  */
 export class Segments {
   private readonly files: SegmentFiles;
@@ -110,7 +108,7 @@ export class Segments {
   }
 
   private async pack(segment: Segment): Promise<void> {
-    // Compression is optional: if it fails, such as on a full disk, the file stays as it is, and the next start tries again.
+    // Compression is best effort: if it fails, for example on a full disk, the file stays as it is and is retried at the next start.
     segment.bytes = await this.files.pack(segment.start).catch(() => segment.bytes);
     this.limit();
   }

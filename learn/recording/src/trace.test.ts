@@ -57,7 +57,7 @@ test("a Deployment's request is followed to its pods and endpoints, and not to t
   );
 });
 
-test("a refused request has caused nothing", () => {
+test("a rejected request has no effects", () => {
   const refused = { ...request(1008, "create", "web"), code: 403 };
   const events: ClusterEvent[] = [refused, { type: "pod-created", at: 1030, pod: "pod/default/web-1", owner }];
   assert.deepEqual(

@@ -28,8 +28,8 @@ export function subjectOf({ resource, namespace, name }: RequestServed): Key | s
 }
 
 /**
- * Finds what a request caused. Pods belong to it if their workload was written by it, and if nobody wrote that workload again
- * before they were created or deleted.
+ * Traces the effects of a request. Pods are attributed to it if it wrote their workload and no other request did so before they were
+ * created or deleted.
  * @param events everything from the request until TRACE_MS later, oldest first
  * @param table the table at the time of the request
  */
@@ -41,7 +41,7 @@ export function traceRequest(request: RequestServed, events: readonly ClusterEve
   ];
   if (request.code >= 300) return { request, steps };
   const leader = [...entriesOf(table, "member")].find(([, { role }]) => role === "leader")?.[0];
-  // The API server answers right after the write is committed.
+  // The API server responds right after the write is committed.
   steps.push({ at: request.at, what: "written", subject, ...(leader ? { machine: leader.slice("member/".length) } : {}) });
 
   const again = events.find((event) => event.type === "request" && event.at > request.at && subjectOf(event) === subject);

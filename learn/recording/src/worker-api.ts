@@ -1,5 +1,4 @@
-// How the page talks with a cluster that runs in a Web Worker of the same browser. The requests and WebSockets are those of
-// page-api.ts, as messages.
+// The protocol between the dashboard and a cluster in a Web Worker. It carries the requests and WebSockets of dashboard-api.ts as messages.
 
 export type ToWorker =
   | Begin
@@ -7,24 +6,24 @@ export type ToWorker =
   /** Opens a WebSocket. */
   | { kind: "open"; id: number; path: string }
   | { kind: "text"; id: number; text: string }
-  /** What somebody types into a terminal. Over a WebSocket, it is a binary frame. */
+  /** Terminal input, which is a binary frame on a real WebSocket. */
   | { kind: "typed"; id: number; text: string }
-  /** The page has read a text that came through a WebSocket. */
+  /** Acknowledges a text message. */
   | { kind: "read"; id: number }
   | { kind: "close"; id: number }
-  /** How many seconds pass in the cluster in one second. */
+  /** Simulated seconds per real second. */
   | { kind: "speed"; speed: number }
-  /** While nobody can see the cluster, its time stands still. */
+  /** The simulation is paused while it is not visible. */
   | { kind: "visible"; isVisible: boolean };
 
-/** The first message: which cluster shall run. */
+/** The first message, which selects the cluster to run. */
 export interface Begin {
   kind: "begin";
-  /** What happens in it, as a link contains it. */
+  /** The scenario, encoded as in a link. */
   scenario?: string;
-  /** A cluster that was saved, and goes on. */
+  /** A saved cluster to resume. */
   saved?: string;
-  /** The address of the labs' texts. They are read when somebody opens the labs. */
+  /** The URL of the labs' texts, which are loaded on demand. */
   labs: string;
 }
 
@@ -32,7 +31,7 @@ export type FromWorker =
   | { kind: "answer"; id: number; status: number; headers: Record<string, string>; text: string }
   | { kind: "text"; id: number; text: string }
   | { kind: "closed"; id: number }
-  /** What time it is in the cluster, in Unix milliseconds, how fast it shall pass, and how fast it passes. A busy browser is slower. */
+  /** The simulated time in Unix milliseconds, and the requested and actual speed. */
   | { kind: "time"; now: number; speed: number; reached: number }
-  /** What the scenario asks the reader, or why it can't happen. And whether a lab goes on in a saved cluster. */
+  /** The scenario's question or error, and whether a saved cluster has a lab in progress. */
   | { kind: "scenario"; question?: string; problem?: string; isInLab?: boolean };

@@ -4,7 +4,7 @@ import type { Finding, Rule, Text } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-/** Returns why a claim can never get a volume, if its StorageClass doesn't exist. It is a part of a sentence. */
+/** Returns a "because ..." clause if the claim's StorageClass doesn't exist. */
 export function missingClass({ spec }: PersistentVolumeClaim, snapshot: ClusterSnapshot): Text | undefined {
   const name = spec?.storageClassName;
   if (!name || !snapshot.all(StorageClasses) || snapshot.one(StorageClasses, name)) return undefined;
@@ -15,7 +15,7 @@ export function missingClass({ spec }: PersistentVolumeClaim, snapshot: ClusterS
   };
 }
 
-/** Tells why a claim has no volume. */
+/** Explains why a PersistentVolumeClaim is not bound. */
 export const claim: Rule<PersistentVolumeClaim> = {
   about: [PersistentVolumeClaims],
   reads: [StorageClasses, Pods],

@@ -7,7 +7,7 @@ const GOOD = ["Available", "Ready", "Established", "NamesAccepted", "AbleToScale
 /** Other rules explain the conditions of these kinds. */
 const EXPLAINED = [Pods, Nodes, Deployments, ReplicaSets, StatefulSets, DaemonSets].map(({ kind }) => kind);
 
-/** Tells which conditions of an object say that it doesn't work. */
+/** Reports conditions that are False but should be True. */
 export const conditions: Rule<KubeObject & { status?: { conditions?: Condition[] } }> = {
   reads: [],
   explain(object) {

@@ -3,7 +3,7 @@ import { containerStatuses } from "../containers.ts";
 import { fieldOf } from "../evidence.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
-/** What it means that a container waits for one of these reasons. */
+/** Explanations by the reason of a container's waiting state. */
 const REASONS: Record<string, (container: string, image: string) => Text> = {
   ErrImagePull: noImage,
   ImagePullBackOff: noImage,
@@ -39,7 +39,7 @@ function notCreated(name: string): Text {
   };
 }
 
-/** Tells why a container has never started. */
+/** Explains why a container has never started. */
 export const containerStart: Rule<Pod> = {
   about: [Pods],
   reads: [],

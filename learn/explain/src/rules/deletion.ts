@@ -44,7 +44,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   };
 }
 
-/** Tells for which finalizers an object waits that is being deleted. */
+/** Reports the finalizers that block an object's deletion. */
 export const deletion: Rule<KubeObject> = {
   reads: [Pods],
   explain: (object, snapshot) =>

@@ -4,7 +4,7 @@ import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 import { portFindings } from "./service-ports.ts";
 
-/** Tells which pods get a Service's requests, or why none does. */
+/** Reports a Service's endpoints, or explains why it has none. */
 export const endpoints: Rule<Service> = {
   about: [Services],
   reads: [Pods, Deployments, StatefulSets],
@@ -56,7 +56,7 @@ function nobody(service: Service, selector: Record<string, string>, pods: readon
     const text = { en: `It has no pods, because ${name} is scaled to 0.`, es: `No tiene pods, porque ${name} está escalado a 0.` };
     return { weight: "fact", text, evidence: [...evidence, fieldOf(asleep, "spec.replicas", 0)] };
   }
-  // The labels that pods have for the keys of the selector show a wrong letter at once.
+  // Listing the pods' values for the selector's keys makes a typo obvious.
   const there = Object.keys(selector).flatMap((key) =>
     pods.flatMap(({ metadata }) => (metadata.labels?.[key] === undefined ? [] : [`${key}=${metadata.labels[key]}`])),
   );

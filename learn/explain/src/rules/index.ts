@@ -39,8 +39,8 @@ import { workload } from "./workload.ts";
 import { writers } from "./writers.ts";
 
 /**
- * All rules, in the order in which their findings are told: first what stops an object, then its state, then who is behind it.
- * `warnings` comes after the rules that explain events, since it only tells those that no other rule has understood.
+ * All rules, in output order: what blocks an object, then its state, then its owners and managers. `warnings` reports only events that no
+ * earlier rule has explained, so it comes after those rules.
  */
 export const RULES: readonly Rule[] = [
   partState,
@@ -67,7 +67,7 @@ export const RULES: readonly Rule[] = [
   writers,
 ];
 
-/** The kinds in which problems of a cluster are looked for, from causes to effects. */
+/** The kinds that are scanned for cluster-wide problems, from causes to effects. */
 export const SUBJECTS: readonly ResourceType[] = [
   Parts,
   Nodes,
@@ -82,7 +82,7 @@ export const SUBJECTS: readonly ResourceType[] = [
   Pods,
 ];
 
-/** The kinds that somebody who explains objects has to read. Parts are not in the API. */
+/** The kinds that a caller must list for the snapshot. Component states don't come from the API. */
 export const NEEDED: readonly ResourceType<KubeObject>[] = [
   ...new Set([Events, ...SUBJECTS, ...RULES.flatMap(({ reads }) => reads)]),
 ].filter((type) => type !== Parts);

@@ -2,7 +2,7 @@ import { findCondition, type Job, Jobs, Pods } from "@flotilla/api";
 import { conditionOf, fieldOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
-/** Tells how far a Job is, or why it has given up. */
+/** Reports a Job's progress, or why it failed. */
 export const job: Rule<Job> = {
   about: [Jobs],
   reads: [Pods],

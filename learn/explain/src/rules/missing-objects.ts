@@ -13,7 +13,7 @@ interface Missing {
   evidence: Evidence;
 }
 
-/** Returns the ConfigMaps and Secrets for which a pod's containers wait, by what the kubelet says about them. */
+/** Returns the missing ConfigMaps and Secrets that a pod waits for, parsed from the kubelet's messages. */
 function missingOf(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
   const waiting = containerStatuses(pod).flatMap(({ name, state }) => {
     const { reason, message } = state?.waiting ?? {};
@@ -44,8 +44,8 @@ export const missingObjects: Rule<Pod> = {
 };
 
 /**
- * Returns the kinds of which a pod misses an object. Only then their objects are read, because clusters have many of them, and Secrets
- * should not be read without need.
+ * Returns the kinds of which some pod references a missing object. These are listed only on demand, because clusters have many of them and
+ * Secrets should not be read needlessly.
  */
 export function missingKinds(snapshot: ClusterSnapshot): ResourceType<KubeObject>[] {
   return [...new Set((snapshot.all(Pods) ?? []).flatMap((pod) => missingOf(pod, snapshot).map(({ type }) => type)))];

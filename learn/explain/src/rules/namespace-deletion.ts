@@ -2,7 +2,7 @@ import { APIServices, isConditionTrue, type KubeObject, type Namespace, Namespac
 import { conditionOf, fieldOf } from "../evidence.ts";
 import type { Rule, Text } from "../rule.ts";
 
-/** What the conditions of a namespace mean that is being deleted. */
+/** Explanations for the conditions of a terminating namespace. */
 const CAUSES: Record<string, Text> = {
   NamespaceDeletionDiscoveryFailure: {
     en: "It can't be deleted, because the server of an API group is not responding, so it is unknown whether objects of that group remain.",
@@ -26,7 +26,7 @@ const CAUSES: Record<string, Text> = {
   },
 };
 
-/** Tells why a namespace stays Terminating, by the conditions that the namespace controller writes. */
+/** Explains why a namespace is stuck in Terminating, from the namespace controller's conditions. */
 export const namespaceDeletion: Rule<Namespace> = {
   about: [Namespaces],
   reads: [APIServices],

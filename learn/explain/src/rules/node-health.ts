@@ -10,7 +10,7 @@ const PRESSURES: Record<string, Text> = {
   NetworkUnavailable: { en: "Its network is not set up.", es: "Su red no está configurada." },
 };
 
-/** Tells why a node is not Ready, and what keeps new pods from it. */
+/** Explains why a node is NotReady, under pressure or cordoned. */
 export const nodeHealth: Rule<Node> = {
   about: [Nodes],
   reads: [],

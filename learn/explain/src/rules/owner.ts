@@ -4,7 +4,7 @@ import type { Rule } from "../rule.ts";
 
 const OWNERS = [ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs];
 
-/** Tells to whom an object belongs, up to the one that somebody has created. */
+/** Reports an object's chain of controller references. */
 export const owner: Rule<KubeObject> = {
   reads: OWNERS,
   explain(object, snapshot) {

@@ -2,7 +2,7 @@ import { fieldOf } from "../evidence.ts";
 import { type Part, Parts } from "../parts.ts";
 import type { Rule } from "../rule.ts";
 
-/** Tells which machines and processes of the cluster itself don't work. */
+/** Reports nodes and components that are not running. */
 export const partState: Rule<Part> = {
   about: [Parts],
   reads: [],

@@ -3,7 +3,7 @@ import { eventOf, fieldOf, names } from "../evidence.ts";
 import { obstacleOf, tellObstacles } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 
-/** Tells on which node a pod is, why there, and why not on the others. */
+/** Reports a pod's node, and why the other nodes are not feasible. */
 export const placement: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes, Pods],

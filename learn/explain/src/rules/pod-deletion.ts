@@ -2,7 +2,7 @@ import { findCondition, humanDuration, Nodes, type Pod, Pods } from "@flotilla/a
 import { conditionOf, fieldOf } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 
-/** Tells why a pod is still Terminating: only the kubelet of its node can say that the containers have ended. */
+/** Explains why a pod is still Terminating: only its kubelet can confirm that the containers have exited. */
 export const podDeletion: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes],

@@ -3,7 +3,7 @@ import { containerStatuses } from "../containers.ts";
 import { fieldOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
-/** Tells how a pod ended that runs no more. */
+/** Reports the outcome of a pod in a terminal phase. */
 export const podEnd: Rule<Pod> = {
   about: [Pods],
   reads: [],

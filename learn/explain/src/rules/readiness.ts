@@ -3,7 +3,7 @@ import { conditionOf, eventOf, fieldOf } from "../evidence.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-/** Tells since when a pod is ready, or what is missing for it. */
+/** Reports how long a pod has been ready, or why it is not. */
 export const readiness: Rule<Pod> = {
   about: [Pods],
   reads: [],

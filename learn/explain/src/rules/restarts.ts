@@ -6,12 +6,12 @@ import type { ClusterSnapshot } from "../snapshot.ts";
 
 /** A restart longer ago than this is a fact and no longer a problem. */
 const RECENT_MS = 10 * 60_000;
-/** A container that was restarted once or twice and then has run for so long is well again, such as after a power failure. */
+/** A container with at most two restarts counts as recovered after running this long, for example after a power failure. */
 const WELL_AGAIN_MS = 60_000;
 
 type Terminated = NonNullable<NonNullable<ContainerStatus["lastState"]>["terminated"]>;
 
-/** Tells why the containers of a pod were started again. */
+/** Explains why a pod's containers were restarted. */
 export const restarts: Rule<Pod> = {
   about: [Pods],
   reads: [],

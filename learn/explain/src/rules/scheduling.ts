@@ -5,7 +5,7 @@ import { Parts } from "../parts.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-/** Tells why a pod has no node: what the scheduler has written, and then what can be seen on each node. */
+/** Explains why a pod is unscheduled: the scheduler's condition, then the obstacle on each node. */
 export const scheduling: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes, Pods],
@@ -41,7 +41,7 @@ export const scheduling: Rule<Pod> = {
   },
 };
 
-/** Explains a pod about which no scheduler has written anything. */
+/** Explains a pod that has no PodScheduled condition. */
 function unseen(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const name = pod.spec?.schedulerName ?? "default-scheduler";
   const schedulers = (snapshot.all(Parts) ?? []).filter(({ status }) => status.component === "kube-scheduler");

@@ -6,7 +6,7 @@ import { PodSockets } from "../sockets.ts";
 
 type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
 
-/** Finds ports of a Service that lead nowhere: no container has a port of this name, or no program of its pods listens there. */
+/** Finds Service ports without a working target: the named port doesn't exist, or no process listens on it. */
 export function portFindings(service: Service, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding[] {
   return (service.spec?.ports ?? []).flatMap((port, at): Finding[] => {
     const target = port.targetPort ?? port.port;
@@ -29,7 +29,7 @@ interface Listener {
   /** The pod's port that gets the connections. */
   port: number;
   state: "listens" | "only inside" | "silent";
-  /** The ports on which others can reach the pod's programs. */
+  /** The pod's listening ports that are reachable from outside the pod. */
   open: number[];
 }
 
@@ -39,7 +39,7 @@ function numberOf({ spec }: Pod, target: string | number): number | undefined {
   return containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === target)?.containerPort;
 }
 
-/** Pods in the network of their machine are left out, since everything on the machine listens there. */
+/** Skips hostNetwork pods, whose sockets include those of the whole node. */
 function listenersAt(pods: readonly Pod[], target: string | number, snapshot: ClusterSnapshot): Listener[] {
   return pods
     .filter((pod) => isPodReady(pod) && !pod.spec?.hostNetwork)

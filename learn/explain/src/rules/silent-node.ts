@@ -2,7 +2,7 @@ import { findCondition, isPodTerminal, isPodTerminating, Nodes, type Pod, Pods }
 import { conditionOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
-/** Tells that a pod's status is old, because nobody hears from its node. */
+/** Reports that a pod's status is stale because its node has stopped reporting. */
 export const silentNode: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes],

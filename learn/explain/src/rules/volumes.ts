@@ -4,7 +4,7 @@ import type { Finding, Rule } from "../rule.ts";
 import { alternative } from "../similar.ts";
 import { missingClass } from "./claim.ts";
 
-/** Tells for which volumes a pod waits. */
+/** Reports the volumes that a pod is waiting for. */
 export const volumes: Rule<Pod> = {
   about: [Pods],
   reads: [PersistentVolumeClaims],
@@ -13,7 +13,7 @@ export const volumes: Rule<Pod> = {
     const { namespace } = pod.metadata;
     const findings: Finding[] = [];
     for (const { name: volume, persistentVolumeClaim, ephemeral } of pod.spec?.volumes ?? []) {
-      // The claim of an ephemeral volume is made for the pod, and is named after both.
+      // The claim of a generic ephemeral volume is named POD-VOLUME.
       const name = ephemeral ? `${pod.metadata.name}-${volume}` : persistentVolumeClaim?.claimName;
       if (name === undefined || !snapshot.all(PersistentVolumeClaims)) continue;
       const claim = snapshot.one(PersistentVolumeClaims, name, namespace);

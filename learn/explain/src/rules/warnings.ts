@@ -4,7 +4,7 @@ import type { Rule } from "../rule.ts";
 
 const SHOWN_MAX = 3;
 
-/** Tells the latest warnings about an object. They may be about something that works again. */
+/** Reports an object's latest Warning events. The problem may have been resolved since. */
 export const warnings: Rule<KubeObject> = {
   reads: [],
   explain: (object, snapshot) =>

@@ -26,7 +26,7 @@ interface Workload extends KubeObject {
   };
 }
 
-/** Tells how many pods of a workload are ready, and where to look for the reason if some are not. */
+/** Reports how many of a workload's pods are ready, and follows the unready ones as causes. */
 export const workload: Rule<Workload> = {
   about: [Deployments, StatefulSets, DaemonSets, ReplicaSets, ReplicationControllers] as Rule<Workload>["about"],
   reads: [ReplicaSets, Pods],
@@ -70,7 +70,7 @@ export const workload: Rule<Workload> = {
 
 const stuck = ({ status }: Workload): boolean => findCondition(status?.conditions, "Progressing")?.status === "False";
 
-/** Tells why no pods are created, or why a rollout has given up. */
+/** Explains failed pod creation and stalled rollouts. */
 function refusals(object: Workload, incomplete: boolean, snapshot: ClusterSnapshot): Finding[] {
   const findings: Finding[] = [];
   // An earlier failure no longer matters, because pods have been created since.

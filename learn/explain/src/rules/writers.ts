@@ -3,7 +3,7 @@ import { writersOf } from "../managed-fields.ts";
 import type { Rule } from "../rule.ts";
 import { refOf } from "../snapshot.ts";
 
-/** More fields than this with the same parent are told as the parent with "*". */
+/** More sibling fields than this are collapsed to "PARENT.*". */
 const SIBLINGS_MAX = 3;
 
 const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf("."), 0));
@@ -14,7 +14,7 @@ function shortened(fields: readonly string[]): string[] {
   return [...groups].flatMap(([parent, paths]) => (parent !== "" && paths.length > SIBLINGS_MAX ? [`${parent}.*`] : paths));
 }
 
-/** Tells who has written an object last, and who owns which of its fields. */
+/** Reports an object's last writer and its field managers. */
 export const writers: Rule<KubeObject> = {
   reads: [],
   explain(object, snapshot) {

@@ -1,4 +1,4 @@
-// What the tests of explanations share: worlds that are written in YAML.
+// Test helpers that build snapshots from YAML.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject } from "@flotilla/api";
@@ -7,7 +7,7 @@ import { type Explanation, explain } from "../explain.ts";
 import { ClusterSnapshot, refOf } from "../snapshot.ts";
 
 export const NOW_MS = Date.parse("2026-12-01T12:00:00Z");
-/** The kinds that a reader has read even if there are no objects. */
+/** Kinds that count as listed even if they have no objects. */
 const READ = ["Pod", "Node", "Service", "Deployment", "StatefulSet", "StorageClass", "PersistentVolumeClaim", "Event"];
 
 /** Reads objects in YAML, which may leave out the namespace "default" and UIDs. */

@@ -5,8 +5,8 @@ import { Follower } from "../run/follower.ts";
 import type { Command } from "./command.ts";
 
 /**
- * Conducts the labs of a cluster for another program, such as the live page. It prints what there is to show, and reads what the
- * learner does, each as lines of JSON. It ends when its input does.
+ * Runs labs on behalf of another process, such as the dashboard's server. Reads commands from stdin and writes updates to stdout, both as
+ * JSON lines. Exits at EOF.
  */
 export const follow: Command = async ({ desk, screen, input, signal }) => {
   const tell = (news: ClassroomNews) => screen.raw(`${JSON.stringify(news)}\n`);

@@ -11,9 +11,9 @@ import { watch } from "../run/watch.ts";
 import type { Screen } from "../screen/screen.ts";
 import type { Command } from "./command.ts";
 
-/** How long a single check looks before it says that a step isn't done. */
+/** How long a one-shot check observes the cluster before it reports a step as incomplete. */
 const LOOK_MS = 1_500;
-/** How long it waits for the step's command, which takes longer on a busy machine. */
+/** Timeout for the step's command, which takes longer on a loaded host. */
 const COMMAND_LIMIT_MS = 20_000;
 
 function open(desk: MachineDesk): { found: FoundLab; journal: Journal } {
@@ -23,7 +23,7 @@ function open(desk: MachineDesk): { found: FoundLab; journal: Journal } {
   return { found: desk.load(folder), journal: journalAt(desk, journal) };
 }
 
-/** Tells what has been reached, and what the present step asks for. The exit code is 0 only if the lab is done. */
+/** Prints completed steps and what the current step requires. Exits with 0 only if the lab is complete. */
 export const check: Command = async ({ desk, screen, input, signal }) => {
   const { found, journal } = open(desk);
   const { config } = desk;
@@ -45,7 +45,7 @@ export const check: Command = async ({ desk, screen, input, signal }) => {
   tellProgress(screen, found, before, run);
   if (run.step === steps) return 0;
   for (const kind of new Set(missing.map((each) => each.kind))) {
-    // Without having seen the cluster, nobody knows how it is.
+    // The state is unknown if the cluster could not be observed.
     const text = kind === "state" && unseen.length > 0 ? screen.words.unseen(unseen.join("; ")) : screen.words.missing[kind];
     screen.say(`▸ ${text}`);
   }
@@ -56,12 +56,12 @@ export const check: Command = async ({ desk, screen, input, signal }) => {
 
 interface Look {
   missing: ReturnType<Conductor["missing"]>;
-  /** What could not be seen of the cluster. */
+  /** Sources that could not be observed. */
   unseen: string[];
   load: LoadSummary;
 }
 
-/** Looks at the cluster for a moment, unless another program does it all the time. */
+/** Observes the cluster briefly, unless another process is already watching the lab. */
 async function look(desk: MachineDesk, { lab }: FoundLab, journal: Journal): Promise<Look> {
   const load = new MachineLoad(desk.ports.clock);
   if (desk.isWatched) {
@@ -81,10 +81,10 @@ async function look(desk: MachineDesk, { lab }: FoundLab, journal: Journal): Pro
   }
 }
 
-/** Looks at the cluster until it has shown the truth for these questions, or for a moment. Resolves to the run as it is then. */
+/** Observes the cluster briefly, until the correct answers to these questions are known. Resolves to the run's state. */
 async function findTruth(desk: MachineDesk, { lab }: FoundLab, journal: Journal, questions: readonly Question[]): Promise<Run> {
   const isKnown = (run: Run) => questions.every((question) => truthOf(question, run) !== undefined);
-  // Who watches the lab may have finished the step already, so the lab's journal is read in any case.
+  // Another watcher may have completed the step already, so the journal is always read.
   const conductor = new Conductor(desk, lab, journal, false);
   try {
     await conductor.until(isKnown, AbortSignal.timeout(LOOK_MS));
@@ -100,7 +100,7 @@ function tellProgress(screen: Screen, found: FoundLab, before: Run, run: Run): v
   else screen.finished(run);
 }
 
-/** Answers questions of the present step: `flotilla lab answer leader=cp2 seconds=1`. */
+/** Answers questions of the current step: `flotilla lab answer leader=cp2 seconds=1`. */
 export const answer: Command = async ({ desk, screen }) => {
   const { found, journal } = open(desk);
   const run = replay(found.lab, journal.read());
@@ -131,7 +131,7 @@ export const answer: Command = async ({ desk, screen }) => {
   return wrong.length > 0 ? 1 : 0;
 };
 
-/** Shows one more hint for the present step, below those that were read before. */
+/** Prints the next hint for the current step, after those already shown. */
 export const hint: Command = async ({ desk, screen }) => {
   const { found, journal } = open(desk);
   const step = found.lab.spec.steps[replay(found.lab, journal.read()).step];

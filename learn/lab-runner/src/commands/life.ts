@@ -6,7 +6,7 @@ import { findLab } from "../machine/lab-folders.ts";
 import { watch } from "../run/watch.ts";
 import type { Command, CommandPorts } from "./command.ts";
 
-/** Lists all labs, and how far the learner got in each. */
+/** Lists all labs with the learner's progress. */
 export const ls: Command = async ({ desk, screen }) => {
   const rows = progressOf(desk);
   const { listHead, minutes } = screen.words;
@@ -15,7 +15,7 @@ export const ls: Command = async ({ desk, screen }) => {
   return 0;
 };
 
-/** Prepares a lab and conducts it, if somebody sits at the terminal. */
+/** Sets up a lab and, if attached to a TTY, runs it interactively. */
 async function conduct(ports: CommandPorts, folder: string): Promise<number> {
   const { desk, screen, input, signal } = ports;
   const found = desk.load(folder);
@@ -35,7 +35,7 @@ async function conduct(ports: CommandPorts, folder: string): Promise<number> {
 
 export const start: Command = (ports) => conduct(ports, findLab(ports.desk.config.labs, ports.desk.config.args[0]!));
 
-/** Begins the same lab anew. */
+/** Restarts the current lab. */
 export const reset: Command = (ports) => conduct(ports, currentOf(ports.desk).folder);
 
 export const stop: Command = async ({ desk, screen }) => {

@@ -17,7 +17,7 @@ export const results: Command = async ({ desk, screen }) => {
   return 0;
 };
 
-/** Checks the files of a class. The exit code is 1 if something is wrong with any of them. */
+/** Verifies the result files of a class. Exits with 1 if any of them fails. */
 export const verify: Command = async ({ desk, screen }) => {
   const files = desk.config.args.map((path): Results => {
     try {

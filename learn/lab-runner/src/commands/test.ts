@@ -5,7 +5,7 @@ import { findLab, labFolders, loadLab } from "../machine/lab-folders.ts";
 import { play } from "../run/play.ts";
 import type { Command } from "./command.ts";
 
-/** For authors: plays the solutions of labs, and tells which don't work. */
+/** For authors: runs the solutions of labs and reports failures. */
 export const test: Command = async ({ desk, screen, signal }) => {
   const { args, labs, language, limit_ms } = desk.config;
   const folders = args.length > 0 ? args.map((word) => findLab(labs, word)) : labFolders(labs);

@@ -2,16 +2,16 @@ import { afterLast } from "@flotilla/base";
 import { type Guide, type Lab, type Language, readGuide, readLab } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 
-/** A lab as it was found. */
+/** A loaded lab. */
 export interface FoundLab {
   folder: string;
-  /** "13" in 13-who-leads, or "" */
+  /** The directory's numeric prefix, such as "13", or "" */
   number: string;
   lab: Lab;
   guide: Guide;
 }
 
-/** @param readFile returns the text of a file @throws TutorError that names the file and what is wrong with it */
+/** @param readFile returns the text of a file @throws LabError that names the invalid file and the reason */
 export function readFolder(folder: string, language: Language, readFile: (path: string) => string): FoundLab {
   const read = <T>(file: string, parse: (text: string) => T): T => {
     try {
@@ -27,7 +27,7 @@ export function readFolder(folder: string, language: Language, readFile: (path: 
 
 const nameOf = (folder: string): string => afterLast(folder, "/");
 
-/** Makes sure that the text has a section for each step and a sentence for each question. */
+/** Validates that the guide has a section for each step and a text for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {
   if (guide.sections.length !== spec.steps.length)
     throw new Error(`it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`);
@@ -43,7 +43,7 @@ function checked(guide: Guide, { spec }: Lab): Guide {
 export const inOrder = (folders: readonly string[]): string[] =>
   [...folders].sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
 
-/** Finds a lab by its number, its name or its folder's name. */
+/** Finds a lab by number, name or directory name. */
 export const findFolder = (folders: readonly string[], word: string): string | undefined =>
   folders.find((folder) => {
     const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(folder))!;

@@ -2,34 +2,34 @@ import type { Observation } from "@flotilla/labs";
 import type { Channel } from "@flotilla/rpc";
 import { ActRequest_Action, ClusterConfig, ControlService, type FlagChange, type Image, type StatusReply } from "@flotilla/rpc/control";
 
-/** What a lab asks of the cluster's flotillad. */
+/** The subset of flotillad's control API that labs use. */
 export interface Control {
   status(): Promise<StatusReply>;
-  /** The machine of the leader, "_", and a part that differs each time: for the store, that is the term. "" if nobody leads. */
+  /** Returns the leader's identity as NODE_SUFFIX, or "" if there is no leader. For etcd, the suffix is the Raft term. */
   leader(component: "etcd" | "kube-scheduler" | "kube-controller-manager"): Promise<string>;
-  /** What somebody broke with `flotilla chaos inject` or on the live page. */
+  /** Active faults, injected with `flotilla chaos inject` or from the dashboard. */
   faults(): Promise<Required<Pick<Observation, "cuts" | "slowDisks">>>;
-  /** Ends all faults. */
+  /** Removes all faults. */
   heal(): Promise<void>;
   serviceUrl(namespace: string, name: string): Promise<string>;
   resume(target: string): Promise<void>;
-  /** Starts a machine that was killed or stopped, and waits until it is ready. */
+  /** Starts a killed or stopped node and waits until it is ready. */
   start(machine: string): Promise<void>;
-  /** Sets flags of the cluster's components, and waits until they run with them. */
+  /** Sets component flags and waits until the components run with them. */
   changeFlags(changes: readonly FlagChange[]): Promise<void>;
   images(): Promise<Image[]>;
   addImage(image: Pick<Image, "name" | "cmd" | "env">, path: string): Promise<void>;
-  /** Loads an archive of images into the machines' container runtimes. */
+  /** Loads an image archive into the nodes' container runtimes. */
   loadImages(path: string): Promise<void>;
   close(): void;
 }
 
 const TIMEOUT_MS = 30_000;
 const START_TIMEOUT_MS = 120_000;
-/** In place of a number of workers, this value means that the number stays as it is. */
+/** Sentinel worker count: keep the current number. */
 const UNCHANGED = -1;
 
-/** @param channel leads to flotillad, or to what stands for it in a browser */
+/** @param channel to flotillad, or to the playground's control server */
 export function controlOver(channel: Channel): Control {
   const options = { timeout_ms: TIMEOUT_MS };
   return {
@@ -52,11 +52,11 @@ export function controlOver(channel: Channel): Control {
       await channel.call(ControlService.act, { action: ActRequest_Action.RESUME, target }, options);
     },
     async start(machine) {
-      for await (const _ of channel.replies(ControlService.start, { machine, timeoutMs: START_TIMEOUT_MS })); // ends when the machine is ready
+      for await (const _ of channel.replies(ControlService.start, { machine, timeoutMs: START_TIMEOUT_MS })); // the stream closes when the node is ready
     },
     async changeFlags(flags) {
       const config = ClusterConfig.create({ workers: UNCHANGED, flags: [...flags] });
-      for await (const _ of channel.replies(ControlService.up, { config, timeoutMs: START_TIMEOUT_MS })); // ends when all of them run
+      for await (const _ of channel.replies(ControlService.up, { config, timeoutMs: START_TIMEOUT_MS })); // the stream closes when all components are running
     },
     images: async () => (await channel.call(ControlService.listImages, {}, options)).images,
     async addImage(image, path) {

@@ -15,63 +15,60 @@ export interface DeskPorts {
   log: Logger;
 }
 
-/** The lab that is going on in a cluster. */
+/** The lab in progress in a cluster. */
 export interface Current {
-  /** The folder of the lab. */
+  /** The lab's directory. */
   folder: string;
   /** The path of its journal. */
   journal: string;
-  /** For each kubeconfig with the cluster's context: the namespace there before the lab began. */
+  /** The context's namespace before the lab started, by kubeconfig. */
   namespacesBefore: Record<string, string>;
-  /** The flags of the cluster's components that users had set before the lab began. */
+  /** User-set component flags before the lab started. */
   flagsBefore: FlagChange[];
-  /** The program that prepares the lab, until that is done. */
+  /** The process that is setting up the lab. Unset once setup is complete. */
   preparing?: ProcessId;
 }
 
-/**
- * Everything around a lab: the cluster, the files, and the lab that is going on. `machine/machine-desk.ts` is that of a real machine. In a
- * browser's tab, there is another one.
- */
+/** A lab's environment: the cluster, the files and the lab in progress. Implemented by `host/host-environment.ts` and by the playground. */
 export interface Desk {
   readonly ports: DeskPorts;
   readonly language: Language;
   /** The cluster's name. */
   readonly cluster: string;
-  /** The learner's name, which decides the values in the labs. */
+  /** The learner's name, which seeds the labs' values. */
   readonly student: string;
   rememberStudent(name: string): void;
 
   readonly control: Control;
   readonly api: ApiClient;
-  /** Returns what a URL answers. Each request has a connection of its own, because a Service chooses a pod for each connection. */
+  /** Returns the body of an HTTP GET. Opens a new connection for each request, because Services balance per connection. */
   ask(url: string): Promise<string>;
-  /** Lets scripts use `kubectl` and `flotilla` in a namespace of the cluster. The learner's values are variables in them. */
+  /** Returns a script runner whose `kubectl` and `flotilla` target this cluster and namespace. `values` become shell variables. */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts;
-  /** Makes the images that a lab needs, unless they are there. */
+  /** Builds the images that a lab needs, unless they exist. */
   makeImages(names: LabSpec["images"], scripts: Scripts, tell: (text: string) => void): Promise<void>;
   /** Returns the kubeconfigs that have the cluster's context, each with the namespace that kubectl uses there. */
   namespaces(): Promise<Record<string, string>>;
-  /** Lets the learner's kubectl work in these namespaces without `-n`. */
+  /** Sets the context's default namespace in each kubeconfig. */
   useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void>;
 
-  /** The folders of all labs, in order. */
+  /** The directories of all labs, in order. */
   readonly folders: readonly string[];
   load(folder: string, language?: Language): FoundLab;
-  /** Keeps the journals of learners. They outlive clusters. */
+  /** Stores learners' journals, which outlive clusters. */
   readonly archive: Archive;
   readonly key: Signer;
 
   ongoing(): Current | undefined;
   setCurrent(current: Current | undefined): void;
-  /** Lets only one program at a time begin or end a lab of this cluster. The others wait. */
+  /** Runs `work` under the cluster's lab lock, which serializes setup and teardown across processes. */
   alone<T>(work: () => Promise<T>): Promise<T>;
-  /** Identifies this program. */
+  /** Identifies this process. */
   readonly self: ProcessId;
   isAlive(program: ProcessId | undefined): boolean;
-  /** Lets this program watch the lab, unless another one does. Returns whether it is this one. */
+  /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
   claimWatch(): boolean;
   releaseWatch(): void;
-  /** Begins to measure whether others use the processors, so that measured times say little about the cluster. */
+  /** Starts monitoring the host's CPU load, which makes timing measurements unreliable when high. */
   watchLoad(): { isBusy(): boolean; stop(): void };
 }

@@ -7,7 +7,7 @@ import type { FoundLab } from "./catalog.ts";
 import type { Desk } from "./desk.ts";
 import { begin } from "./prepare.ts";
 
-test("a lab doesn't delete a namespace of the user that has its name", async () => {
+test("a lab doesn't delete a user's namespace of the same name", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   api.seed(Namespaces, { metadata: { name: "lab-parts" } });

@@ -12,7 +12,7 @@ import { mustRun } from "./scripts.ts";
 const LIMIT_MS = 60_000;
 const PAUSE_MS = 100;
 
-/** The runtime of machines that only exist in a browser's tab. */
+/** The runtime of the playground's simulated nodes. */
 const PRETENDED = "pretended";
 
 /** Marks the namespaces that labs have created. No others are deleted. */
@@ -20,7 +20,7 @@ const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab
 
 export const namespaceOf = (lab: string): string => `lab-${lab}`;
 
-/** @throws TutorError if no lab is going on */
+/** @throws LabError if no lab is in progress */
 export function currentOf(desk: Desk): Current {
   const current = desk.ongoing();
   if (!current) throw new TutorError((words) => words.noneGoingOn);
@@ -30,9 +30,9 @@ export function currentOf(desk: Desk): Current {
 export const journalAt = ({ archive, key }: Desk, path: string): Journal => new Journal(archive, path, key);
 
 /**
- * Prepares the cluster for a lab and begins its journal. A lab that is going on is ended first.
- * @param archive where the journal will be
- * @throws TutorError
+ * Sets up a lab and starts its journal. Tears down any lab in progress first.
+ * @param archive stores the journal
+ * @throws LabError
  */
 export const begin = (desk: Desk, found: FoundLab, archive: Archive, tell: (text: string) => void): Promise<Journal> =>
   desk.alone(() => prepare(desk, found, archive, tell));
@@ -62,7 +62,7 @@ async function prepare(desk: Desk, found: FoundLab, archive: Archive, tell: (tex
   return journal;
 }
 
-/** Ends the lab that is going on, if there is one: everything that it or the learner has changed becomes as before. */
+/** Tears down the lab in progress, if any, and reverts the changes made by it or by the learner. */
 export const end = (desk: Desk, wait = true): Promise<boolean> => desk.alone(() => endCurrent(desk, wait));
 
 async function endCurrent(desk: Desk, wait: boolean): Promise<boolean> {
@@ -89,14 +89,14 @@ async function checkSize(desk: Desk, { lab }: FoundLab): Promise<void> {
   throw new TutorError((words) => words.needsMachines(controlPlanes, workers));
 }
 
-/** Creates a namespace, and waits for its service account. Without it, the lab's pods would be refused. */
+/** Creates a namespace and waits for its default service account, without which pods are rejected. */
 async function createNamespace({ api, ports }: Desk, name: string): Promise<void> {
   await api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } });
   const options = { timeout_ms: LIMIT_MS, interval_ms: PAUSE_MS, isRetriable: isNotFound };
   await retry(ports.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
 }
 
-/** Deletes the namespace of a lab. "foreign": it exists, but no lab has created it, so it stays. */
+/** Deletes a lab's namespace. Returns "foreign" and keeps it if no lab created it. */
 async function removeNamespace({ api, ports }: Desk, name: string, wait: boolean): Promise<"removed" | "foreign"> {
   const gone = (error: unknown) => {
     if (!isNotFound(error)) throw error;
@@ -104,7 +104,7 @@ async function removeNamespace({ api, ports }: Desk, name: string, wait: boolean
   const exists = await api.get(Namespaces, name).catch(gone);
   if (!exists) return "removed";
   if (exists.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
-  // Without a grace period, so that nobody has to wait for programs that ignore SIGTERM.
+  // No grace period, to avoid waiting for processes that ignore SIGTERM.
   await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }).catch(gone);
   await api.delete(Namespaces, name).catch(gone);
   const end_ms = ports.clock.monotonic() + LIMIT_MS;

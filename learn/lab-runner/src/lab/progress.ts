@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 export const allLabs = (desk: Desk): ReadonlyMap<string, Lab> =>
   new Map(desk.folders.map((folder) => desk.load(folder).lab).map((lab) => [lab.name, lab]));
 
-/** Returns all labs, and how far the learner got in each. */
+/** Returns all labs with the learner's progress. */
 export function progressOf(desk: Desk): LabRow[] {
   const found = desk.folders.map((folder) => desk.load(folder));
   const byName = new Map(found.map(({ lab }) => [lab.name, lab]));
@@ -26,7 +26,7 @@ export function progressOf(desk: Desk): LabRow[] {
   }));
 }
 
-/** Returns the best run of each lab, as the learner hands them in, and a name for the file. Undefined if there is none. */
+/** Returns the name and contents of the results file, with the best run of each lab. Undefined if there are no runs. */
 export function resultsOf(desk: Desk): { name: string; text: string } | undefined {
   const { student, key, archive } = desk;
   const runs = bestRuns(journalsOf(archive, student), allLabs(desk));

@@ -5,10 +5,7 @@ import type { Control } from "./control.ts";
 const LIMIT_MS = 60_000;
 const PAUSE_MS = 200;
 
-/**
- * Ends the faults that a learner has injected, resumes and starts all machines and components that were paused, stopped or killed,
- * and waits until they run.
- */
+/** Removes all faults, resumes or starts paused, stopped and killed nodes and components, and waits until they are running. */
 export async function restore(control: Control, clock: Clock): Promise<void> {
   await control.heal();
   const { machines, components } = await control.status();
@@ -18,7 +15,7 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
       if (state === "paused") return control.resume(name);
       return state === "running" ? undefined : control.start(name);
     }),
-    ...paused.map((target) => control.resume(target).catch(() => {})), // the component may have ended, or run again with its machine
+    ...paused.map((target) => control.resume(target).catch(() => {})), // the component may have exited, or resumed with its node
   ]);
   const end_ms = clock.monotonic() + LIMIT_MS;
   while (clock.monotonic() < end_ms) {
@@ -29,7 +26,7 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
   throw new Error("some cluster components have not recovered; see: flotilla status");
 }
 
-/** Gives the cluster's components the flags that users had set before the lab. */
+/** Reverts component flags to their values before the lab. */
 export async function restoreFlags(control: Control, before: readonly FlagChange[]): Promise<void> {
   const { config } = await control.status();
   const changes = flagChanges(config?.flags ?? [], before);

@@ -6,11 +6,11 @@ export interface ScriptResult {
 
 /** Runs the shell scripts of a lab. */
 export interface Scripts {
-  /** The script ends at the first command that fails. */
+  /** Exits at the first failing command. */
   run(script: string, signal?: AbortSignal): Promise<ScriptResult>;
 }
 
-/** Runs a script that has to succeed. @throws Error with what it printed */
+/** Runs a script. @throws Error with the end of its output if it exits non-zero */
 export async function mustRun(what: string, script: string, scripts: Scripts): Promise<string> {
   const { code, output, errors } = await scripts.run(script);
   if (code !== 0) throw new Error(`${what} failed:\n${(errors || output).trim().split("\n").slice(-8).join("\n")}`);

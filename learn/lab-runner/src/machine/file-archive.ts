@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSyn
 import { dirname, join } from "node:path";
 import type { Archive } from "../record/archive.ts";
 
-/** Keeps journals as files of a folder. */
+/** Stores journals as files in a directory. */
 export const fileArchive = (folder: string): Archive => ({
   pathFor: (name) => join(folder, `${name}.jsonl`),
   list: () => (existsSync(folder) ? readdirSync(folder).flatMap((name) => (name.endsWith(".jsonl") ? [join(folder, name)] : [])) : []),

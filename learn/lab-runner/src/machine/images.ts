@@ -17,18 +17,18 @@ const DOCKERCOINS = ["redis", "rng", "hasher", "worker", "webui"];
 
 export interface ImagePorts {
   control: Control;
-  /** A folder of this cluster, in which image files stay as long as the cluster does. */
+  /** A directory for image files, which lives as long as the cluster. */
   folder: string;
-  /** The folder of Flotilla's sources, which contains the example DockerCoins. */
+  /** Flotilla's source directory, which contains the DockerCoins example. */
   root: string;
-  /** The folder of Flotilla's programs. */
+  /** The directory of Flotilla's bundles. */
   dist: string;
   scripts: Scripts;
   env: Record<string, string>;
   tell: (text: string) => void;
 }
 
-/** Makes the images that a lab needs, unless they are there. None of them comes from a registry. */
+/** Builds the images that a lab needs, unless they exist. None is pulled from a registry. */
 export async function makeImages(names: LabSpec["images"], ports: ImagePorts): Promise<void> {
   if (names.includes("store")) await makeStore(ports);
   if (names.every((name) => name === "store")) return;
@@ -55,7 +55,7 @@ async function dockerImages(env: Record<string, string>): Promise<string[]> {
   return [...web, ...others.filter((name) => !name.startsWith("lab/"))];
 }
 
-/** Makes an image from a folder. The process runtime uses the folder itself, and containerd gets an archive of it. */
+/** Creates an image from a rootfs. The process runtime uses the directory in place; containerd gets an archive. */
 async function addFolder(runtime: string, { control, folder }: ImagePorts, image: FolderImage, root: string): Promise<void> {
   if (runtime !== "containerd") return control.addImage(image, root);
   const archive = join(folder, "image.tar");
@@ -67,7 +67,7 @@ async function addFolder(runtime: string, { control, folder }: ImagePorts, image
   }
 }
 
-/** Makes the image of a small store. Its pods use the process runtime in every cluster, so the folder itself becomes the image. */
+/** Creates the labs' etcd image. Its pods always use the process runtime, so the directory itself is the image. */
 async function makeStore({ control, folder, dist, env }: ImagePorts): Promise<void> {
   if ((await control.images()).some(({ name }) => name === STORE)) return;
   const root = join(folder, "store");
@@ -97,7 +97,7 @@ async function makeWeb(runtime: string, ports: ImagePorts): Promise<void> {
 async function makeDockercoins(runtime: string, ports: ImagePorts): Promise<void> {
   const { folder, root, scripts, tell } = ports;
   const program = join(root, "examples/dockercoins/build.sh");
-  // The folder of Flotilla's sources may belong to somebody else, or to a Docker image, whose files can't be those of another image.
+  // The source directory may belong to another user, or be part of a Docker image, whose files can't back another image.
   const out = join(folder, "dockercoins");
   const variables = `NODE_BINARY=${shellQuote(process.execPath)} OUT=${shellQuote(out)}`;
   tell("DockerCoins …\n");

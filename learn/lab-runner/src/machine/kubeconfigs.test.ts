@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { findNamespaces, useNamespaces } from "./kubeconfigs.ts";
 
-test("kubectl's namespace is only changed in kubeconfigs that have the cluster, and one may not exist yet", async (t) => {
+test("the namespace is changed only in kubeconfigs that have the cluster's context, and a missing file is tolerated", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-kubeconfigs-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const [own, other, missing] = ["own", "other", "missing"].map((name) => join(folder, name)) as [string, string, string];

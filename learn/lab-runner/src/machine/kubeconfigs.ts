@@ -19,9 +19,9 @@ export async function findNamespaces({ env, kubeconfigs }: Config, contextName: 
   return Object.fromEntries((await Promise.all(kubeconfigs.map(find))).flat());
 }
 
-/** Lets kubectl work in a namespace without `-n`. @param namespaces by kubeconfig */
+/** Sets the context's default namespace. @param namespaces by kubeconfig */
 export async function useNamespaces({ env }: Config, contextName: string, namespaces: Readonly<Record<string, string>>): Promise<void> {
-  // One after the other, because two of them may consist of the same files.
+  // Sequential, because two KUBECONFIG values may share files.
   for (const [file, namespace] of Object.entries(namespaces))
     await run(["kubectl", "config", "set-context", contextName, `--namespace=${namespace}`], { env: { ...env, KUBECONFIG: file } });
 }

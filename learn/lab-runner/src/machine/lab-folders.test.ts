@@ -7,7 +7,7 @@ import { findLab, labFolders, loadLab } from "./lab-folders.ts";
 const LABS = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs");
 
 for (const folder of labFolders(LABS)) {
-  test(`${basename(folder)}: both texts fit to lab.yaml and to each other`, () => {
+  test(`${basename(dir)}: both translations match lab.yaml and each other`, () => {
     const [en, es] = [loadLab(folder, "en"), loadLab(folder, "es")];
     assert.equal(basename(folder), `${en.number}-${en.lab.name}`);
     const commands = ({ guide }: typeof en) =>
@@ -19,7 +19,7 @@ for (const folder of labFolders(LABS)) {
   });
 }
 
-test("a lab is found by its number, its name and its folder", () => {
+test("a lab is found by number, name and directory", () => {
   const expected = findLab(LABS, "who-leads");
   for (const word of ["13", "13-who-leads", expected]) assert.equal(findLab(LABS, word), expected);
   assert.equal(findLab(LABS, "4"), findLab(LABS, "04"));

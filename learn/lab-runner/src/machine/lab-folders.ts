@@ -4,14 +4,14 @@ import type { Language } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 import { type FoundLab, findFolder, inOrder, readFolder } from "../lab/catalog.ts";
 
-/** @throws TutorError that names the file and what is wrong with it */
+/** @throws LabError that names the invalid file and the reason */
 export const loadLab = (folder: string, language: Language): FoundLab => readFolder(folder, language, (path) => readFileSync(path, "utf8"));
 
-/** Returns the folders of all labs, in order. */
+/** Returns the directories of all labs, in order. */
 export const labFolders = (labs: string): string[] =>
   inOrder(readdirSync(labs).filter((name) => existsSync(join(labs, name, "lab.yaml")))).map((name) => join(labs, name));
 
-/** Finds a lab by its number, its name or its folder. @throws TutorError */
+/** Finds a lab by number, name or directory. @throws LabError */
 export function findLab(labs: string, word: string): string {
   const found = findFolder(labFolders(labs), word);
   if (found) return found;

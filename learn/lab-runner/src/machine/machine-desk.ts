@@ -27,20 +27,20 @@ import { SigningKey } from "./signing-key.ts";
 import { visit } from "./visit.ts";
 import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
 
-/** A machine is called busy for what it did within this time. */
+/** The window over which host load is measured. */
 const LOAD_MS = 10_000;
 
-/** The desk of a real machine: everything is in files, which several programs use at the same time. */
+/** The lab environment of a real cluster. All state is in files, which several processes share. */
 export class MachineDesk implements Desk {
   readonly ports: DeskPorts;
   readonly config: TutorConfig;
-  /** The folder for this cluster's lab. It disappears together with the cluster. */
+  /** This cluster's lab state directory, deleted with the cluster. */
   readonly folder: string;
   readonly archive: Archive;
   readonly self: ProcessId = readStat(process.pid)!;
   readonly isAlive = isAlive;
   readonly ask = visit;
-  /** The folder for what outlives clusters: journals and the key that signs them. */
+  /** The directory for state that outlives clusters: journals and their signing key. */
   private readonly home: string;
   private openControl: Control | undefined;
   private openApi: ApiClient | undefined;
@@ -61,7 +61,7 @@ export class MachineDesk implements Desk {
     return this.config.cluster;
   }
 
-  /** The learner's name: the one given on the command line, or else the last one that was, or else the user's name. */
+  /** The learner's name: from the command line, else the last one given, else the OS user name. */
   get student(): string {
     const { student } = this.config;
     const file = join(this.home, "student");
@@ -115,8 +115,8 @@ export class MachineDesk implements Desk {
   }
 
   /**
-   * Writes a kubeconfig for scripts, whose namespace is that of the lab. Each lab has a file of its own, because the programs of the
-   * lab before may still run. The learner's file stays as it is.
+   * Writes a kubeconfig for scripts that defaults to the lab's namespace. Each lab gets its own file, because processes of the previous lab
+   * may still be running. The learner's kubeconfig is not modified.
    */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
     const { env, flotilla, cluster, home } = this.config;
@@ -157,7 +157,7 @@ export class MachineDesk implements Desk {
     }
   }
 
-  /** Whether another program watches the lab already. Then this one only has to read the journal. */
+  /** Whether another process is already watching the lab, so that this one only has to read the journal. */
   get isWatched(): boolean {
     return isWatched(this.folder);
   }

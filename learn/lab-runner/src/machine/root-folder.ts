@@ -5,10 +5,10 @@ import { run } from "@flotilla/process/command.ts";
 import { TutorError } from "../errors.ts";
 
 /**
- * Writes the root folder of an image that has the shell and the tools of busybox.
- * @param folders further folders, beside the usual ones
- * @param path where busybox is looked for, as in PATH
- * @throws TutorError if this machine has no busybox
+ * Writes an image rootfs with busybox's shell and tools.
+ * @param dirs directories to create besides the standard ones
+ * @param path the PATH to search for busybox
+ * @throws LabError if busybox is not installed on the host
  */
 export async function writeRootFolder(root: string, folders: readonly string[], path: string): Promise<void> {
   rmSync(root, { recursive: true, force: true });

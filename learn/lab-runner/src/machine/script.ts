@@ -4,7 +4,7 @@ import type { ScriptResult, Scripts } from "../lab/scripts.ts";
 
 export interface ScriptOptions {
   env: Record<string, string>;
-  /** Words that start flotilla's command line. */
+  /** The argv that runs the flotilla CLI. */
   flotilla: readonly string[];
   cluster: string;
   cwd: string;
@@ -12,10 +12,10 @@ export interface ScriptOptions {
 
 const TEXT_MAX = 100_000;
 
-/** Runs shell scripts in which `flotilla` and `kubectl` mean the lab's cluster and its namespace. */
+/** Runs shell scripts in which `flotilla` and `kubectl` target the lab's cluster and namespace. */
 export const machineScripts = (options: ScriptOptions): Scripts => ({ run: (script, signal) => runScript(script, options, signal) });
 
-/** Lets `flotilla` mean this cluster. `flotilla hosts` belongs to none. */
+/** Defines a `flotilla` function that targets this cluster. `flotilla hosts` takes no cluster name. */
 const preludeOf = ({ flotilla, cluster }: ScriptOptions): string => {
   const program = flotilla.map(shellQuote).join(" ");
   return `flotilla() { if [ "$1" = hosts ]; then ${program} "$@"; else ${program} --name ${shellQuote(cluster)} "$@"; fi; }\n`;

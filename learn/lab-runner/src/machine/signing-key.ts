@@ -4,8 +4,8 @@ import { dirname } from "node:path";
 import type { Signer } from "../record/signature.ts";
 
 /**
- * The key with which the tutor signs journals. It is on the learner's own machine. So a signature shows that a file wasn't edited
- * afterwards, but not that somebody who looks for the key hasn't signed something made up.
+ * The key that signs journals. It is stored on the learner's host, so a signature detects later edits but can't prevent forgery by someone
+ * who extracts the key.
  */
 export class SigningKey implements Signer {
   private readonly key: KeyObject;
@@ -16,7 +16,7 @@ export class SigningKey implements Signer {
     this.public = createPublicKey(key).export({ type: "spki", format: "der" }).toString("base64");
   }
 
-  /** Reads the key, or makes a new one if there is none. */
+  /** Loads the key, generating it on first use. */
   static open(path: string): SigningKey {
     if (existsSync(path)) return new SigningKey(createPrivateKey(readFileSync(path)));
     const { privateKey } = generateKeyPairSync("ed25519");

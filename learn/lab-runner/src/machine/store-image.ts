@@ -3,16 +3,16 @@ import { join } from "node:path";
 import { copyProgram } from "@flotilla/oci/copy-program.ts";
 import { writeRootFolder } from "./root-folder.ts";
 
-/** What the store of a lab may use. Its data are a few keys. */
+/** Resource limits for a lab's etcd, which holds only a few keys. */
 const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4 --v8-pool-size=1";
-/** The image's commands, and the programs that they run. `etcdutl` restores snapshots. */
+/** Maps the image's commands to bundles. `etcdutl` restores snapshots. */
 const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
 
 /**
- * Writes the root folder of the image `lab/store`, which contains Flotilla's etcd with its tools, Node and busybox. The cluster's own
- * image of etcd isn't for labs: it runs on the machine's files, so only pods in kube-system may use it.
- * @param dist the folder of Flotilla's programs
- * @throws TutorError
+ * Writes the rootfs of the image `lab/store`: Flotilla's etcd and its tools, Node.js and busybox. Labs can't use the cluster's own etcd
+ * image, which runs on the node's file system and is restricted to kube-system.
+ * @param dist the directory of Flotilla's bundles
+ * @throws LabError
  */
 export async function writeStoreFiles(root: string, dist: string, path: string): Promise<void> {
   await writeRootFolder(root, ["app", "data"], path);

@@ -2,7 +2,7 @@ import { request } from "node:http";
 
 const TIMEOUT_MS = 2_000;
 
-/** Returns what a URL answers, without blanks at the ends. Each request has a connection of its own. */
+/** Returns the trimmed body of an HTTP GET, over a new connection. Rejects unless the status is 200. */
 export const visit = (url: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const sent = request(url, { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), "flotilla-watcher-"));
 after(() => rmSync(folder, { recursive: true }));
 const announce = (who: object) => writeFileSync(join(folder, "watcher.json"), JSON.stringify(who));
 
-test("only one process watches a lab, and another one takes over when it has ended", () => {
+test("only one process watches a lab, and another takes over after it exits", () => {
   const other = readStat(process.ppid)!;
   announce(other);
   assert.deepEqual([isWatched(folder), claimWatch(folder)], [true, false]);

@@ -12,14 +12,14 @@ function watcher(folder: string): ProcessId | undefined {
     return isAlive(found) ? found : undefined;
   } catch (error) {
     if (existsSync(file) && !(error instanceof SyntaxError)) throw error;
-    return undefined; // nobody watches, or another process is writing the file just now
+    return undefined; // no watcher, or another process is writing the file
   }
 }
 
-/** Whether another program watches the lab already. Then this one only has to read the journal. @param folder that of the cluster's lab */
+/** Whether another process is already watching the lab. @param dir the cluster's lab state directory */
 export const isWatched = (folder: string): boolean => ![undefined, process.pid].includes(watcher(folder)?.pid);
 
-/** Lets this process watch the lab, unless another one does. Returns whether it is this one. */
+/** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
 export function claimWatch(folder: string): boolean {
   const found = watcher(folder);
   if (found) return found.pid === process.pid;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { digest } from "../record/signature.ts";
 import { writeRootFolder } from "./root-folder.ts";
 
-/** A web server that answers with its version and the pod's name. When it has to end, it goes on answering for DRAIN seconds. */
+/** A web server that responds with its version and the pod's name. After SIGTERM it keeps serving for DRAIN seconds. */
 const WEB = `#!/bin/sh
 echo "$VERSION $HOSTNAME" > /www/index.html
 trap 'sleep "\${DRAIN:-0}"; exit 0' TERM
@@ -13,7 +13,7 @@ wait
 /** Changes with the image's contents, so that images of older versions are replaced. */
 export const WEB_DIGEST = digest(WEB);
 
-/** Writes the root folder of the image `lab/web`, which contains busybox and the script above. @throws TutorError */
+/** Writes the rootfs of the image `lab/web`: busybox and the script above. @throws LabError */
 export async function writeWebFiles(root: string, path: string): Promise<void> {
   await writeRootFolder(root, ["www", "data"], path);
   writeFileSync(join(root, "bin/web"), WEB, { mode: 0o755 });

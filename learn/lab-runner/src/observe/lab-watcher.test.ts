@@ -23,7 +23,7 @@ spec:
   "lab.yaml",
 );
 
-test("what doesn't answer is named, until it answers", async () => {
+test("an unresponsive source is reported until it responds", async () => {
   const clock = new FakeClock();
   let answer = async (): Promise<string> => Promise.reject(new Error("flotillad ended meanwhile"));
   const control = { leader: () => answer() } as unknown as Control;

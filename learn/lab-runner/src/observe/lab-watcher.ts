@@ -9,7 +9,7 @@ import type { Scripts } from "../lab/scripts.ts";
 import { ProbeRun } from "./probe.ts";
 import { repeat } from "./repeat.ts";
 
-/** The store elects within a fraction of a second, so its leader is looked up often. The others hold leases of seconds. */
+/** etcd elections take a fraction of a second, so its leader is polled often. The other leaders hold leases that last seconds. */
 const STORE_MS = 25;
 const LEASES_MS = 100;
 const STATUS_MS = 250;
@@ -29,7 +29,7 @@ export interface ObserverPorts {
   values: Readonly<Record<string, unknown>>;
 }
 
-/** Finds the kind that a lab means by "pods". @throws TutorError */
+/** Resolves a plural resource name such as "pods". @throws LabError */
 function typeOf(resource: string): ResourceType<KubeObject> {
   const all: unknown[] = Object.values(kinds);
   const found = all.find((kind) => (kind as ResourceType).resource === resource && (kind as ResourceType).stored !== false);
@@ -47,10 +47,10 @@ export class LabWatcher {
   private parts: Partial<Observation> = {};
   private probes = new Map<string, ProbeRun>();
   private hasCommand = false;
-  /** Why a part of the cluster can't be seen now, by its name in expressions. */
+  /** Why a source is currently unavailable, by its variable name in expressions. */
   private readonly failures = new Map<string, string>();
 
-  /** @param changed called when something is different */
+  /** @param changed called on every change */
   constructor(ports: ObserverPorts, { spec }: Lab, changed: () => void) {
     this.ports = ports;
     this.changed = changed;
@@ -66,7 +66,7 @@ export class LabWatcher {
     factory.start(this.end.signal);
   }
 
-  /** Begins to look at what this step needs. Figures of the step before are forgotten. */
+  /** Starts observing what this step needs, and discards the previous step's measurements. */
   follow(step: Step): void {
     this.step.abort();
     this.step = new AbortController();
@@ -115,12 +115,12 @@ export class LabWatcher {
     this.probes = new Map(step.probes.map((probe) => [probe.name, new ProbeRun(probe, this.ports, signal, this.changed)]));
   }
 
-  /** Whether the first lists have arrived. Before that, objects seem to be missing. */
+  /** Whether all informers have synced. */
   get ready(): boolean {
     return [...this.informers.values()].every((informer) => informer.hasSynced());
   }
 
-  /** What can't be seen of the cluster just now, with the reason if there is one. */
+  /** The currently unavailable sources, with the error if there is one. */
   get unseen(): string[] {
     const lists = [...this.informers].filter(([, informer]) => !informer.hasSynced()).map(([resource]) => resource);
     return [...lists, ...[...this.failures].map(([what, why]) => `${what}: ${why}`)];
@@ -131,7 +131,7 @@ export class LabWatcher {
     return !this.hasCommand || this.parts.output !== undefined;
   }
 
-  /** Whether everything that the step needs has been looked at once, and each probe has an answer or a failure. */
+  /** Whether every source has been polled once, and every probe has succeeded or failed once. */
   get hasBegun(): boolean {
     const hasLooked = ![...this.failures.values()].includes(NO_ANSWER);
     return this.ready && hasLooked && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);

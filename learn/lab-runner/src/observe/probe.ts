@@ -8,7 +8,7 @@ import { repeat } from "./repeat.ts";
 const TIMEOUT_MS = 10_000;
 /** The object that probes change. */
 const COUNTER = "lab-writes";
-/** Different answers that are counted. Pages that differ each time would fill the memory. */
+/** Bounds the number of distinct response bodies that are counted. */
 const ANSWERS_MAX = 100;
 
 export interface ProbePorts {
@@ -20,7 +20,7 @@ export interface ProbePorts {
   values: Readonly<Record<string, unknown>>;
 }
 
-/** Makes requests as long as a step lasts, and keeps count. */
+/** Sends requests for the duration of a step, and keeps statistics. */
 export class ProbeRun {
   private readonly clock: Clock;
   private ok = 0;
@@ -82,7 +82,7 @@ function rates(first: string, last: string, seconds: number): Record<string, num
   return Object.fromEntries(grown.map(([name, value]) => [name, ((value as number) - (a[name] as number)) / seconds]));
 }
 
-/** Changes a ConfigMap, so that the store has to write. */
+/** Patches a ConfigMap to force an etcd write. */
 function writer({ api, clock, namespace }: ProbePorts): () => Promise<string> {
   let count = 0;
   const write = async (signal: AbortSignal) => {
@@ -98,7 +98,7 @@ function writer({ api, clock, namespace }: ProbePorts): () => Promise<string> {
   return () => withTimeout(clock, TIMEOUT_MS, write);
 }
 
-/** Asks a Service. */
+/** Sends an HTTP GET to a Service. */
 function reader({ service, path }: NonNullable<Probe["http"]>, { control, namespace, values, ask }: ProbePorts): () => Promise<string> {
   const name = service.startsWith("$") ? String(values[service.slice(1)]) : service;
   let url: string | undefined;

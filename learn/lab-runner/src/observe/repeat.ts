@@ -1,6 +1,8 @@
 import { type Clock, sleep } from "@flotilla/base";
 
-/** Calls `work` again and again, each time `period_ms` after the last call began, or at once if that took longer. `work` handles the failures that it expects. */
+/**
+ * Calls `work` every `period_ms`, measured from the start of the previous call, without overlap. `work` must handle its expected errors.
+ */
 export async function repeat(clock: Clock, period_ms: number, work: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const began_ms = clock.monotonic();

@@ -1,9 +1,8 @@
 import type { Entry } from "@flotilla/labs";
 import { digest, isSigned, type Signer } from "./signature.ts";
 
-// Each line of a journal has an entry, a digest of all lines that its writer knew, and a signature over both. If a line is
-// changed or taken away, the digests of later lines no longer fit. Several programs may append at the same time, so a line may
-// follow one that isn't the last.
+// A journal is a hash chain: each line has an entry, a digest of all lines that its writer had read, and a signature over both. Changing or
+// removing a line invalidates later digests. Several processes may append concurrently, so a line's parent need not be the previous line.
 
 interface Line {
   after: string;
@@ -25,7 +24,7 @@ export function writeLine(entry: Entry, after: string, key: Signer): string {
 
 export const entryIn = (line: string): Entry => (JSON.parse(line) as Line).entry;
 
-/** Returns whether these are all the lines up to the last one, as the owner of the key has written them. */
+/** Verifies the hash chain and all signatures. */
 export function isIntact(lines: readonly string[], publicKey: string): boolean {
   const known = new Set([START]);
   let before = START;

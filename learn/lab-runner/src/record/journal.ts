@@ -3,7 +3,7 @@ import type { Archive } from "./archive.ts";
 import { digestOf, entryIn, writeLine } from "./chain.ts";
 import type { Signer } from "./signature.ts";
 
-/** The journal of one run, to which several programs append: the one that watches, and those that pass on answers and hints. */
+/** The journal of one run. Several processes append to it: the watcher, and the commands that record answers and hints. */
 export class Journal {
   readonly path: string;
   private readonly archive: Archive;

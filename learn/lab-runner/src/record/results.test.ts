@@ -46,13 +46,13 @@ function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, stude
 }
 const problems = (...files: Results[]) => verifyResults(files, LABS).map(({ problem }) => problem);
 
-test("an honest run is reported with its figures", () => {
+test("an unmodified run is reported with its statistics", () => {
   assert.deepEqual(verifyResults([resultsOf("ana")], LABS), [
     { student: "ana", lab: "heal", run: String(runs), steps: "2/2", predictions: "0/1", hints: 1, minutes: 1.5 },
   ]);
 });
 
-test("a changed answer, a removed hint and another key are found", () => {
+test("a changed answer, a removed hint and a different key are detected", () => {
   const honest = resultsOf("luis");
   const lines = honest.runs[0]!;
   const changed = lines.map((line) => line.replace('"value":"5"', '"value":"2"'));
@@ -62,18 +62,18 @@ test("a changed answer, a removed hint and another key are found", () => {
   assert.deepEqual(problems({ ...honest, key: resultsOf("eva").key }), ["changed"]);
 });
 
-test("a copied run is found, also if only the name on the file was changed", () => {
+test("a copied run is detected, even if the student name was changed", () => {
   const honest = resultsOf("marta");
   assert.deepEqual(problems(honest, { ...honest, student: "pablo" }), ["copied", "other-values"]);
 });
 
-test("values that belong to somebody else are found", () => {
+test("another student's values are detected", () => {
   const own = valuesFor(LAB.name, LAB.spec, "irene");
   const app = ["a", "b", "c", "d"].find((value) => value !== own["app"])!;
   assert.deepEqual(problems(resultsOf("irene", { app })), ["other-values"]);
 });
 
-test("two programs may append at the same time", () => {
+test("two processes may append concurrently", () => {
   const archive = fileArchive(folder);
   const path = archive.pathFor("two");
   const key = SigningKey.open(join(folder, "key.pem"));

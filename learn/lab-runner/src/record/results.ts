@@ -6,7 +6,7 @@ import { entryIn, isIntact } from "./chain.ts";
 export interface Results {
   kind: "LabResults";
   student: string;
-  /** The public key of the machine on which the labs were done. */
+  /** The public key of the host on which the labs were run. */
   key: string;
   /** The lines of each journal. */
   runs: string[][];
@@ -21,7 +21,7 @@ export interface Report {
   predictions: string;
   hints: number;
   minutes: number;
-  /** What is wrong with it, or undefined. */
+  /** The failed check, if any. */
   problem?: "changed" | "unknown-lab" | "other-values" | "impossible-times" | "copied";
 }
 
@@ -49,7 +49,7 @@ export function bestRuns(runs: readonly string[][], labs: ReadonlyMap<string, La
   return [...best.values()].map(({ lines }) => lines);
 }
 
-/** Checks the files of a class. Runs that are in the files of several learners were copied. */
+/** Verifies the result files of a class. A run that appears in several learners' files is reported as copied. */
 export function verifyResults(files: readonly Results[], labs: ReadonlyMap<string, Lab>): Report[] {
   const reports = files.flatMap(({ student, key, runs }) => runs.map((lines) => reportOf(student, key, lines, labs)));
   return reports.map((report) => {
@@ -84,7 +84,7 @@ function figures(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hi
   };
 }
 
-/** Programs that write at the same moment may swap their lines. */
+/** Concurrent writers may append slightly out of order. */
 const SWAP_MS = 2_000;
 const isInOrder = (entries: readonly Entry[]): boolean =>
   entries.every(({ at_ms }, i) => i === 0 || at_ms >= entries[i - 1]!.at_ms - SWAP_MS);

@@ -5,12 +5,12 @@ import { namespaceOf } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";
 
-/** How long to wait at most until the next look, if nothing changes. */
+/** The longest interval between two checks if nothing changes. */
 export const PAUSE_MS = 100;
 
 /**
- * Watches the cluster, and writes into the journal what the learner has reached. While another process does the same, this one only
- * reads the journal, since probes that run twice would disturb each other.
+ * Watches the cluster and records the learner's progress in the journal. While another process is the watcher, this one only reads the
+ * journal, because duplicate probes would interfere with each other.
  */
 export class Conductor {
   private readonly desk: Desk;
@@ -21,7 +21,7 @@ export class Conductor {
   private followed = -1;
   private wake = new AbortController();
 
-  /** @param finishesSteps false if only facts are written down, and another command tells the learner that a step is done */
+  /** @param finishesSteps if false, only facts are recorded, and another command completes the step and reports it */
   constructor(desk: Desk, lab: Lab, journal: Journal, finishesSteps = true) {
     this.finishesSteps = finishesSteps;
     this.desk = desk;
@@ -33,7 +33,7 @@ export class Conductor {
     return replay(this.lab, this.journal.read());
   }
 
-  /** Looks at the cluster again and again, until `isEnough` returns true for the state of the run. */
+  /** Checks the cluster repeatedly until `isEnough` returns true for the run. */
   async until(isEnough: (run: Run) => boolean, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.wake = new AbortController();
@@ -75,22 +75,22 @@ export class Conductor {
     this.followed = -1;
   }
 
-  /** Whether the command of the step has answered since the conductor began to look. */
+  /** Whether the step's command has produced output since observation started. */
   get hasOutput(): boolean {
     return this.labWatcher?.hasOutput ?? true;
   }
 
-  /** Whether everything that the present step needs has been looked at once. */
+  /** Whether every source of the current step has been polled once. */
   get hasBegun(): boolean {
     return this.labWatcher?.hasBegun ?? false;
   }
 
-  /** What the lab can't see of the cluster just now. */
+  /** The currently unavailable sources. */
   get unseen(): string[] {
     return this.labWatcher?.unseen ?? [];
   }
 
-  /** What the present step still needs. */
+  /** What the current step still requires. */
   missing(): Missing[] {
     const { run } = this;
     const step = this.lab.spec.steps[run.step];

@@ -26,11 +26,11 @@ const DEFAULT_CLUSTER = "flotilla";
 interface OpenLab {
   found: FoundLab;
   journal: Journal;
-  /** What there is to show, and the entries of the journal from which it was made. */
+  /** The cached view, and the journal entries that it was computed from. */
   shown?: { entries: readonly Entry[]; lab: LabView };
 }
 
-/** Tells another program what there is to show of the labs, whoever has started them, and does what the learner wants there. */
+/** Streams the state of the labs to another process, regardless of who started them, and executes its commands. */
 export class Follower {
   private readonly desk: Desk;
   private readonly clock: Clock;
@@ -40,7 +40,7 @@ export class Follower {
   private open: OpenLab | undefined;
   private working: Classroom["working"];
   private load: ReturnType<Desk["watchLoad"]> | undefined;
-  /** Wishes that change the cluster are fulfilled one after the other. */
+  /** Serializes commands that change the cluster. */
   private readonly mutex = new Mutex();
 
   constructor(desk: Desk, tell: (news: ClassroomNews) => void) {
@@ -49,7 +49,7 @@ export class Follower {
     this.tell = tell;
   }
 
-  /** Follows the labs until the signal aborts. Then it still finishes what it does to the cluster. */
+  /** Runs until the signal aborts, then waits for pending cluster changes. */
   async run(signal: AbortSignal): Promise<void> {
     this.labs = progressOf(this.desk);
     this.load = this.desk.watchLoad();
@@ -71,7 +71,7 @@ export class Follower {
     this.labs = progressOf(this.desk);
   }
 
-  /** Watches what the learner reaches, until the lab is done or has ended. */
+  /** Tracks progress until the lab is complete or stopped. */
   private async conduct(open: OpenLab, signal: AbortSignal): Promise<void> {
     const conductor = new Conductor(this.desk, open.found.lab, open.journal);
     const isOver = (run: Run) => {
@@ -147,13 +147,13 @@ export class Follower {
     try {
       await begin(desk, desk.load(folder), desk.archive, () => {});
     } catch (error) {
-      // Removes what was prepared before the error. If that fails as well, the user still gets the first error, which is the cause.
+      // Roll back the partial setup. If that fails too, the original error is still the one reported.
       if (desk.ongoing()?.preparing) await end(desk).catch(() => {});
       throw error;
     }
   }
 
-  /** Does something that takes a while, and then tells the command that does the same. */
+  /** Queues a long-running change, then reports the equivalent CLI command. */
   private change(working: Classroom["working"], done: "start" | "reset" | "stop", lab: string, change: () => Promise<void>): void {
     const { cluster } = this.desk;
     const name = cluster === DEFAULT_CLUSTER ? "" : `--name ${cluster}`;
@@ -174,7 +174,7 @@ export class Follower {
 const runOf = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.read());
 const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab.spec.steps.length;
 
-/** This is called after each look at the cluster, and the journal changes much less often. */
+/** Cached: this is called after every check, and the journal changes much less often. */
 function shownOf(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
   if (open.shown?.entries !== entries) open.shown = { entries, lab: viewOf(open.found.lab, open.found.guide, runOf(open), language) };

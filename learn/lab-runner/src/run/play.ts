@@ -7,15 +7,15 @@ import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
 import { Conductor, PAUSE_MS } from "./conductor.ts";
 
-/** For this time a step must stay open without its solution. */
+/** A step must stay incomplete for this long before its solution runs. */
 const IDLE_MS = 400;
-/** On a busy machine, the first look at the cluster may take so long. */
+/** Timeout for the first observation, which can be slow on a loaded host. */
 const FIRST_LOOK_MS = 15_000;
 
 /**
- * Plays the solution of a lab, step by step. Resolves to what is wrong with the lab, or to undefined: each step must still be open
- * before its solution, and be done after it, and the texts must not name anything that the run doesn't have.
- * @param archive for the journal, which is removed afterwards, since nobody has learnt anything
+ * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each step must be incomplete before its
+ * solution and complete after it, and the texts must not reference unknown values.
+ * @param archive for the journal, which is deleted afterwards
  * @param limit_ms how long a step may take after its solution
  */
 export async function play(
@@ -46,7 +46,7 @@ async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: numbe
       if (isDone(conductor.run)) return `step "${name}" was done before its solution`;
       const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
       journal.append(answersIn(output).map(([question, value]) => ({ at_ms: clock.now(), type: "answered", question, value })));
-      // The step may need figures that are still being measured when the script has ended.
+      // The step's measurements may still be running when the script exits.
       if (code === 0) await Promise.race([watching, sleep(clock, limit_ms, signal)]);
       over.abort();
       await watching;
@@ -64,21 +64,21 @@ async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: numbe
 }
 
 /**
- * Waits until everything that the step needs has been looked at. A step that records how the cluster was before its solution would
- * otherwise miss that, and never be done.
+ * Waits until every source of the step has been polled once. Otherwise a step that records the state before its solution could miss it and
+ * never complete.
  */
 async function firstLook(conductor: Conductor, clock: Clock, signal: AbortSignal): Promise<void> {
   const end_ms = clock.now() + FIRST_LOOK_MS;
   while (!conductor.hasBegun && clock.now() < end_ms && !signal.aborted) await sleep(clock, PAUSE_MS, signal);
 }
 
-/** Lets solutions answer without starting another program for it. */
+/** Lets solutions answer questions without spawning the CLI. */
 const ANSWER = `answer() { for each; do echo "answer $each"; done; }
 `;
 const answersIn = (output: string): [string, string][] =>
   allCaptures(/^answer (\w+)=(.*)$/gm, output, 2).map(([name, value]) => [name, value]);
 
-/** Looks for predictions without a truth, and in the texts of both languages for names that neither the values nor the run have. */
+/** Finds predictions that can't be evaluated, and unknown placeholders in both translations. */
 function gapsInTexts(desk: Desk, { folder, lab }: FoundLab, run: Run): string | undefined {
   const judged = verdictsOf(lab, run).map(({ question }) => question.name);
   const open = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !judged.includes(name));

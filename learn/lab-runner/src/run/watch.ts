@@ -11,12 +11,12 @@ import { Conductor } from "./conductor.ts";
 export interface WatchPorts {
   desk: Desk;
   screen: Screen;
-  /** The learner's keyboard, or undefined if nobody types. */
+  /** The learner's input, or undefined if not interactive. */
   input: Readable | undefined;
   signal: AbortSignal;
 }
 
-/** Shows each step, takes answers, and goes on until the lab is done or somebody has ended it. Resolves to whether it is done. */
+/** Shows each step and reads answers until the lab is complete or stopped. Resolves to whether it is complete. */
 export async function watch({ desk, screen, input, signal }: WatchPorts, found: FoundLab, journal: Journal): Promise<boolean> {
   const { lab } = found;
   const conductor = new Conductor(desk, lab, journal);
@@ -33,7 +33,7 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
     else screen.say(screen.words.secondTerminal);
   };
 
-  /** How busy the machine has been during the present step. */
+  /** Host load during the current step. */
   let load = new MachineLoad(desk.ports.clock);
   let shown: Run | undefined;
   const show = (run: Run) => {
@@ -76,7 +76,7 @@ const sum = (counts: Iterable<number>): number => [...counts].reduce((total, cou
 const hintsRead = (run: Run): number => sum(run.hints.values());
 const tries = (run: Run): number => sum([...run.answers.values()].map((answer) => answer.tries));
 
-/** Returns the first question of the present step that has no answer, or only a wrong one. */
+/** Returns the current step's first question that is unanswered or answered incorrectly. */
 function openQuestion({ spec }: Lab, run: Run, conductor: Conductor): string | undefined {
   const { predict = [], ask = [] } = spec.steps[run.step] ?? {};
   const open = conductor.missing().flatMap((missing) => ("question" in missing ? [missing.question] : []));

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
 import { formatted } from "./markdown.ts";
 
-test("commands can be copied, wherever flotilla stands in them", () => {
+test("flotilla is replaced wherever it appears in a command", () => {
   const shown = (text: string) => formatted(text, { colours: false, program: "./flotilla --name b" });
   assert.equal(shown("```\nflotilla status\n```"), "    ./flotilla --name b status");
   assert.equal(shown("See `flotilla status`."), "See `./flotilla --name b status`.");
@@ -11,12 +11,12 @@ test("commands can be copied, wherever flotilla stands in them", () => {
   assert.equal(shown("```\nfor i in a b; do flotilla kill $i; done\n```"), "    for i in a b; do ./flotilla --name b kill $i; done");
 });
 
-test("links show their address", () => {
+test("links show their URL", () => {
   const link = "It [happened in 2019](https://example.com/issues/1).";
   assert.equal(formatted(link, { colours: false, program: "flotilla" }), "It happened in 2019 (https://example.com/issues/1).");
 });
 
-test("lines end between words, and those of a list stay below its text", () => {
+test("lines wrap between words, and list items get a hanging indent", () => {
   const look = { colours: true, program: "flotilla" };
   const word = "**abcdefgh**"; // 8 letters and a blank: ten of them are 92 wide with the number, which just fits
   const lines = formatted(`9. ${Array(12).fill(word).join(" ")}\n10. b`, look).split("\n");

@@ -4,9 +4,9 @@ import { type Block, type Inline, readMarkdown } from "@flotilla/labs/markdown.t
 const WIDTH = 92;
 
 export interface Look {
-  /** Whether the output understands colours. */
+  /** Whether the output supports ANSI colors. */
   colours: boolean;
-  /** Words that replace `flotilla` in commands, so that they can be copied. */
+  /** Replaces `flotilla` in commands, so that they can be pasted. */
   program: string;
 }
 
@@ -42,7 +42,7 @@ function inlineText(part: Inline, colours: boolean): string {
     case "code":
       return colours ? styled("cyan", part.text, colours) : `\`${part.text}\``;
     case "link":
-      return `${part.text} (${part.to})`; // many terminals open an address by a click
+      return `${part.text} (${part.to})`; // many terminals make URLs clickable
     default:
       return styled(part.kind === "strong" ? "bold" : "italic", lineText(part.parts, colours), colours);
   }
@@ -51,7 +51,7 @@ function inlineText(part: Inline, colours: boolean): string {
 const styled = (format: Parameters<typeof styleText>[0], text: string, colours: boolean): string =>
   colours ? styleText(format, text, { validateStream: false }) : text;
 
-/** Breaks a text between words. @param indent stands before all lines but the first */
+/** Wraps text at word boundaries. @param indent prefixes all lines but the first */
 function wrapped(text: string, indent: string): string {
   const lines: string[] = [];
   for (const word of text.split(" ")) {

@@ -6,13 +6,13 @@ import { formatted, type Look } from "./markdown.ts";
 
 const DEFAULT_CLUSTER = "flotilla";
 
-/** Prints a lab's texts with the learner's own values and figures. */
+/** Prints a lab's texts with the learner's values and measurements. */
 export class Screen {
   readonly words;
   private readonly language: Language;
   private readonly print: (text: string) => void;
   private readonly look: Look;
-  /** How to start Flotilla on hosts that a lab has made. They belong to no cluster of `flotilla up`. */
+  /** Formatting for commands on hosts that a lab creates, which belong to no `flotilla up` cluster. */
   private readonly onHosts: Look;
 
   constructor({ language, terminal, program, cluster }: TutorConfig, print: (text: string) => void) {
@@ -50,7 +50,7 @@ export class Screen {
     if (asked.length > 0) this.tell(lab, this.filled(asked.join("\n"), run));
   }
 
-  /** Prints the title of a finished step, the predictions whose truth it has shown, and what happened. */
+  /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
   done({ lab, guide }: FoundLab, step: number, run: Run): void {
     const { title, explanation } = guide.sections[step]!;
     this.say(`✓ **${title}**`);
