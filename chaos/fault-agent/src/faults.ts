@@ -16,7 +16,7 @@ const FAULTS: Faults = {
   dns: startDnsFault,
   http: startHttpFault,
   stress: startStressFault,
-  storeWatch: startStoreWatchFault,
+  etcdWatch: startStoreWatchFault,
   clock: startClockFault,
 };
 

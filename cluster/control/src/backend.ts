@@ -6,13 +6,13 @@ import type {
   BreakRequest,
   ClusterConfig,
   EnterReply,
+  EtcdAccessReply,
   HealReply,
   KubeconfigReply,
   LogsRequest,
   PageReply,
   ServiceUrlRequest,
   StatusReply,
-  StoreAccessReply,
 } from "@flotilla/rpc/control";
 import type { FaultLeases } from "./faults/leases.ts";
 import { simpleFault } from "./faults/simple-fault.ts";
@@ -60,7 +60,7 @@ export interface ControlBackend extends FaultBackend {
   logs?(request: LogsRequest, signal: AbortSignal): AsyncIterable<Buffer>;
   kubeconfig?(): KubeconfigReply;
   /** Returns the addresses of etcd's members, and client credentials. */
-  etcdAccess?(): StoreAccessReply | Promise<StoreAccessReply>;
+  etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
   /** Returns the command that opens a shell on a node. */
   nodeShell?(node: string): EnterReply;
   /** @param once whether the URL's token is valid only once */

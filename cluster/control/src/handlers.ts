@@ -81,7 +81,7 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
   const tunnel = backend.tunnel?.bind(backend);
   return {
     kubeconfig: kubeconfig && unaryHandler(() => kubeconfig()),
-    storeAccess: etcdAccess && unaryHandler(() => etcdAccess()),
+    etcdAccess: etcdAccess && unaryHandler(() => etcdAccess()),
     enter: nodeShell && unaryHandler(({ machine }) => nodeShell(machine)),
     page: dashboard && unaryHandler(({ once }) => dashboard(once)),
     serviceUrl:

@@ -22,14 +22,14 @@ const ANSWERS = "service/web fact: Its requests go to 1 of 1 selected pods: web-
 
 check(
   "a Service whose port is another than that of its pods: where they listen",
-  BEFORE_8080("{port: 8080}, {port: 9000, onlyInside: true}"),
+  BEFORE_8080("{port: 8080}, {port: 9000, loopbackOnly: true}"),
   [
     ANSWERS,
     "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process there listens on 8080.",
   ],
 );
 
-check("a Service before a program that only its own pod can reach", BEFORE_8080("{port: 80, onlyInside: true}"), [
+check("a Service before a program that only its own pod can reach", BEFORE_8080("{port: 80, loopbackOnly: true}"), [
   ANSWERS,
   "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
 ]);

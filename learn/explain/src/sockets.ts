@@ -9,7 +9,7 @@ export interface PodSocket extends KubeObject {
     ports: readonly {
       port: number;
       /** Bound to loopback only, so unreachable from outside the pod. */
-      onlyInside: boolean;
+      loopbackOnly: boolean;
     }[];
   };
 }

@@ -20,14 +20,14 @@ import { startNodeIpamController } from "./nodes/ipam-controller.ts";
 import { startNodeLifecycleController } from "./nodes/lifecycle-controller.ts";
 import { startPodGarbageCollector } from "./nodes/pod-gc.ts";
 import { startTtlController } from "./nodes/ttl-controller.ts";
-import { startVolumeBinder } from "./persistent-volumes/controller.ts";
+import { startPersistentVolumeController } from "./persistent-volumes/controller.ts";
 import { startClusterRoleAggregation } from "./rbac/aggregation.ts";
 import { startReplicaSetController } from "./replicaset/controller.ts";
 import { startReplicationController } from "./replicationcontroller/controller.ts";
 import { startResourceClaimController } from "./resource-claims/controller.ts";
 import { startResourceQuotaController } from "./resource-quota/controller.ts";
+import { startServiceCidrController } from "./service-cidrs/controller.ts";
 import { startServiceLoadBalancerController } from "./service-load-balancers/controller.ts";
-import { startServiceRangeController } from "./service-ranges/controller.ts";
 import { startBootstrapSigner } from "./serviceaccount/bootstrap-signer.ts";
 import { startServiceAccountController } from "./serviceaccount/default-account.ts";
 import { startLegacyTokenCleaner } from "./serviceaccount/legacy-token-cleaner.ts";
@@ -79,7 +79,7 @@ export const CONTROLLERS: ControllerDefinition[] = [
     start: startMirroringController,
   },
   { name: "service-lb-controller", alias: "service", account: "service-controller", start: startServiceLoadBalancerController },
-  { name: "service-cidr-controller", alias: "service-cidr", account: "service-cidrs-controller", start: startServiceRangeController },
+  { name: "service-cidr-controller", alias: "service-cidr", account: "service-cidrs-controller", start: startServiceCidrController },
   { name: "namespace-controller", alias: "namespace", account: "namespace-controller", start: startNamespaceController },
   { name: "garbage-collector-controller", alias: "garbagecollector", account: "generic-garbage-collector", start: startGarbageCollector },
   { name: "resourcequota-controller", alias: "resourcequota", account: "resourcequota-controller", start: startResourceQuotaController },
@@ -155,7 +155,7 @@ export const CONTROLLERS: ControllerDefinition[] = [
     name: "persistentvolume-binder-controller",
     alias: "persistentvolume-binder",
     account: "persistent-volume-binder",
-    start: startVolumeBinder,
+    start: startPersistentVolumeController,
   },
   {
     name: "persistentvolume-attach-detach-controller",

@@ -1,4 +1,4 @@
-// For programs and tests that run the controller manager in their own process. `main.ts` is the program.
+// For running the controller manager in-process, as tests do. `main.ts` is the binary's entry point.
 export { createControllerManager } from "./assemble.ts";
 export { defaultConfig } from "./config.ts";
 export { CONTROLLERS } from "./controllers.ts";

@@ -18,7 +18,7 @@ const readFile = (path: string) => readFileSync(path, "utf8");
 
 await runMain(
   "kube-controller-manager",
-  "Runs the controllers that keep a cluster as its objects ask for.",
+  "Runs the controllers that reconcile the cluster's actual state with its desired state.",
   FLAGS,
   async (flags, ports) => {
     const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
@@ -34,12 +34,12 @@ await runMain(
     const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], ports);
     const eventLoop = eventLoopCheck(ports.clock);
     const checks = () => [eventLoop, ...manager.checks()];
-    const readers = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-controller-manager");
+    const auth = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-controller-manager");
     const server =
       pair &&
       (await serveSecure({
         ...pair,
-        ...readers,
+        ...auth,
         zPages: ports.zPages,
         address: flags["bind-address"],
         port,
@@ -50,7 +50,7 @@ await runMain(
     return {
       async stop() {
         server?.close();
-        readers.close();
+        auth.close();
         await running.stop();
         accounts?.close();
         client.close();
@@ -64,6 +64,6 @@ function servingPair(certFile: string, keyFile: string, { clock, random }: BaseP
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { now_ms: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];
-  const authority = createCa("kube-controller-manager-ca", env);
-  return issue(authority, { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
+  const ca = createCa("kube-controller-manager-ca", env);
+  return issue(ca, { subject: { commonName: os.hostname() }, altNames, usages: ["server"] }, env);
 }

@@ -17,7 +17,7 @@ const certificate = (commonName: string, organizations: string[], by = authority
 };
 const bearer = (token: string): RequestOptions => ({ headers: { authorization: `Bearer ${token}` } });
 
-test("/metrics requires permission from the API server, /healthz is open to everybody", async () => {
+test("/metrics requires authorization by the API server, while /healthz is unauthenticated", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   api.react("create", "tokenreviews", ({ body }: { body?: TokenReview }) => {
@@ -68,7 +68,7 @@ test("/metrics requires permission from the API server, /healthz is open to ever
     ] as const) {
       assert.equal(await get("/metrics", who), answer);
     }
-    // While the API server can't be asked, unknown users get no access.
+    // While the API server is unreachable, users that aren't cached are denied.
     api.react("create", "*", () => {
       throw apiError("ServiceUnavailable", "down");
     });

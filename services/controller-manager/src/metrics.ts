@@ -9,7 +9,7 @@ export function createMetrics(): { registry: Registry; reconcilers: ReconcilerMe
   const registry = new Registry();
   const registers = [registry];
   registerProcessMetrics(registry);
-  const depth = new Gauge({ name: "workqueue_depth", help: "keys that wait", labelNames: ["name"], registers });
+  const depth = new Gauge({ name: "workqueue_depth", help: "current depth of the workqueue", labelNames: ["name"], registers });
   const work = new Histogram({
     name: "workqueue_work_duration_seconds",
     help: "time to reconcile one key",
@@ -25,7 +25,7 @@ export function createMetrics(): { registry: Registry; reconcilers: ReconcilerMe
   });
   const slowed = new Counter({
     name: "controller_slowed_keys_total",
-    help: "keys that had to wait because they always come back at once",
+    help: "keys throttled because they were in a hot loop",
     labelNames: ["name"],
     registers,
   });

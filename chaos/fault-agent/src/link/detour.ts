@@ -1,5 +1,5 @@
 import { openTap, type Receive } from "@flotilla/linux/netns/tap.ts";
-import type { NetworkCard } from "@flotilla/rpc/control/agent";
+import type { NetworkInterface } from "@flotilla/rpc/control/agent";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 
 /** Marks and priorities of chains come from the fault's id, in this many bits. */
@@ -7,7 +7,7 @@ const ORDER_BITS = 24;
 const MARK = 0xf0000000;
 
 export interface Way {
-  card: NetworkCard;
+  card: NetworkInterface;
   receive: Receive;
 }
 

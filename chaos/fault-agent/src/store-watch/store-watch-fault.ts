@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
-import type { KeyFiles, StoreWatchTask } from "@flotilla/rpc/control/agent";
+import type { EtcdWatchTask, KeyFiles } from "@flotilla/rpc/control/agent";
 import type { FaultPorts, RunningFault } from "../agent.ts";
 import { holdRules } from "../held-rules.ts";
 import { StoreProxy } from "./store-proxy.ts";
@@ -12,7 +12,7 @@ import { StoreProxy } from "./store-proxy.ts";
  */
 export async function startStoreWatchFault(
   { id, workDir }: Pick<FaultPorts, "id" | "workDir">,
-  task: StoreWatchTask,
+  task: EtcdWatchTask,
 ): Promise<RunningFault> {
   const { network, address, client, ca, members } = task;
   const identity = ({ cert, key }: KeyFiles) => ({ ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) });

@@ -1,5 +1,5 @@
 import { MemberClient } from "@flotilla/checkers";
-import type { StoreAccessReply } from "@flotilla/rpc/control";
+import type { EtcdAccessReply } from "@flotilla/rpc/control";
 
 /** Connects to the members of the store as a client. */
 export interface StoreMembers {
@@ -9,7 +9,7 @@ export interface StoreMembers {
 }
 
 /** @param reach returns a unix socket that leads to an address inside of the cluster's network */
-export async function storeMembers(access: StoreAccessReply, reach: (address: string) => Promise<string>): Promise<StoreMembers> {
+export async function storeMembers(access: EtcdAccessReply, reach: (address: string) => Promise<string>): Promise<StoreMembers> {
   const { members, ca, cert, key } = access;
   const sockets = await Promise.all(members.map(({ address }) => reach(address)));
   return {

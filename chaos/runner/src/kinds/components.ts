@@ -1,5 +1,5 @@
 import type { Pod, Stored } from "@flotilla/api";
-import type { Component, PodPlace } from "@flotilla/rpc/control";
+import type { Component, PodRef } from "@flotilla/rpc/control";
 import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
 import type { Choice, PodSelector } from "./selector.ts";
 import { choose, namespacesOf, selectPods } from "./selector.ts";
@@ -50,7 +50,7 @@ function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: Fau
 }
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
-export const placeOf = (pod: Stored<Pod>): PodPlace => ({
+export const placeOf = (pod: Stored<Pod>): PodRef => ({
   machine: pod.spec?.nodeName ?? "",
   uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid,
 });
@@ -67,7 +67,7 @@ export function ordinaryPods(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
   why: string,
-): { id: string; place: PodPlace }[] {
+): { id: string; place: PodRef }[] {
   return runningTargets(targets, context).map(({ pod, component }) => {
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);

@@ -88,7 +88,7 @@ export const ioChaos: FaultKind<IoChaos> = {
         throw new NoTargetError(`${idOf(pod)}: percent must be 100, because latency hits every fsync of an etcd member`);
       }
       const faults = { disk, network: undefined, clock: undefined };
-      const fault = { kind: { $case: "store" as const, value: { machine: component.machine, faults } } };
+      const fault = { kind: { $case: "etcd" as const, value: { machine: component.machine, faults } } };
       return { id: idOf(pod), what: `disk of ${describe(component)}`, hits: hitsOf(component), kind: "lasting", fault };
     });
   },

@@ -55,7 +55,7 @@ function faultOf(pod: Stored<Pod>, component: Component | undefined, containers:
   // Members of the store have a wrong clock on every platform, since they change it themselves.
   if (component?.component === "etcd") {
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };
-    return { kind: { $case: "store", value: { machine: component.machine, faults } } };
+    return { kind: { $case: "etcd", value: { machine: component.machine, faults } } };
   }
   const target = component ? targetOf(component) : "";
   const place = component ? undefined : placeOf(pod);

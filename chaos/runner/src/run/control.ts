@@ -5,9 +5,9 @@ import {
   type ActReply,
   ActRequest_Action,
   ControlService,
+  type EtcdAccessReply,
   type Fault,
   type StatusReply,
-  type StoreAccessReply,
 } from "@flotilla/rpc/control";
 
 /** What experiments ask of flotillad. */
@@ -30,7 +30,7 @@ export interface Control {
   serviceUrls(namespace: string, name: string): Promise<string[]>;
   /** Returns a unix socket that leads to an address inside of the cluster's network, such as "172.30.0.11:2379". */
   reach(address: string): Promise<string>;
-  storeAccess(): Promise<StoreAccessReply>;
+  etcdAccess(): Promise<EtcdAccessReply>;
   close(): void;
 }
 
@@ -68,9 +68,9 @@ export function connectControl(socket: string, clock: Clock): Control {
       if (ids.length > 0) await channel.call(ControlService.heal, { ids }, options).catch(whyEnded);
     },
     serviceUrls: async (namespace, name) =>
-      (await channel.call(ControlService.serviceUrl, { namespace, name, beside: true }, options)).urls,
+      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
     reach: async (address) => (await channel.call(ControlService.reach, { address }, options)).socket,
-    storeAccess: () => channel.call(ControlService.storeAccess, {}, options),
+    etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
     close: () => channel.close(),
   };
 }

@@ -111,7 +111,7 @@ export class ProbeRunner {
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
     const histories = new Map<string, StoreHistory>();
     if (loads.length === 0 && !watchesApi) return histories;
-    const members = await storeMembers(await control.storeAccess(), requests.reach);
+    const members = await storeMembers(await control.etcdAccess(), requests.reach);
     for (const load of loads) {
       const history = new StoreHistory({ clock, random, log, members }, load, metadata.name);
       await history.start();

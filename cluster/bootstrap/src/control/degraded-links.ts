@@ -1,7 +1,7 @@
 import { nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
-import type { AgentReport, AgentTask, NetworkCard } from "@flotilla/rpc/control/agent";
+import type { AgentReport, AgentTask, NetworkInterface } from "@flotilla/rpc/control/agent";
 import { hostInstall } from "../install.ts";
 import { hostLayout, STATE } from "../layout.ts";
 import { type Hosts, inHostMountNamespace } from "./hosts.ts";
@@ -38,7 +38,7 @@ async function egressInterfaces(
   host: string,
   flows: readonly Flow[],
   addresses: ReadonlyMap<string, string>,
-): Promise<NetworkCard[]> {
+): Promise<NetworkInterface[]> {
   const routes = await Promise.all(
     flows.map(async (flow) => {
       const address = addresses.get(flow.to)!;

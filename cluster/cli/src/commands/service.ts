@@ -16,7 +16,7 @@ export function serviceCommand(program: Command, context: CommandContext): void 
     .action((name: string, options) =>
       context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
         const namespace = await resolveNamespace(options.namespace);
-        const { urls } = await control.call(ControlService.serviceUrl, { namespace, name, beside: false });
+        const { urls } = await control.call(ControlService.serviceUrl, { namespace, name, colocated: false });
         if (settings.output === "json") context.print(`${JSON.stringify({ urls })}\n`);
         else if (options.url) context.print(`${urls.join("\n")}\n`);
         else {

@@ -83,7 +83,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     grpcTransport: options.grpcTransport ?? "",
     dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",
-    folder: clusterFile?.dir ?? "",
+    configDir: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
     federation: options.federation === true,
     flags: componentChanges(options),
@@ -117,7 +117,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
       if (failure) throw failure;
       const elapsed_s = (context.clock.monotonic() - start_ms) / 1000;
       // Users may have removed the proxy for Ingresses.
-      const ingress = { namespace: "kube-system", name: "ingress", beside: false };
+      const ingress = { namespace: "kube-system", name: "ingress", colocated: false };
       const { urls } = await control.call(ControlService.serviceUrl, ingress).catch((error) => {
         if (!(error instanceof ControlError)) throw error;
         return { urls: [] };

@@ -20,7 +20,7 @@ export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, dur
     if (!machine || targets.length !== 1) throw new UsageError("slow-disk takes one control plane node");
     if (!(delayMs > 0)) throw new UsageError("slow-disk takes a duration, such as 500 ms");
     const disk = { syncDelayMs: delayMs, syncFailurePermille: 0, full: false, fullAfterBytes: 0 };
-    return { kind: { $case: "store", value: { machine, faults: FaultSet.create({ disk }) } } };
+    return { kind: { $case: "etcd", value: { machine, faults: FaultSet.create({ disk }) } } };
   }
   if (action === "stale-reads") {
     const [machine] = targets;

@@ -30,7 +30,7 @@ const DEFAULT_API_PORT = 6443;
 
 /** Merges the flags and the cluster file of a `flotilla up` request. @throws SpecError */
 export function parseUpRequest(config: ClusterConfig): ChangeRequest {
-  const file = config.configFile ? parseClusterFile(config.configFile, config.folder || "/") : undefined;
+  const file = config.configFile ? parseClusterFile(config.configFile, config.configDir || "/") : undefined;
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,

@@ -38,8 +38,8 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
   };
 }
 
-async function serviceUrls(cluster: Cluster, { namespace, name, beside }: ServiceUrlRequest): Promise<string[]> {
-  if (cluster.serviceProxy.isPublished && !beside) return cluster.serviceProxy.urls(namespace, name);
+async function serviceUrls(cluster: Cluster, { namespace, name, colocated }: ServiceUrlRequest): Promise<string[]> {
+  if (cluster.serviceProxy.isPublished && !colocated) return cluster.serviceProxy.urls(namespace, name);
   const urls = await cluster.forwards.urls(namespace, name);
   cluster.state.forwards = cluster.forwards.list();
   cluster.save();

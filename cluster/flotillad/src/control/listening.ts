@@ -1,15 +1,12 @@
 import type { Channel } from "@flotilla/rpc";
-import type { ListeningPod, PodPlace } from "@flotilla/rpc/control";
+import type { ListeningPod, PodRef } from "@flotilla/rpc/control";
 import { listeningIn, sandboxProcess } from "../faults/index.ts";
 
 /**
  * Returns the listening TCP ports in each pod's network namespace. Omits pods that have terminated or whose container runtime is
  * unresponsive.
  */
-export async function listeningPods(
-  runtime: (machine: string) => Pick<Channel, "call">,
-  pods: readonly PodPlace[],
-): Promise<ListeningPod[]> {
+export async function listeningPods(runtime: (machine: string) => Pick<Channel, "call">, pods: readonly PodRef[]): Promise<ListeningPod[]> {
   const found = await Promise.all(
     pods.map(async (pod): Promise<ListeningPod[]> => {
       try {

@@ -61,7 +61,7 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
-  const given = { configFile: "", folder: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
+  const given = { configFile: "", configDir: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
   return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...given };
 }
 

@@ -4,7 +4,7 @@ import { type Clock, errorMessage } from "@flotilla/base";
 import { controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
-import type { ClockFault, DnsFault, HttpFault, NetworkFault, PodPlace, StaleReadsFault, StressFault } from "@flotilla/rpc/control";
+import type { ClockFault, DnsFault, HttpFault, NetworkFault, PodRef, StaleReadsFault, StressFault } from "@flotilla/rpc/control";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { HOST_NAME } from "../egress/index.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";
@@ -43,7 +43,7 @@ function requireAlive(processes: readonly ProcessId[]): void {
 export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKind): Promise<AgentPlan> {
   const { driver } = deps;
   const holder = memoize(
-    (pod: PodPlace) => {
+    (pod: PodRef) => {
       if (!cluster.machine(pod.machine)) throw new UsageError(`there is no node "${pod.machine}"`);
       return sandboxProcess(deps.runtime(pod.machine), pod);
     },
@@ -124,7 +124,7 @@ function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, machine
     ca: file(machine.name, "etcd/ca.crt"),
     members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
   };
-  return { $case: "storeWatch", value };
+  return { $case: "etcdWatch", value };
 }
 
 /** Resolves hostnames, including HOST_NAME, to addresses with the host's resolver. The caller has already resolved Service names. */

@@ -11,14 +11,14 @@ test("listening ports are reported, and client ports aren't", async () => {
   assert.equal(listensAt(process.pid, port), true);
   assert.deepEqual(
     listeningIn(process.pid).find((one) => one.port === port),
-    { port, onlyInside: true },
+    { port, loopbackOnly: true },
   );
   await new Promise((resolve) => server.close(resolve));
   assert.equal(listensAt(process.pid, port), false);
 });
 
 test("a port is externally reachable if a socket listens on a non-loopback address", async () => {
-  for (const [host, onlyInside] of [
+  for (const [host, loopbackOnly] of [
     ["0.0.0.0", false],
     ["::", false],
     ["::1", true],
@@ -27,7 +27,7 @@ test("a port is externally reachable if a socket listens on a non-loopback addre
     const port = await new Promise<number>((resolve, reject) =>
       server.on("error", reject).listen(0, host, () => resolve((server.address() as { port: number }).port)),
     );
-    assert.equal(listeningIn(process.pid).find((one) => one.port === port)?.onlyInside, onlyInside, host);
+    assert.equal(listeningIn(process.pid).find((one) => one.port === port)?.loopbackOnly, loopbackOnly, host);
     await new Promise((resolve) => server.close(resolve));
   }
 });

@@ -11,7 +11,7 @@ function listeningPorts(text: string): ListeningPort[] {
   return text.split("\n").flatMap((line) => {
     const [, local = "", , state] = line.trim().split(/\s+/);
     const [address = "", port = ""] = local.split(":");
-    return state === LISTEN ? [{ port: Number.parseInt(port, 16), onlyInside: LOOPBACK.test(address) }] : [];
+    return state === LISTEN ? [{ port: Number.parseInt(port, 16), loopbackOnly: LOOPBACK.test(address) }] : [];
   });
 }
 
@@ -20,7 +20,7 @@ export function listeningIn(pid: number): ListeningPort[] {
   const files = ["tcp", "tcp6"].map((name) => `/proc/${pid}/net/${name}`).filter(existsSync);
   const all = files.flatMap((file) => listeningPorts(readFileSync(file, "utf8")));
   const ports = [...new Set(all.map(({ port }) => port))].sort((a, b) => a - b);
-  return ports.map((port) => ({ port, onlyInside: all.every((one) => one.port !== port || one.onlyInside) }));
+  return ports.map((port) => ({ port, loopbackOnly: all.every((one) => one.port !== port || one.loopbackOnly) }));
 }
 
 /** Whether a TCP port has a listener in a process's network namespace. */

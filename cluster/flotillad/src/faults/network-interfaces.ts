@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { portMatches } from "@flotilla/control";
-import type { Flow, NetworkFault, PodFlow, PodPlace } from "@flotilla/rpc/control";
-import type { NetworkCard } from "@flotilla/rpc/control/agent";
+import type { Flow, NetworkFault, PodFlow, PodRef } from "@flotilla/rpc/control";
+import type { NetworkInterface } from "@flotilla/rpc/control/agent";
 
 /** A pod's eth0 and its veth peer. */
 export interface VethPair {
@@ -12,10 +12,10 @@ export interface VethPair {
 }
 
 /** A network interface: the file of its network namespace, and its name. */
-export type InterfaceRef = Pick<NetworkCard, "network" | "device">;
+export type InterfaceRef = Pick<NetworkInterface, "network" | "device">;
 
 export interface VethPairs {
-  pod(pod: PodPlace): Promise<VethPair>;
+  pod(pod: PodRef): Promise<VethPair>;
   machine(name: string): Promise<NodeVethPair>;
 }
 
@@ -30,10 +30,10 @@ export interface NodeVethPair extends VethPair {
  * Finds the interfaces that transmit a fault's packets, and the nft matches that select them. Traffic between two nodes is matched by the
  * receiver's MAC address.
  */
-export async function interfacesOf({ flows, podFlows }: NetworkFault, veths: VethPairs): Promise<NetworkCard[]> {
+export async function interfacesOf({ flows, podFlows }: NetworkFault, veths: VethPairs): Promise<NetworkInterface[]> {
   const interfaces = await Promise.all([
     ...flows.map((flow) => nodeInterface(flow, veths)),
-    ...podFlows.map(async (flow): Promise<NetworkCard> => {
+    ...podFlows.map(async (flow): Promise<NetworkInterface> => {
       const { inside, outside } = await veths.pod(flow.pod!);
       return { ...(flow.incoming ? outside : inside), matches: podMatches(flow) };
     }),
@@ -42,7 +42,7 @@ export async function interfacesOf({ flows, podFlows }: NetworkFault, veths: Vet
   return [...byInterface.values()].map((same) => ({ ...same[0]!, matches: [...new Set(same.flatMap(({ matches }) => matches))] }));
 }
 
-async function nodeInterface(flow: Flow, veths: VethPairs): Promise<NetworkCard> {
+async function nodeInterface(flow: Flow, veths: VethPairs): Promise<NetworkInterface> {
   const { from, to } = flow;
   if (from === "") {
     const { outside } = await veths.machine(to);

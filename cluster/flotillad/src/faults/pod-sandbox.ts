@@ -1,7 +1,7 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import type { PodPlace } from "@flotilla/rpc/control";
+import type { PodRef } from "@flotilla/rpc/control";
 import { RuntimeServiceService as Cri, PodSandboxState } from "@flotilla/rpc/cri";
 
 const TIMEOUT_MS = 5000;
@@ -15,7 +15,7 @@ export const hasSandbox = async (runtime: Pick<Channel, "call">, uid: string): P
   (await readySandboxes(runtime, uid)).length > 0;
 
 /** Finds the pause process that holds a pod's network namespace, even if no container is running. @throws UsageError if the pod is gone */
-export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, machine }: PodPlace): Promise<ProcessId> {
+export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, machine }: PodRef): Promise<ProcessId> {
   const items = await readySandboxes(runtime, uid);
   if (items[0]) {
     const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeout_ms: TIMEOUT_MS });

@@ -42,7 +42,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
       const holding = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
       return exclusively(new StaleReads(holding, revisionsOf(machine, deps)), [`the watch of kube-apiserver@${machine.name}`]);
     }
-    case "store": {
+    case "etcd": {
       const { machine, faults } = kind.value;
       const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
       if (!members.includes(machine)) throw new UsageError(`no etcd member runs on "${machine}"; they run on ${members.join(", ")}`);

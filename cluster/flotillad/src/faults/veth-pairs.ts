@@ -1,6 +1,6 @@
 import { run } from "@flotilla/process/command.ts";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import type { PodPlace } from "@flotilla/rpc/control";
+import type { PodRef } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import { memoize } from "./memoize.ts";
@@ -19,7 +19,7 @@ interface IpLink {
 }
 
 /** Finds the veth pairs that connect pods to their node, and nodes to the bridge. Results are cached, since a fault may have many flows. */
-export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: PodPlace) => Promise<ProcessId>): VethPairs {
+export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: PodRef) => Promise<ProcessId>): VethPairs {
   const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
     JSON.parse(await run([...driver.enter(undefined), "nsenter", `--net=${network}`, "ip", "-j", "link", "show", ...args]));
   const specOf = (name: string) => cluster.machine(name)!.context.machine;

@@ -1,7 +1,7 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
 import { entriesOf, type FaultEntry, type Key, type LiveTable } from "@flotilla/recording";
-import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type PodPlace, ProcessFault_State } from "@flotilla/rpc/control";
+import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type PodRef, ProcessFault_State } from "@flotilla/rpc/control";
 import type { FaultSet } from "@flotilla/rpc/control/faults";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
@@ -47,7 +47,7 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
       const { machine, state } = kind.value;
       return { action: stateOf(state), targets: [`machine/${machine}`] };
     }
-    case "store":
+    case "etcd":
       return { action: etcdAction(kind.value.faults), targets: [`member/${kind.value.machine}`] };
     case "network":
       return { action: networkAction(kind.value), ...networkTargets(kind.value) };
@@ -89,7 +89,7 @@ function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "ta
 }
 
 /** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
-const podAt = (pod: PodPlace | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
+const podAt = (pod: PodRef | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
 
 function etcdAction(faults: FaultSet | undefined): string {
   const { disk, network, clock } = faults ?? {};

@@ -48,8 +48,8 @@ function listenersAt(pods: readonly Pod[], target: string | number, snapshot: Cl
       const port = numberOf(pod, target);
       if (!sockets || port === undefined) return [];
       const found = sockets.find((one) => one.port === port);
-      const state = !found ? "silent" : found.onlyInside ? "only inside" : "listens";
-      return [{ pod: pod.metadata.name!, port, state, open: sockets.flatMap((one) => (one.onlyInside ? [] : one.port)) }];
+      const state = !found ? "silent" : found.loopbackOnly ? "only inside" : "listens";
+      return [{ pod: pod.metadata.name!, port, state, open: sockets.flatMap((one) => (one.loopbackOnly ? [] : one.port)) }];
     });
 }
 

@@ -40,14 +40,14 @@ export function controlOver(channel: Channel): Control {
       const kinds = faults.flatMap(({ fault }) => fault?.kind ?? []);
       return {
         cuts: kinds.flatMap((kind) => (kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [])),
-        slowDisks: kinds.flatMap((kind) => (kind.$case === "store" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.machine] : [])),
+        slowDisks: kinds.flatMap((kind) => (kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.machine] : [])),
       };
     },
     async heal() {
       await channel.call(ControlService.heal, { ids: [] }, options);
     },
     serviceUrl: async (namespace, name) =>
-      (await channel.call(ControlService.serviceUrl, { namespace, name, beside: true }, options)).urls[0]!,
+      (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls[0]!,
     async resume(target) {
       await channel.call(ControlService.act, { action: ActRequest_Action.RESUME, target }, options);
     },

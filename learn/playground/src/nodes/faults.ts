@@ -10,7 +10,7 @@ import { findTarget, partsOf } from "./targets.ts";
 export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
   if (kind?.$case === "process") return processFault(cluster, live, kind.value);
   if (kind?.$case === "network") return cut(cluster, kind.value);
-  if (kind?.$case === "store") {
+  if (kind?.$case === "etcd") {
     const delay_ms = kind.value.faults?.disk?.syncDelayMs ?? 0;
     if (delay_ms > 0) return slowDisk(cluster, kind.value.machine, delay_ms);
   }

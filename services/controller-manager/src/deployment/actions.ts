@@ -7,16 +7,16 @@ import { type DeploymentPlan, eventOf } from "./plan.ts";
 import type { Write } from "./rollout.ts";
 import { hasDeadline } from "./status.ts";
 
-interface Ports {
+interface Deps {
   client: ApiClient;
   clock: Clock;
   recorder: EventRecorder;
 }
 
-/** Carries out what `planDeployment` has decided: first the writes to ReplicaSets, then the Deployment's status. */
-export async function carryOut(ports: Ports, deployment: Deployment, plan: DeploymentPlan): Promise<void> {
+/** Executes a plan from `planDeployment`: first the writes to ReplicaSets, then the Deployment's status. */
+export async function executePlan(ports: Deps, deployment: Deployment, plan: DeploymentPlan): Promise<void> {
   for (const write of plan.writes) {
-    await put(ports, deployment, write);
+    await writeReplicaSet(ports, deployment, write);
     const message = eventOf(write);
     if (message) ports.recorder.event(deployment, "Normal", "ScalingReplicaSet", message);
   }
@@ -31,7 +31,7 @@ export async function carryOut(ports: Ports, deployment: Deployment, plan: Deplo
   });
 }
 
-async function put(ports: Ports, deployment: Deployment, write: Write): Promise<void> {
+async function writeReplicaSet(ports: Deps, deployment: Deployment, write: Write): Promise<void> {
   const { set } = write;
   const { name, namespace, uid } = set.metadata;
   if (write.kind === "create") return create(ports, deployment, set);
@@ -39,7 +39,7 @@ async function put(ports: Ports, deployment: Deployment, write: Write): Promise<
   else await ports.client.delete(ReplicaSets, name!, { namespace, preconditions: { uid } });
 }
 
-async function create(ports: Ports, deployment: Deployment, set: ReplicaSet): Promise<void> {
+async function create(ports: Deps, deployment: Deployment, set: ReplicaSet): Promise<void> {
   try {
     await ports.client.create(ReplicaSets, set);
   } catch (error) {
@@ -50,10 +50,10 @@ async function create(ports: Ports, deployment: Deployment, set: ReplicaSet): Pr
 }
 
 /**
- * A ReplicaSet with this name exists already. If it is ours and has the same template, only the cache is behind. Otherwise
- * collisionCount is increased, which changes the hash in the name.
+ * A ReplicaSet with this name already exists. If it is ours and has the same template, the cache is just stale. Otherwise collisionCount is
+ * incremented, which changes the hash in the name.
  */
-async function resolveCollision({ client }: Ports, deployment: Deployment, set: ReplicaSet, error: Error): Promise<void> {
+async function resolveCollision({ client }: Deps, deployment: Deployment, set: ReplicaSet, error: Error): Promise<void> {
   const { name, namespace } = set.metadata;
   const found = await client.get(ReplicaSets, name!, { namespace });
   const ours = controllerOf(found)?.uid === deployment.metadata.uid;
@@ -63,7 +63,7 @@ async function resolveCollision({ client }: Ports, deployment: Deployment, set: 
   throw error;
 }
 
-async function reportFailure({ client, clock, recorder }: Ports, deployment: Deployment, set: ReplicaSet, why: string): Promise<void> {
+async function reportFailure({ client, clock, recorder }: Deps, deployment: Deployment, set: ReplicaSet, why: string): Promise<void> {
   const reason = "ReplicaSetCreateError";
   const message = `Failed to create new replica set "${set.metadata.name}": ${why}`;
   recorder.event(deployment, "Warning", reason, message);

@@ -179,7 +179,7 @@ test("Recreate deletes all old pods before it creates the first new one", async 
   c.stop.abort();
 });
 
-test("a paused deployment can be scaled but not updated, and its history is cut to its limit", async () => {
+test("a paused deployment can be scaled but not updated, and its history is truncated to its limit", async () => {
   const c = cluster();
   await c.api.create(Deployments, deployment("a", 2, { revisionHistoryLimit: 1 }));
   await c.run();
@@ -235,7 +235,7 @@ test("revisions are int64 values without rounding, and a field that is newly set
   c.stop.abort();
 });
 
-test("a refused replica set is reported, by the condition Progressing only if there is a deadline", async () => {
+test("a rejected replica set is reported, in the Progressing condition only if there is a deadline", async () => {
   for (const [progressDeadlineSeconds, reason] of [
     [600, "ReplicaSetCreateError"],
     [2 ** 31 - 1, undefined],

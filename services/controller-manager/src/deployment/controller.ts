@@ -15,7 +15,7 @@ import { claimantKeys, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex } from "../shared/indexes.ts";
-import { carryOut } from "./actions.ts";
+import { executePlan } from "./actions.ts";
 import { planDeployment } from "./plan.ts";
 
 /** Creates, scales and deletes each Deployment's ReplicaSets as `planDeployment` decides. */
@@ -33,13 +33,13 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
       const { name, namespace } = splitKey(key);
       const deployment = deployments.lister.get(name, namespace);
       if (!deployment) return;
-      if (isEverything(deployment)) {
+      if (selectsEverything(deployment)) {
         recorder.event(deployment, "Warning", "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.");
         return;
       }
       const owned = await claim(context, Deployments, deployment, deployment.spec?.selector, ReplicaSets, sets.lister.list({ namespace }));
       const plan = planDeployment({ deployment, sets: owned, oldPodsRunning: (set) => oldPodsRunning(owned, set), now_ms: clock.now() });
-      await carryOut({ client, clock, recorder }, deployment, plan);
+      await executePlan({ client, clock, recorder }, deployment, plan);
       return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };
     },
   });
@@ -52,7 +52,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
   const claimants = claimantKeys(
     Deployments,
     deployments.lister,
-    (deployment, set: ReplicaSet) => !isEverything(deployment) && matchesLabelSelector(deployment.spec?.selector, set.metadata.labels),
+    (deployment, set: ReplicaSet) => !selectsEverything(deployment) && matchesLabelSelector(deployment.spec?.selector, set.metadata.labels),
   );
   controller.watch(deployments, ownKey);
   controller.watch(sets, claimants);
@@ -71,7 +71,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
   );
 }
 
-function isEverything(deployment: Deployment): boolean {
+function selectsEverything(deployment: Deployment): boolean {
   const { matchLabels = {}, matchExpressions = [] } = deployment.spec?.selector ?? {};
   return Object.keys(matchLabels ?? {}).length === 0 && (matchExpressions ?? []).length === 0;
 }

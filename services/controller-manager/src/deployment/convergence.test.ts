@@ -7,10 +7,10 @@ import { startControllers } from "../testing/controllers.ts";
 import { startDeploymentController } from "./controller.ts";
 
 /**
- * Simulates random events in the life of a Deployment: new images (some bad), scaling, pods that fail or are deleted, an API
- * server that refuses calls or ends watches.
- * - Always: there are never more pods than the size plus the surge.
- * - At the end, with a good image and without further disturbance: the rollout is complete.
+ * Simulates random events for a Deployment: new images (some bad), scaling, pods that fail or are deleted, an API server that rejects calls
+ * or closes watches.
+ * - Safety: there are never more pods than replicas plus maxSurge.
+ * - Liveness, with a good image and once faults stop: the rollout completes.
  */
 function world(random: Random) {
   const c = startControllers([startDeploymentController, startReplicaSetController]);
@@ -68,7 +68,7 @@ function world(random: Random) {
     wait: () => c.run(pick(100, 5_000, 61_000)),
   };
   const step = async () => {
-    // The refused calls are meant for the controllers, but the simulated users and kubelets get them, too.
+    // The injected errors are meant for the controllers, but the simulated users and kubelets get them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });

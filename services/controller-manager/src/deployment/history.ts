@@ -8,7 +8,7 @@ export function cleanUpHistory(rollout: Rollout): void {
   const surplus = alive.length - limit;
   if (surplus <= 0) return;
   for (const set of alive.sort(byRevision).slice(0, surplus)) {
-    const settled = (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
-    if ((set.status?.replicas ?? 0) === 0 && replicasOf(set) === 0 && settled) rollout.delete(set);
+    const observed = (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
+    if ((set.status?.replicas ?? 0) === 0 && replicasOf(set) === 0 && observed) rollout.delete(set);
   }
 }

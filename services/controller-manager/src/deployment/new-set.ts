@@ -58,6 +58,6 @@ function withHash(deployment: Deployment, hash: string) {
 export function newSetSize(rollout: Rollout, present: number): number {
   const { desired } = rollout;
   if (!rollout.isRolling) return desired;
-  const room = desired + rollout.maxSurge - sum(rollout.allSets, replicasOf);
-  return room <= 0 ? present : present + Math.min(room, Math.max(desired - present, 0));
+  const headroom = desired + rollout.maxSurge - sum(rollout.allSets, replicasOf);
+  return headroom <= 0 ? present : present + Math.min(headroom, Math.max(desired - present, 0));
 }

@@ -26,7 +26,7 @@ function set(image: string, revision: number, replicas: number, availableReplica
 const eventsOf = (...sets: ReplicaSet[]) =>
   planDeployment({ deployment, sets, oldPodsRunning: () => true, now_ms: 0 }).writes.flatMap((write) => eventOf(write) ?? []);
 
-test("a rollout waits while an old replica set still counts pods that it has been told to remove", () => {
+test("a rollout waits while a scaled-down replica set still counts its surplus pods", () => {
   assert.deepEqual(eventsOf(set("old", 1, 5, 11), set("new", 2, 3, 0)), []);
   assert.deepEqual(eventsOf(set("old", 1, 5, 5), set("new", 2, 3, 0)), ["Scaled down replica set old from 5 to 3"]);
 });
@@ -41,13 +41,13 @@ test("a template that has the label pod-template-hash itself finds its replica s
   assert.deepEqual(planOf(changed, planOf(changed).writes[0]!.set).writes, []);
 });
 
-test("a long name is cut so that the name of the replica set is valid", () => {
+test("a long name is truncated so that the name of the replica set is valid", () => {
   const { name } = planOf({ metadata: { name: "a".repeat(253) } }).writes[0]!.set.metadata;
   assert.equal(name!.length, 253);
   assert.match(name!, /^a+-\w+$/);
 });
 
-test("the condition Progressing tells of a replica set that was found, and goes with the deadline", () => {
+test("the Progressing condition reports a replica set that was found, and is removed with the deadline", () => {
   const found = planOf({ spec: { ...deployment.spec, progressDeadlineSeconds: 600 } }, set("new", 1, 0, 0));
   assert.equal(progressOf(found)?.message, 'Found new replica set "new"');
   const endless = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };

@@ -6,7 +6,15 @@ import { cleanUpHistory } from "./history.ts";
 import { ensureNewSet } from "./new-set.ts";
 import { Rollout, replicasOf, type Write } from "./rollout.ts";
 import { scaleStep } from "./scaling.ts";
-import { countStatus, type DeploymentStatus, deadlineLeft_ms, hasDeadline, judgeProgress, NEW_SET_AVAILABLE, TIMED_OUT } from "./status.ts";
+import {
+  calculateStatus,
+  type DeploymentStatus,
+  deadlineLeft_ms,
+  hasDeadline,
+  NEW_SET_AVAILABLE,
+  syncRolloutStatus,
+  TIMED_OUT,
+} from "./status.ts";
 import { recreateStep, rollingStep } from "./strategies.ts";
 
 export interface DeploymentView {
@@ -31,11 +39,12 @@ export interface DeploymentPlan {
 export function planDeployment(view: DeploymentView): DeploymentPlan {
   const { deployment } = view;
   const rollout = new Rollout(deployment, view.sets, view.now_ms);
-  if (deployment.metadata.deletionTimestamp !== undefined) return { writes: [], status: countStatus(rollout, conditionsOf(deployment)) };
+  if (deployment.metadata.deletionTimestamp !== undefined)
+    return { writes: [], status: calculateStatus(rollout, conditionsOf(deployment)) };
   const before = rollout.newSet;
   let conditions = pauseConditions(rollout);
   const paused = deployment.spec?.paused === true;
-  let judged = false;
+  let tracksProgress = false;
 
   if (paused || rollout.isScaling()) {
     ensureNewSet(rollout, false);
@@ -44,18 +53,18 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
   } else if (rollout.isRolling) {
     ensureNewSet(rollout, true);
     rollingStep(rollout);
-    judged = true;
+    tracksProgress = true;
   } else {
     ensureNewSet(rollout, false);
     recreateStep(rollout, view.oldPodsRunning(rollout.newSet), () => ensureNewSet(rollout, true));
-    judged = true;
+    tracksProgress = true;
   }
 
   if (!paused) conditions = newSetCondition(rollout, before, conditions);
-  let status = countStatus(rollout, conditions);
-  if (judged) status = judgeProgress(rollout, status);
+  let status = calculateStatus(rollout, conditions);
+  if (tracksProgress) status = syncRolloutStatus(rollout, status);
   const revision = rollout.newSet?.metadata.annotations?.[REVISION];
-  const left = judged ? deadlineLeft_ms(deployment, status, view.now_ms) : undefined;
+  const left = tracksProgress ? deadlineLeft_ms(deployment, status, view.now_ms) : undefined;
   return {
     writes: rollout.writes,
     ...(revision && deployment.metadata.annotations?.[REVISION] !== revision ? { revision } : {}),
@@ -80,10 +89,7 @@ function progressing(rollout: Rollout, status: string, reason: string, message: 
   return { type: "Progressing", status, reason, message, lastUpdateTime: rfc3339(rollout.now_ms) };
 }
 
-/**
- * Updates the Progressing condition after a pause or resume. The progress deadline doesn't run during a pause and starts again
- * afterwards.
- */
+/** Updates the Progressing condition after a pause or resume. The progress deadline doesn't run during a pause and is reset on resume. */
 function pauseConditions(rollout: Rollout): StatusCondition[] {
   const { deployment, now_ms } = rollout;
   const conditions = conditionsOf(deployment);
@@ -108,9 +114,9 @@ function newSetCondition(rollout: Rollout, before: ReplicaSet | undefined, condi
     return withCondition(conditions, created, rollout.now_ms);
   }
   const current = findCondition(conditions, "Progressing");
-  // After a rollback no ReplicaSet is created, but the progress deadline must start again.
-  const cameBack = current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT ? isRollback(rollout) : false;
-  if (current && !cameBack) return conditions;
+  // After a rollback no ReplicaSet is created, but the progress deadline must be reset.
+  const rolledBack = current?.reason === NEW_SET_AVAILABLE || current?.reason === TIMED_OUT ? isRollback(rollout) : false;
+  if (current && !rolledBack) return conditions;
   return withCondition(conditions, progressing(rollout, "True", "FoundNewReplicaSet", `Found new replica set "${name}"`), rollout.now_ms);
 }
 

@@ -116,12 +116,13 @@ export class Rollout {
 
 /** Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this controller adds, is ignored. */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
-  const [has, wanted] = [withoutHash(set), withoutHash(deployment)];
-  // A quantity that is only written in another way starts no rollout, just as it makes no new generation.
+  const has = withoutHash(set);
+  const wanted = withoutHash(deployment);
+  // An equivalent spelling of a quantity triggers no rollout, just as it doesn't increment the generation.
   return sameTemplate(has, wanted) || semanticEqual("core/v1.PodTemplateSpec", has, wanted);
 }
 
-/** A Deployment's template has the label, too, if somebody has copied it from a pod or a ReplicaSet. */
+/** A Deployment's template has the label, too, if it was copied from a pod or a ReplicaSet. */
 function withoutHash({ spec }: ReplicaSet | Deployment) {
   const { "pod-template-hash": _, ...labels } = spec?.template?.metadata?.labels ?? {};
   return { ...spec?.template, metadata: { ...spec?.template?.metadata, labels } };

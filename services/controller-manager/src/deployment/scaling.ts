@@ -51,7 +51,8 @@ function scaleProportionally(rollout: Rollout): void {
     added += share;
   }
   const largest = active[0];
-  if (largest && toAdd !== 0) sizes.set(largest, Math.max(0, sizes.get(largest)! + toAdd - added));
+  const largestSize = largest && sizes.get(largest);
+  if (largest && largestSize !== undefined && toAdd !== 0) sizes.set(largest, Math.max(0, largestSize + toAdd - added));
   for (const [set, size] of sizes) rollout.scale(set, size);
 }
 

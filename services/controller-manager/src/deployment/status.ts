@@ -11,8 +11,8 @@ export const TIMED_OUT = "ProgressDeadlineExceeded";
 /** With this value (math.MaxInt32), there is no deadline. */
 const NO_DEADLINE = 2_147_483_647;
 
-/** Builds the status from the ReplicaSets, with the condition Available. `judgeProgress` adds the condition Progressing. */
-export function countStatus(rollout: Rollout, conditions: Conditions): DeploymentStatus {
+/** Builds the status from the ReplicaSets, with the Available condition. `syncRolloutStatus` adds the Progressing condition. */
+export function calculateStatus(rollout: Rollout, conditions: Conditions): DeploymentStatus {
   const { deployment, now_ms, allSets } = rollout;
   const available = sum(allSets, availableOf);
   const enough = available >= rollout.desired - rollout.maxUnavailable;
@@ -45,22 +45,22 @@ export function isComplete(rollout: Rollout, status: DeploymentStatus | undefine
 }
 
 /** Sets the condition Progressing: the rollout is complete, progresses, or has exceeded its deadline. */
-export function judgeProgress(rollout: Rollout, status: DeploymentStatus): DeploymentStatus {
+export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): DeploymentStatus {
   const { deployment, now_ms } = rollout;
   const before = deployment.status;
   let conditions = (status.conditions ?? []) as Conditions;
   const current = findCondition(conditions, "Progressing");
-  const settled = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === NEW_SET_AVAILABLE;
-  const who = rollout.newSet ? `ReplicaSet "${rollout.newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+  const wasComplete = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === NEW_SET_AVAILABLE;
+  const subject = rollout.newSet ? `ReplicaSet "${rollout.newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
   const set = (value: "True" | "False", reason: string, what: string) => {
     const time = rfc3339(now_ms);
-    const condition = { type: "Progressing", status: value, reason, message: `${who} ${what}.`, lastUpdateTime: time };
+    const condition = { type: "Progressing", status: value, reason, message: `${subject} ${what}.`, lastUpdateTime: time };
     conditions = withCondition(conditions, condition, now_ms);
   };
   if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
-  else if (!settled) {
+  else if (!wasComplete) {
     if (isComplete(rollout, status)) set("True", NEW_SET_AVAILABLE, "has successfully progressed");
-    else if (isMoving(before, status)) {
+    else if (isProgressing(before, status)) {
       // The old condition is removed first, so that lastUpdateTime changes even if the reason stays the same.
       const transition = current?.status === "True" ? current.lastTransitionTime : undefined;
       conditions = withoutCondition(conditions, "Progressing");
@@ -71,10 +71,15 @@ export function judgeProgress(rollout: Rollout, status: DeploymentStatus): Deplo
   return { ...status, conditions: withReplicaFailure(rollout, conditions) as DeploymentStatus["conditions"] };
 }
 
-function isMoving(before: DeploymentStatus | undefined, after: DeploymentStatus): boolean {
+function isProgressing(before: DeploymentStatus | undefined, after: DeploymentStatus): boolean {
   const old = (s: DeploymentStatus | undefined) => (s?.replicas ?? 0) - (s?.updatedReplicas ?? 0);
-  const rose = (of: (s: DeploymentStatus | undefined) => number | undefined) => (of(after) ?? 0) > (of(before) ?? 0);
-  return old(after) < old(before) || rose((s) => s?.updatedReplicas) || rose((s) => s?.readyReplicas) || rose((s) => s?.availableReplicas);
+  const increased = (of: (s: DeploymentStatus | undefined) => number | undefined) => (of(after) ?? 0) > (of(before) ?? 0);
+  return (
+    old(after) < old(before) ||
+    increased((s) => s?.updatedReplicas) ||
+    increased((s) => s?.readyReplicas) ||
+    increased((s) => s?.availableReplicas)
+  );
 }
 
 function isTimedOut(rollout: Rollout, status: DeploymentStatus): boolean {

@@ -34,7 +34,8 @@ function sizeNewSet(rollout: Rollout): boolean {
 function shrinkOldSets(rollout: Rollout): boolean {
   const all = sum(rollout.allSets, replicasOf);
   if (sum(rollout.oldSets, replicasOf) === 0) return false;
-  // The status of a ReplicaSet that has just been scaled down still counts pods that are about to go. The next step waits for its new status.
+  // The status of a ReplicaSet that has just been scaled down still counts pods that are about to be deleted. The next step waits for its
+  // new status.
   if (rollout.oldSets.some((set) => replicasOf(set) > 0 && availableOf(set) > replicasOf(set))) return false;
   const newSet = rollout.newSet!;
   const minAvailable = rollout.desired - rollout.maxUnavailable;
@@ -58,9 +59,9 @@ function removeUnhealthy(rollout: Rollout, removable: number): boolean {
     const size = replicasOf(set);
     if (left <= 0) break;
     if (size === 0 || size === availableOf(set)) continue;
-    const gone = Math.min(left, size - availableOf(set));
-    left -= gone;
-    changed = rollout.scale(set, size - gone) || changed;
+    const scaleDownCount = Math.min(left, size - availableOf(set));
+    left -= scaleDownCount;
+    changed = rollout.scale(set, size - scaleDownCount) || changed;
   }
   return changed;
 }
@@ -72,9 +73,9 @@ function removeHealthy(rollout: Rollout, minAvailable: number): boolean {
     if (left <= 0) break;
     const size = replicasOf(set);
     if (size === 0) continue;
-    const gone = Math.min(size, left);
-    left -= gone;
-    changed = rollout.scale(set, size - gone) || changed;
+    const scaleDownCount = Math.min(size, left);
+    left -= scaleDownCount;
+    changed = rollout.scale(set, size - scaleDownCount) || changed;
   }
   return changed;
 }

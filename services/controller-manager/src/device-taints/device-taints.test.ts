@@ -55,7 +55,7 @@ function cluster(tolerations: Record<string, object[]>) {
 const broken = (at_ms: number, effect = "NoExecute") => ({ key: "broken", effect, timeAdded: rfc3339(at_ms) });
 const tolerate = (more: object = {}) => [{ key: "broken", operator: "Exists", ...more }];
 
-test("a pod leaves when its device gets a NoExecute taint that its claim doesn't tolerate, or no longer", async () => {
+test("a pod is evicted when its device has a NoExecute taint that its claim doesn't tolerate, or the toleration expires", async () => {
   const c = cluster({ a: [], b: tolerate({ tolerationSeconds: 60 }), c: tolerate(), d: [] });
   await c.run();
   assert.equal(c.staying(), "a b c d");
@@ -75,7 +75,7 @@ test("a pod leaves when its device gets a NoExecute taint that its claim doesn't
   c.stop.abort();
 });
 
-test("a pod stays if the taint goes before the toleration ends, and a new generation of the pool replaces the old one", async () => {
+test("a pod stays if the taint is removed before the toleration expires, and a new generation of the pool replaces the old one", async () => {
   const c = cluster({ a: tolerate({ tolerationSeconds: 60 }) });
   await c.publish(slice(() => [broken(c.clock.now())]));
   await c.run(30_000);

@@ -20,8 +20,8 @@ export const allocatedDevices = ({ status }: ResourceClaim): readonly AllocatedD
 export const poolsOf = (claim: ResourceClaim): string[] => allocatedDevices(claim).map(({ driver, pool }) => poolKey(driver, pool));
 
 /**
- * Decides whether a pod must leave because of taints on its devices. Their tolerations are those of the claim's requests, which the
- * scheduler copied into the allocation. A toleration with `tolerationSeconds` ends that long after the taint was added.
+ * Decides whether a pod must be evicted because of taints on its devices. Their tolerations are those of the claim's requests, which the
+ * scheduler copied into the allocation. A toleration with `tolerationSeconds` expires that long after the taint was added.
  * @param claims those that are reserved for the pod
  * @param slicesOf returns all ResourceSlices of a pool
  */
@@ -32,11 +32,11 @@ export function planDeviceEviction(
   now_ms: number,
 ): Eviction {
   if (!pod.spec?.nodeName || isPodTerminal(pod)) return { kind: "stay" };
-  const ends = claims.flatMap(allocatedDevices).map(({ driver, pool, device, tolerations }) => {
+  const deadlines = claims.flatMap(allocatedDevices).map(({ driver, pool, device, tolerations }) => {
     const offered = newestSlices(slicesOf(poolKey(driver, pool))).flatMap(({ spec }) => spec.devices ?? []);
     const taints = (offered.find(({ name }) => name === device)?.taints ?? []) as Taint[];
     return toleratedUntil(taints, (tolerations ?? []) as Toleration[], ({ timeAdded }) => (timeAdded ? Date.parse(timeAdded) : now_ms));
   });
-  const at_ms = Math.min(Number.POSITIVE_INFINITY, ...ends);
+  const at_ms = Math.min(Number.POSITIVE_INFINITY, ...deadlines);
   return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "leave", at_ms: Math.max(at_ms, now_ms) };
 }

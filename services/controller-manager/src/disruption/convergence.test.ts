@@ -9,8 +9,8 @@ const labels = { app: "db" };
 const SIZE = 5;
 
 /**
- * Simulates random evictions that follow the rules of the eviction API, together with returning pods and ended watches. At any
- * time, evictions alone must leave as many ready pods as the budget requires.
+ * Simulates random evictions that follow the rules of the eviction API, together with replacement pods and closed watches. At any time,
+ * evictions alone must leave as many ready pods as the budget requires.
  */
 function world(random: Random) {
   const c = startControllers([startDisruptionController]);

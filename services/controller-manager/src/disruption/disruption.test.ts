@@ -72,7 +72,7 @@ for (const [spec, replicas, ready, counts] of COUNTS) {
   });
 }
 
-test("any owner with a scale subresource is asked for its size, and one without it forbids evictions", async () => {
+test("the scale subresource of any owner is read, and an owner without one blocks evictions", async () => {
   const sized = await world({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("apps/v1", "StatefulSet", "db") });
   assert.deepEqual(sized.counts(), [3, 2, 3, 1]);
   sized.stop.abort();

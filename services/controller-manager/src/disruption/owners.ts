@@ -61,9 +61,9 @@ export class OwnerScales {
     if (!isOfType(owner, ReplicaSets)) return undefined;
     const set = this.replicaSets.lister.get(owner.name, namespace);
     if (set?.metadata.uid !== owner.uid) return undefined;
-    const above = controllerOf(set);
-    if (!above || !isOfType(above, Deployments)) return set;
-    const deployment = this.deployments.lister.get(above.name, namespace);
-    return deployment?.metadata.uid === above.uid ? deployment : set;
+    const parent = controllerOf(set);
+    if (!parent || !isOfType(parent, Deployments)) return set;
+    const deployment = this.deployments.lister.get(parent.name, namespace);
+    return deployment?.metadata.uid === parent.uid ? deployment : set;
   }
 }

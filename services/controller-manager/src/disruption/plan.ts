@@ -9,7 +9,7 @@ import {
 } from "@flotilla/api";
 
 /** If a pod is still not being deleted this long after its eviction was allowed, the eviction did not happen. */
-const DELETION_MS = 120_000;
+const DELETION_TIMEOUT_MS = 120_000;
 
 export type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
 
@@ -38,7 +38,7 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
   const desiredHealthy = desired(budget, expectedPods);
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const staying = pods.filter((pod) => !isPodTerminating(pod));
-  const left_ms = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_MS - now_ms;
+  const left_ms = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - now_ms;
   const awaited = staying.filter((pod) => left_ms(pod) > 0);
   const notDeleted = staying.filter((pod) => left_ms(pod) <= 0);
   const currentHealthy = staying.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
@@ -51,7 +51,7 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
     desiredHealthy,
     expectedPods,
     ...(awaited.length > 0
-      ? { disruptedPods: Object.fromEntries(awaited.map(({ metadata: { name } }) => [name, disruptedPods[name]!])) }
+      ? { disruptedPods: Object.fromEntries(awaited.map(({ metadata: { name } }) => [name, disruptedPods[name]])) }
       : {}),
     ...(conditions ? { conditions } : {}),
   } as BudgetStatus;

@@ -6,9 +6,9 @@ import type { KeysOf } from "@flotilla/controller";
 export function warnOfSeveralBudgets(recorder: EventRecorder, pods: Informer<Pod>, budgetsOf: KeysOf<Pod>): void {
   const warn = (pod: Stored<Pod>) => {
     const [chosen, ...more] = [...(budgetsOf(pod) ?? [])];
-    if (more.length === 0) return;
+    if (chosen === undefined || more.length === 0) return;
     const { namespace, name } = pod.metadata;
-    const message = `Pod "${namespace}"/"${name}" matches multiple PodDisruptionBudgets.  Chose "${splitKey(chosen!).name}" arbitrarily.`;
+    const message = `Pod "${namespace}"/"${name}" matches multiple PodDisruptionBudgets.  Chose "${splitKey(chosen).name}" arbitrarily.`;
     recorder.event(pod, "Warning", "MultiplePodDisruptionBudgets", message);
   };
   pods.subscribe({ add: warn, update: warn, delete: warn });

@@ -36,11 +36,11 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
 }
 
 /**
- * Returns the time of the condition DisruptionTarget if it can become stale. One that the kubelet has set can't, since the
- * kubelet may need any time to end the pod.
+ * Returns the time of the DisruptionTarget condition if it can become stale. One set by the kubelet can't, since the kubelet may take
+ * arbitrarily long to terminate the pod.
  */
 function targetSince_ms(pod: Stored<Pod>): number | undefined {
   const target = findCondition(pod.status?.conditions, "DisruptionTarget");
-  const stands = target?.status === "True" && target.reason !== "TerminationByKubelet" && !isPodTerminating(pod) && !isPodTerminal(pod);
-  return stands ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp) : undefined;
+  const canGoStale = target?.status === "True" && target.reason !== "TerminationByKubelet" && !isPodTerminating(pod) && !isPodTerminal(pod);
+  return canGoStale ? Date.parse(target.lastTransitionTime ?? pod.metadata.creationTimestamp) : undefined;
 }

@@ -9,7 +9,7 @@ const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage:
 const volume = (name: string) => ({ name, ephemeral: { volumeClaimTemplate: { metadata: { labels: { of: name } }, spec } } });
 const pod = { metadata: { name: "p", namespace }, spec: { containers: [], volumes: [volume("a"), volume("b"), volume("c")] } } as Pod;
 
-test("each ephemeral volume gets a claim of its pod, and an event tells about one whose name is taken", async () => {
+test("each ephemeral volume gets a claim owned by its pod, and an event reports a name conflict", async () => {
   const c = startControllers([startEphemeralVolumeController]);
   c.api.seed(PersistentVolumeClaims, { metadata: { name: "p-b", namespace }, spec });
   const [{ metadata }] = c.api.seed(Pods, pod) as [Pod];

@@ -22,7 +22,7 @@ export function startEphemeralVolumeController(context: Needs<"client" | "inform
           const claim = missingClaim(pod, volume, controllerRef(Pods, pod), find);
           if (claim) await client.create(PersistentVolumeClaims, claim);
         } catch (error) {
-          // Our cache was behind. The next reconciliation checks whether the claim belongs to this pod.
+          // Our cache was stale. The next reconciliation checks whether the claim belongs to this pod.
           if (isAlreadyExists(error)) continue;
           const doing = isApiError(error) ? `create PVC ${name}-${volume.name}: ` : "";
           recorder.event(pod, "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${doing}${(error as Error).message}`);

@@ -9,13 +9,17 @@ import type { CollectorAction } from "./plan.ts";
 
 const BUILT_IN = new Set(ALL_TYPES);
 
-interface Ports {
+interface Deps {
   client: ApiClient;
   log: Logger;
 }
 
-/** Carries out what `planItem` has decided about one object. The controller itself checks the dependents of "collect". */
-export async function carryOut({ client, log }: Ports, item: Item, action: Exclude<CollectorAction, { kind: "collect" }>): Promise<void> {
+/** Executes an action from `planItem`. The controller itself enqueues the dependents of "collect". */
+export async function executeAction(
+  { client, log }: Deps,
+  item: Item,
+  action: Exclude<CollectorAction, { kind: "collect" }>,
+): Promise<void> {
   const { type, name, namespace, uid } = item;
   switch (action.kind) {
     case "none":
@@ -27,7 +31,7 @@ export async function carryOut({ client, log }: Ports, item: Item, action: Exclu
       for (const owner of action.uids) await unlessChanged(release(client, item, owner));
       return;
     case "unblockOwners": {
-      log.info("objects own each other in a circle: they don't wait for this one any more", { kind: type.kind, name, namespace });
+      log.info("ownership cycle detected, unblocking this object's owner references", { kind: type.kind, name, namespace });
       const unblocked = writeOwners(client, item, (ref) => (action.uids.includes(ref.uid) ? { ...ref, blockOwnerDeletion: false } : ref));
       return unlessChanged(unblocked);
     }
@@ -45,7 +49,7 @@ export async function carryOut({ client, log }: Ports, item: Item, action: Exclu
  * with another policy. So we read the current object. The precondition makes the deletion fail with a conflict if the object
  * changes meanwhile; the change then arrives as an event and leads to another check.
  */
-async function remove({ client, log }: Ports, item: Item, propagationPolicy: "Foreground" | "Background" | "Orphan"): Promise<void> {
+async function remove({ client, log }: Deps, item: Item, propagationPolicy: "Foreground" | "Background" | "Orphan"): Promise<void> {
   const live = await unchanged(client, item);
   if (!live) return;
   const { type, name, namespace, uid } = item;
@@ -61,8 +65,8 @@ async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): 
 }
 
 /**
- * Returns the object's current state if it is still as the collector has judged it. If its owners or finalizers have changed, or
- * somebody has begun to delete it, an event will soon tell the collector.
+ * Returns the live object if it still matches the item in the graph. If its owners or finalizers have changed, or its deletion has begun, a
+ * watch event will soon requeue it.
  */
 async function unchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
   const live = await liveOf(client, item);

@@ -1,7 +1,7 @@
-import { type Item, type OwnerGraph, waitsForDependents, waitsForOrphaning } from "./graph.ts";
+import { type DependencyGraph, type Item, waitsForDependents, waitsForOrphaning } from "./graph.ts";
 
 /** Returns the uids of the objects to check after `item` was added to the graph, or has replaced `old` there. */
-export function affectedByChange(graph: OwnerGraph, item: Item, old: Item | undefined): string[] {
+export function affectedByChange(graph: DependencyGraph, item: Item, old: Item | undefined): string[] {
   // If a reference was removed, its owner may no longer have to wait for this object.
   const owners = waitingOwners(graph, old);
   if (waitsForDependents(item) && !waitsForOrphaning(item)) {
@@ -12,15 +12,15 @@ export function affectedByChange(graph: OwnerGraph, item: Item, old: Item | unde
 }
 
 /** Returns the uids of the objects to check after an object was removed from the graph, where it was `old`. */
-export const affectedByRemoval = (graph: OwnerGraph, uid: string, old: Item | undefined): string[] => [
+export const affectedByRemoval = (graph: DependencyGraph, uid: string, old: Item | undefined): string[] => [
   ...dependentsOf(graph, uid),
   ...waitingOwners(graph, old),
 ];
 
-const dependentsOf = (graph: OwnerGraph, uid: string): string[] => graph.dependents(uid).map((dependent) => dependent.uid);
+const dependentsOf = (graph: DependencyGraph, uid: string): string[] => graph.dependents(uid).map((dependent) => dependent.uid);
 
 /** Returns the owners that can't be deleted yet, because they wait for their dependents. */
-function waitingOwners(graph: OwnerGraph, item: Item | undefined): string[] {
+function waitingOwners(graph: DependencyGraph, item: Item | undefined): string[] {
   const uids = (item?.owners ?? []).map(({ uid }) => uid);
   return uids.filter((uid) => {
     const owner = graph.get(uid);
@@ -29,7 +29,7 @@ function waitingOwners(graph: OwnerGraph, item: Item | undefined): string[] {
 }
 
 /** Whether an owner is missing or being deleted in the foreground. */
-const mayBeGarbage = (graph: OwnerGraph, item: Item): boolean =>
+const mayBeGarbage = (graph: DependencyGraph, item: Item): boolean =>
   !item.deleting &&
   item.owners.some((ref) => {
     const owner = graph.ownerOf(item, ref);

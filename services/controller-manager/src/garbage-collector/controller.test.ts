@@ -46,7 +46,7 @@ async function tree(start = startGarbageCollector) {
   return { ...c, left, remove, set, pod, shared };
 }
 
-test("background: the owner is deleted at once, and everything below it follows", async () => {
+test("background: the owner is deleted immediately, then all its dependents", async () => {
   const c = await tree();
   assert.equal(c.left(), "d rs p shared");
   await c.remove(Deployments, "d", "Background");
@@ -201,7 +201,7 @@ for (const [size, policy] of [
   [3, "Foreground"],
   [3, "Background"],
 ] as const) {
-  test(`${size} objects that own each other in a circle are all deleted (${policy}), and so are their dependents`, async () => {
+  test(`${size} objects in an ownership cycle are all deleted (${policy}), and so are their dependents`, async () => {
     const c = await tree();
     const names = Array.from({ length: size }, (_, i) => `circle${i}`);
     const ring = c.api.seed<KubeObject>(ConfigMaps, ...names.map((name) => ({ metadata: { name, namespace: "default" } })));

@@ -1,23 +1,23 @@
 import type { Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
-import { carryOut } from "./actions.ts";
+import { executeAction } from "./actions.ts";
 import { affectedByChange, affectedByRemoval } from "./affected.ts";
-import { itemOf, OwnerGraph, waitsForDependents } from "./graph.ts";
+import { DependencyGraph, itemOf, waitsForDependents } from "./graph.ts";
 import { warnAboutNamespaces } from "./namespace-warnings.ts";
-import { Owners } from "./owners.ts";
+import { OwnerClassifier } from "./owners.ts";
 import { planItem } from "./plan.ts";
-import { ObjectSource } from "./sources.ts";
+import { Monitors } from "./sources.ts";
 
 /**
- * Deletes objects whose owners no longer exist, and carries out foreground and orphan deletion.
- * Owns the graph of owners, which the events of all objects keep up to date.
+ * Deletes objects whose owners no longer exist, and implements foreground and orphan deletion. Owns the dependency graph, which it updates
+ * from the events of all objects, like upstream's GraphBuilder.
  */
 export function startGarbageCollector(context: Needs<"client" | "informers" | "readPath" | "recorder", "concurrentSyncs">): void {
   const { client, log, signal } = context;
   const recorder = context.recorder("garbage-collector-controller");
-  const graph = new OwnerGraph();
-  const objects = new ObjectSource(context);
-  const owners = new Owners({ client, graph, typeOf: (apiVersion, kind) => objects.typeOf(apiVersion, kind) });
+  const graph = new DependencyGraph();
+  const objects = new Monitors(context);
+  const owners = new OwnerClassifier({ client, graph, typeOf: (apiVersion, kind) => objects.typeOf(apiVersion, kind) });
 
   const collector = startReconciler(context, [], {
     name: "garbage_collector",
@@ -30,7 +30,7 @@ export function startGarbageCollector(context: Needs<"client" | "informers" | "r
       const circular = waitsForDependents(item) ? graph.circularOwners(item) : [];
       const action = planItem(item, states, graph.dependents(uid), circular);
       if (action.kind === "collect") check(action.dependents.map((dependent) => dependent.uid));
-      else await carryOut({ client, log }, item, action);
+      else await executeAction({ client, log }, item, action);
     },
   });
   const check = (uids: string[]) => {

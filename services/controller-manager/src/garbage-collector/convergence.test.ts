@@ -22,14 +22,13 @@ const NAMESPACES = ["default", "default", "default", "other"] as const;
 const HOLD = "example.com/hold";
 
 /**
- * Simulates random events in the life of objects that own each other, in trees and in circles. They are created (some after their
- * owner's deletion), change owners, have finalizers, and are deleted with each of the three policies. Some references have a wrong
- * name, or lead into another namespace. Meanwhile the API server refuses calls or ends watches, and for a while there is a second
- * manager.
- * - Always: no object is collected that has an existing owner, no owner, or an owner that was deleted with "Orphan". Neither is a
- *   cluster-scoped object with a namespaced owner, whose state nobody can know. An owner that waits for its dependents is deleted
+ * Simulates random events for objects that own each other, in trees and in cycles. They are created (some after their owner's deletion),
+ * change owners, have finalizers, and are deleted with each of the three policies. Some references have a wrong name, or point into another
+ * namespace. Meanwhile the API server rejects calls or closes watches, and for a while there is a second manager.
+ * - Safety: no object is collected that has an existing owner, no owner, or an owner that was deleted with "Orphan". Neither is a
+ *   cluster-scoped object with a namespaced owner, which cannot be resolved. An owner that waits for its dependents is deleted
  *   after them.
- * - At the end, without further disturbance: no garbage is left.
+ * - Liveness, once faults stop: no garbage is left.
  */
 function world(random: Random) {
   const c = startControllers([startGarbageCollector]);
@@ -49,7 +48,7 @@ function world(random: Random) {
   const waits = ({ metadata }: KubeObject) =>
     metadata.deletionTimestamp !== undefined && (metadata.finalizers?.includes(FOREGROUND) || released.has(metadata.uid!));
 
-  /** Wrong actions of the collector. They are recorded because an error thrown here would only make the collector retry. */
+  /** Invariant violations. They are recorded because an error thrown here would only make the collector retry. */
   const faults: string[] = [];
   /** The dependents that each owner had when it was deleted with the policy "Orphan". */
   const orphans = new Map<string, Set<string>>();
@@ -88,8 +87,8 @@ function world(random: Random) {
     return undefined;
   });
 
-  /** Makes a call as a user. Refused calls may affect it, too. */
-  const person = async (call: () => Promise<unknown>) => {
+  /** Makes a call as a user. Injected errors may affect it, too. */
+  const asUser = async (call: () => Promise<unknown>) => {
     byHand = true;
     const called = call();
     byHand = false;
@@ -98,7 +97,7 @@ function world(random: Random) {
     });
   };
   const patch = ({ type, object }: Found, metadata: object) =>
-    person(() => c.api.patch(type, object.metadata.name!, { type: "merge", body: { metadata } }, { namespace: object.metadata.namespace }));
+    asUser(() => c.api.patch(type, object.metadata.name!, { type: "merge", body: { metadata } }, { namespace: object.metadata.namespace }));
   /** All references ever created, including those to deleted owners. */
   const known: { type: ResourceType<any>; ref: OwnerReference }[] = [];
   const refsFor = (type: ResourceType<any>, count: number) => {
@@ -118,7 +117,7 @@ function world(random: Random) {
       namespace: type.namespaced ? pick(...NAMESPACES) : undefined,
       ownerReferences: refsFor(type, pick(0, 1, 1, 2, 3)),
     };
-    await person(() => c.api.create(type, { metadata }));
+    await asUser(() => c.api.create(type, { metadata }));
     const [object] = c.api.all(type).filter((one: KubeObject) => one.metadata.name === metadata.name);
     if (object) known.push({ type, ref: controllerRef(type, object) });
   };
@@ -130,7 +129,7 @@ function world(random: Random) {
       const ref = refersTo(uid)(other);
       return ref && isRight(other.object, ref, object);
     });
-    await person(() => c.api.delete(type, object.metadata.name!, { namespace: object.metadata.namespace, propagationPolicy }));
+    await asUser(() => c.api.delete(type, object.metadata.name!, { namespace: object.metadata.namespace, propagationPolicy }));
     const marked = find(type.resource, object.metadata.name)?.object.metadata;
     if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN)) orphans.set(uid, new Set(dependents.map((d) => d.uid)));
   };
@@ -170,7 +169,7 @@ function world(random: Random) {
       await remove("Foreground", one);
     },
     refuse: () => refuse(pick("get", "patch", "delete"), pick(...TYPES).resource),
-    /** Ends all watches. One of them is refused at first, so that its events arrive later than those of the others. */
+    /** Closes all watches. One of them is rejected at first, so that its events arrive later than those of the others. */
     drop: async () => {
       await c.run(100);
       refuse("watch", pick(...TYPES).resource);

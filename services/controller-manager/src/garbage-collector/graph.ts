@@ -26,25 +26,25 @@ export const waitsForDependents = (item: Item): boolean => item.deleting && item
 export const waitsForOrphaning = (item: Item): boolean => item.deleting && item.finalizers.includes(ORPHAN);
 
 /** Whether the owner is in a namespace where this dependent must not refer to it. */
-export const isOutOfReach = (dependent: Item, owner: Item): boolean =>
+export const isCrossNamespace = (dependent: Item, owner: Item): boolean =>
   owner.namespace !== undefined && owner.namespace !== dependent.namespace;
 
 /**
- * Whether a dependent's reference leads to this owner. The same uid isn't enough, because everybody finds an owner by its kind and
- * name, in the namespace of the dependent.
+ * Whether a dependent's reference resolves to this owner. The same uid isn't enough, because an owner is looked up by kind and name, in the
+ * namespace of the dependent.
  */
-export const leadsTo = (ref: OwnerReference, dependent: Item, owner: Item): boolean =>
-  ref.uid === owner.uid && ref.name === owner.name && isOfType(ref, owner.type) && !isOutOfReach(dependent, owner);
+export const resolvesTo = (ref: OwnerReference, dependent: Item, owner: Item): boolean =>
+  ref.uid === owner.uid && ref.name === owner.name && isOfType(ref, owner.type) && !isCrossNamespace(dependent, owner);
 
 /** Whether the owner must not be deleted before this dependent. */
 export const isBlockedBy = (dependent: Item, owner: Item): boolean =>
-  dependent.owners.some((ref) => ref.blockOwnerDeletion === true && leadsTo(ref, dependent, owner));
+  dependent.owners.some((ref) => ref.blockOwnerDeletion === true && resolvesTo(ref, dependent, owner));
 
 /**
  * The graph of owners and dependents.
  * Invariant: `dependents(uid)` returns exactly the items with a reference to uid, even if no such owner is known.
  */
-export class OwnerGraph {
+export class DependencyGraph {
   private readonly items = new Map<string, Item>();
   private readonly byOwner = new Map<string, Set<string>>();
 
@@ -53,23 +53,23 @@ export class OwnerGraph {
   }
 
   dependents(uid: string): Item[] {
-    return [...(this.byOwner.get(uid) ?? [])].map((d) => this.items.get(d)!);
+    return [...(this.byOwner.get(uid) ?? [])].flatMap((d) => this.items.get(d) ?? []);
   }
 
-  /** Returns the owner to which a reference of `dependent` leads, if it is known. */
+  /** Returns the owner to which a reference of `dependent` resolves, if it is known. */
   ownerOf(dependent: Item, ref: OwnerReference): Item | undefined {
     const owner = this.items.get(ref.uid);
-    return owner && leadsTo(ref, dependent, owner) ? owner : undefined;
+    return owner && resolvesTo(ref, dependent, owner) ? owner : undefined;
   }
 
-  /** Returns the items with a reference that leads to no known owner. */
+  /** Returns the items with a reference that resolves to no known owner. */
   withUnknownOwners(): Item[] {
     return [...this.items.values()].filter((item) => item.owners.some((ref) => !this.ownerOf(item, ref)));
   }
 
   /**
-   * Returns the owners of `item` with which it forms a circle. If all of them are being deleted in the foreground, each waits for
-   * the next one and none would ever be deleted:
+   * Returns the owners of `item` with which it forms a cycle. If all of them are being deleted in the foreground, each waits for the next
+   * one and they deadlock:
    *
    *   item ──waits for──▶ dependent ──waits for──▶ … ──waits for──▶ owner ──waits for──▶ item
    */

@@ -1,19 +1,20 @@
 import { apiVersionOf, type OwnerReference } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
-import { type Item, isOutOfReach, type OwnerGraph } from "./graph.ts";
+import { type DependencyGraph, type Item, isCrossNamespace } from "./graph.ts";
 
 /**
  * Warns about references to an owner in another namespace, since such an owner counts as absent and the object is deleted. Must be
  * called when `item` has been added to the graph, or has replaced `old` there.
  */
-export function warnAboutNamespaces(recorder: EventRecorder, graph: OwnerGraph, item: Item, old: Item | undefined): void {
+export function warnAboutNamespaces(recorder: EventRecorder, graph: DependencyGraph, item: Item, old: Item | undefined): void {
   for (const ref of item.owners) {
     const owner = graph.get(ref.uid);
-    if (owner && isOutOfReach(item, owner) && !old?.owners.some(({ uid }) => uid === ref.uid)) warn(recorder, item, ref);
+    if (owner && isCrossNamespace(item, owner) && !old?.owners.some(({ uid }) => uid === ref.uid)) warn(recorder, item, ref);
   }
   if (old) return;
   for (const dependent of graph.dependents(item.uid)) {
-    if (isOutOfReach(dependent, item)) warn(recorder, dependent, dependent.owners.find(({ uid }) => uid === item.uid)!);
+    const ref = dependent.owners.find(({ uid }) => uid === item.uid);
+    if (ref && isCrossNamespace(dependent, item)) warn(recorder, dependent, ref);
   }
 }
 

@@ -1,30 +1,33 @@
 import { isApiError, type KubeObject, type OwnerReference, type ResourceType, type Stored } from "@flotilla/api";
 import { deleteOldest } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type Item, itemOf, type OwnerGraph, waitsForDependents } from "./graph.ts";
+import { type DependencyGraph, type Item, itemOf, waitsForDependents } from "./graph.ts";
 import type { OwnerState } from "./plan.ts";
 
 /** How many deleted owners are remembered. All instances of a custom kind may be deleted together with it. */
 const DELETED_MAX = 10_000;
 
-export interface OwnersPorts {
+export interface OwnerClassifierDeps {
   readonly client: ApiClient;
-  readonly graph: OwnerGraph;
+  readonly graph: DependencyGraph;
   /** Returns undefined if no such kind is known at present. */
   readonly typeOf: (apiVersion: string, kind: string) => ResourceType<KubeObject> | undefined;
 }
 
 /**
- * Finds out whether the owners of objects exist. An owner that the graph doesn't have may still exist, since the caches of two
- * kinds are never equally new. So it only counts as absent if the server says so, or if a watch has reported its deletion.
+ * Classifies the owners of objects (upstream's classifyReferences). An owner missing from the graph may still exist, since the caches of
+ * two kinds are never equally fresh. So it only counts as absent if the API server confirms that, or if a watch has reported its deletion.
  */
-export class Owners {
-  private readonly ports: OwnersPorts;
-  /** The uids of deleted owners, each with its namespace. Their kind may be unknown by now, so that the server can't be asked. */
+export class OwnerClassifier {
+  private readonly deps: OwnerClassifierDeps;
+  /**
+   * The uids of deleted owners, each with its namespace (upstream's absentOwnerCache). Their kind may no longer be served, so they can't be
+   * looked up.
+   */
   private readonly deleted = new Set<string>();
 
-  constructor(ports: OwnersPorts) {
-    this.ports = ports;
+  constructor(ports: OwnerClassifierDeps) {
+    this.deps = ports;
   }
 
   /** Must be called when a watch has reported the deletion of an owner. */
@@ -39,26 +42,26 @@ export class Owners {
   }
 
   private async stateOf(item: Item, ref: OwnerReference): Promise<OwnerState> {
-    const known = this.ports.graph.ownerOf(item, ref);
-    if (known) return stateOfLiving(known);
+    const known = this.deps.graph.ownerOf(item, ref);
+    if (known) return stateOfExisting(known);
     if (this.deleted.has(`${ref.uid} `) || this.deleted.has(`${ref.uid} ${item.namespace ?? ""}`)) return "absent";
-    const type = this.ports.typeOf(ref.apiVersion, ref.kind);
-    // Nobody can tell whether an object of an unknown kind exists. Nor where a cluster-scoped object has its namespaced owner.
+    const type = this.deps.typeOf(ref.apiVersion, ref.kind);
+    // An owner of an unknown kind cannot be resolved, and neither can the namespaced owner of a cluster-scoped object.
     if (!type || (type.namespaced && item.namespace === undefined)) return "solid";
     const live = await this.read(type, ref.name, type.namespaced ? item.namespace : undefined);
-    return live?.metadata.uid === ref.uid ? stateOfLiving(itemOf(type, live)) : "absent";
+    return live?.metadata.uid === ref.uid ? stateOfExisting(itemOf(type, live)) : "absent";
   }
 
   /** Returns undefined if the server has no such object. */
   private async read(type: ResourceType<KubeObject>, name: string, namespace: string | undefined): Promise<Stored | undefined> {
     try {
-      return await this.ports.client.get(type, name, { namespace });
+      return await this.deps.client.get(type, name, { namespace });
     } catch (error) {
-      // A server that doesn't serve this kind yet, or no longer, also answers NotFound, but doesn't name the object.
+      // A server that doesn't serve this kind yet, or no longer, also returns NotFound, but doesn't name the object.
       if (isApiError(error, "NotFound") && error.status.details?.name === name) return undefined;
       throw error;
     }
   }
 }
 
-const stateOfLiving = (owner: Item): OwnerState => (waitsForDependents(owner) ? "waiting" : "solid");
+const stateOfExisting = (owner: Item): OwnerState => (waitsForDependents(owner) ? "waiting" : "solid");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigMaps, type KubeObject, type OwnerReference, type ResourceType } from "@flotilla/api";
 import { affectedByChange, affectedByRemoval } from "./affected.ts";
-import { FOREGROUND, type Item, ORPHAN, OwnerGraph } from "./graph.ts";
+import { DependencyGraph, FOREGROUND, type Item, ORPHAN } from "./graph.ts";
 import { type OwnerState, planItem } from "./plan.ts";
 
 const type = ConfigMaps as ResourceType<KubeObject>;
@@ -86,7 +86,7 @@ const changes: [string, Item[], Item, string][] = [
 
 for (const [name, known, next, expected] of changes) {
   test(name, () => {
-    const graph = new OwnerGraph();
+    const graph = new DependencyGraph();
     for (const one of known) graph.set(one);
     const old = graph.set(next);
     assert.equal(affectedByChange(graph, next, old).join(" "), expected);
@@ -94,7 +94,7 @@ for (const [name, known, next, expected] of changes) {
 }
 
 test("when an object is gone, its dependents and the owners that waited for it are checked", () => {
-  const graph = new OwnerGraph();
+  const graph = new DependencyGraph();
   for (const one of [item("above", [], [FOREGROUND]), item("idle"), item("gone", ["above", "idle"]), item("below", ["gone"])])
     graph.set(one);
   assert.deepEqual(affectedByRemoval(graph, "gone", graph.remove("gone")), ["below", "above"]);

@@ -21,8 +21,8 @@ export type CollectorAction =
   | { kind: "unblockOwners"; uids: string[] };
 
 /**
- * Decides what to do with one object, given the state of its owners, its dependents, and the owners with which it forms a circle.
- * Source: the Kubernetes design document "Garbage Collection".
+ * Decides what to do with one object, given the state of its owners, its dependents, and the owners with which it forms a cycle. Source:
+ * the Kubernetes design document "Garbage Collection".
  */
 export function planItem(
   item: Item,

@@ -70,7 +70,7 @@ for (const when of ["before", "after"] as const) {
   });
 }
 
-test("a cluster-scoped object with a namespaced owner is left alone, whatever happens to the owner", async () => {
+test("a cluster-scoped object with a namespaced owner is never collected, whatever happens to the owner", async () => {
   const c = setup();
   const owner = c.seed(ConfigMaps, "owner", "a");
   c.seed(PersistentVolumes, "volume", undefined, controllerRef(ConfigMaps, owner));
@@ -102,7 +102,7 @@ test("an owner that is deleted with the policy Orphan waits until all kinds have
   c.stop.abort();
 });
 
-test("a kind that can't be listed doesn't stop the collector for ever", async () => {
+test("a kind that can't be listed doesn't block the collector forever", async () => {
   const c = setup((api) => {
     api.react("list", "configmaps", () => {
       throw apiError("InternalError", "a value can't be decrypted");
@@ -149,13 +149,13 @@ test("nothing is deleted because a server doesn't serve the owner's kind yet", a
   c.stop.abort();
 });
 
-test("dependents follow custom resources that were deleted together with their definition", async () => {
+test("dependents are collected when their custom owners are deleted together with the CRD", async () => {
   const c = setup();
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   const owner = c.seed(Widgets, "w", "a");
   c.seed(ConfigMaps, "dependent", "a", controllerRef(Widgets, owner));
   await c.run();
-  // The collector gets no answers until the definition has gone.
+  // The collector's requests fail until the CRD has been deleted.
   const restore = c.api.react("get", "*", () => {
     throw apiError("ServiceUnavailable", "not now");
   });

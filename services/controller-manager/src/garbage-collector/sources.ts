@@ -5,25 +5,25 @@ import { CustomTypes } from "../shared/custom-types.ts";
 import { ExtensionKinds } from "../shared/extension-kinds.ts";
 import { type PassingInformer, startPassingInformer } from "../shared/passing-informer.ts";
 import { ALL_TYPES, typeOf } from "../shared/resource-types.ts";
-import { ListingGate } from "./listing-gate.ts";
+import { CacheSyncGate } from "./cache-sync-gate.ts";
 
 export interface ObjectHandler {
   /** Called when an object was added or updated. */
   changed(type: ResourceType<KubeObject>, object: Stored): void;
   /** Called when a watch has reported the deletion of an object. */
   deleted(type: ResourceType<KubeObject>, object: Stored): void;
-  /** Called for each object of a kind that isn't served any more. Nobody can tell whether the object exists. */
+  /** Called for each object of a kind that is no longer served. Whether the object still exists is unknown. */
   lost(object: Stored): void;
-  /** Called when the objects of another kind will follow. */
+  /** Called when a new kind is being watched. */
   typeAdded(): void;
 }
 
-/** What the collector reads: the objects of all kinds, also of those that come and go at runtime. */
-export class ObjectSource {
+/** The collector's informers (upstream's monitors): one for every kind, including kinds that are added and removed at runtime. */
+export class Monitors {
   private readonly context: Needs<"client" | "informers">;
   private readonly custom: CustomTypes;
   private readonly extensions: ExtensionKinds;
-  private readonly gate: ListingGate;
+  private readonly gate: CacheSyncGate;
   /** Kinds that are added at runtime have their own informers, which stop when the kind is removed. */
   private readonly running = new Map<ResourceType<KubeObject>, PassingInformer>();
 
@@ -31,7 +31,7 @@ export class ObjectSource {
     this.context = context;
     this.custom = new CustomTypes(context);
     this.extensions = new ExtensionKinds(context, "garbage_collector");
-    this.gate = new ListingGate(context.clock);
+    this.gate = new CacheSyncGate(context.clock);
     this.gate.expect(this.extensions.discovered, context.signal);
   }
 
@@ -48,7 +48,7 @@ export class ObjectSource {
   subscribe(handler: ObjectHandler): void {
     const { informers, signal } = this.context;
     // Events have no owners and are numerous, so they are not watched.
-    for (const type of ALL_TYPES) if (type !== Events) this.follow(type, informers.informer(type), signal, handler);
+    for (const type of ALL_TYPES) if (type !== Events) this.monitor(type, informers.informer(type), signal, handler);
     const types = {
       added: (type: ResourceType<KubeObject>) => this.added(type, handler),
       removed: (type: ResourceType<KubeObject>) => this.removed(type, handler),
@@ -60,18 +60,20 @@ export class ObjectSource {
   private added(type: ResourceType<KubeObject>, handler: ObjectHandler): void {
     const started = startPassingInformer(this.context, type);
     this.running.set(type, started);
-    this.follow(type, started.informer, started.signal, handler);
+    this.monitor(type, started.informer, started.signal, handler);
     handler.typeAdded();
   }
 
   private removed(type: ResourceType<KubeObject>, handler: ObjectHandler): void {
-    const { informer, stop } = this.running.get(type)!;
+    const monitor = this.running.get(type);
+    if (!monitor) return;
+    const { informer, stop } = monitor;
     this.running.delete(type);
     stop();
     for (const object of informer.lister.list()) handler.lost(object);
   }
 
-  private follow(type: ResourceType<KubeObject>, informer: Informer<KubeObject>, until: AbortSignal, handler: ObjectHandler): void {
+  private monitor(type: ResourceType<KubeObject>, informer: Informer<KubeObject>, until: AbortSignal, handler: ObjectHandler): void {
     const changed = (object: Stored) => handler.changed(type, object);
     informer.subscribe({ add: changed, update: changed, delete: (object) => handler.deleted(type, object) });
     this.gate.expect(informer.synced(), until);

@@ -53,7 +53,7 @@ async function world(spec: object, replicas = 2) {
     spec: { scaleTargetRef, minReplicas: 1, maxReplicas: 10, metrics, ...spec },
   };
   c.api.seed(HorizontalPodAutoscalers, autoscaler as HorizontalPodAutoscaler);
-  const look = async (times = 1) => {
+  const reconcile = async (times = 1) => {
     for (let i = 0; i < times; i++) {
       await c.run(15_000);
       await follow();
@@ -66,10 +66,10 @@ async function world(spec: object, replicas = 2) {
   const use = (next: string) => {
     cpu = next;
   };
-  return { ...c, look, hpa, conditions, events, size, use, answers };
+  return { ...c, look: reconcile, hpa, conditions, events, size, use, answers };
 }
 
-test("the size grows with the load at once, and shrinks after five minutes", async () => {
+test("the target scales up with the load immediately, and scales down after five minutes", async () => {
   const w = await world({});
   await w.look();
   assert.equal(w.size(), 2);
@@ -107,7 +107,7 @@ test("the size is brought between its limits even without metrics, and zero disa
   off.stop.abort();
 });
 
-test("without metrics the size stays the same, and a condition tells why", async () => {
+test("without metrics the replica count is unchanged, and a condition gives the reason", async () => {
   const w = await world({});
   w.use("");
   await w.look();
@@ -130,7 +130,7 @@ test("without metrics the size stays the same, and a condition tells why", async
   w.stop.abort();
 });
 
-test("each kind of metric has its own words for what can't be read", async () => {
+test("each metric type has its own error message", async () => {
   const describedObject = { apiVersion: "v1", kind: "Service", name: "web" };
   const [average, value] = [
     { type: "AverageValue", averageValue: "1" },
@@ -261,7 +261,7 @@ test("a pod whose metrics lack the container doesn't stop the autoscaler", async
   w.stop.abort();
 });
 
-test("a resize that meets a conflict is repeated at once", async () => {
+test("a rescale that hits a conflict is retried immediately", async () => {
   const w = await world({});
   let conflicts = 2;
   w.api.react("update", "*", ({ subresource }) => {
@@ -292,7 +292,7 @@ test("the type of an object's target chooses between its two values", async () =
   wrong.stop.abort();
 });
 
-test("a missing adapter is told apart from one that lacks the metric", async () => {
+test("a missing adapter is distinguished from one that lacks the metric", async () => {
   const w = await world({ metrics: [hits({ type: "Value", value: "1" })] });
   const start = "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
   await w.look();
@@ -312,7 +312,7 @@ test("a selector that can't be parsed is reported", async () => {
   w.stop.abort();
 });
 
-test("an external metric is asked for in lower case, and named as written if there is no adapter", async () => {
+test("an external metric is requested in lower case, and named as written if there is no adapter", async () => {
   const external = { metric: { name: "queueLength" }, target: { type: "AverageValue", averageValue: "10" } };
   const w = await world({ metrics: [{ type: "External", external }] });
   await w.look();

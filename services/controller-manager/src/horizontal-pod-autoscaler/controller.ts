@@ -3,7 +3,7 @@ import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/notes.ts";
-import type { History } from "./pace.ts";
+import type { History } from "./normalize.ts";
 import { planAutoscaler, planResized, type Resize, type Target } from "./plan.ts";
 import { AutoscalerSources } from "./sources.ts";
 
@@ -46,7 +46,7 @@ export function startAutoscalerController(
     },
   });
 
-  /** Returns why the target can't get its new size, or undefined if it has it. */
+  /** Returns the error message if the rescale failed, otherwise undefined. */
   const resize = ({ target, replicas }: Resize): Promise<string | undefined> =>
     setSize(target, replicas, RESIZE_ATTEMPTS).then(
       () => undefined,

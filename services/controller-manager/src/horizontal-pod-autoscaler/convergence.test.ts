@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomInt, seededRandom } from "@flotilla/base";
-import { type History, type PaceInput, remember, settlePace } from "./pace.ts";
+import { appendToHistory, type History, type NormalizationInput, normalizeDesiredReplicas } from "./normalize.ts";
 
 const SYNC_MS = 15_000;
 
 /**
  * Applies random loads to an autoscaler with random behavior, with a reconciliation every 15 s.
- * - Always: the size stays between min and max, never changes faster than the policies allow, and never falls below the
- *   proposals within the stabilization window.
- * - At the end, under constant load: the size is exactly what the load needs.
+ * - Safety: the replica count stays between min and max, never changes faster than the policies allow, and never falls below the
+ *   recommendations within the stabilization window.
+ * - Liveness, under constant load: the replica count is exactly what the load needs.
  */
 for (let seed = 1; seed <= 25; seed++) {
   test(`an autoscaler changes the size within its limits, seed ${seed}`, () => {
@@ -20,12 +20,14 @@ for (let seed = 1; seed <= 25; seed++) {
     const window_seconds = pick(0, 60, 300);
     const policies = [{ type: "Pods", value: step, periodSeconds: 60 }];
     const rules = (stabilizationWindowSeconds: number) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds });
-    const behavior = pick(true, false) ? ({ scaleUp: rules(0), scaleDown: rules(window_seconds) } as PaceInput["behavior"]) : undefined;
+    const behavior = pick(true, false)
+      ? ({ scaleUp: rules(0), scaleDown: rules(window_seconds) } as NormalizationInput["behavior"])
+      : undefined;
     let history: History = { proposals: [], added: [], removed: [] };
     let current = pick(min, max);
     const sizes = [current];
-    const look = (now_ms: number, proposed: number) => {
-      const { replicas } = settlePace({ current, proposed, min, max, behavior, downWindow_ms: 300_000, now_ms }, history);
+    const reconcile = (now_ms: number, proposed: number) => {
+      const { replicas } = normalizeDesiredReplicas({ current, proposed, min, max, behavior, downWindow_ms: 300_000, now_ms }, history);
       assert.ok(replicas >= min && replicas <= max, `${replicas} is not between ${min} and ${max}`);
       // Policies count from the size one minute ago, so returning to that size is always allowed.
       const start = sizes.at(-4) ?? sizes[0]!;
@@ -39,16 +41,16 @@ for (let seed = 1; seed <= 25; seed++) {
         );
       const change = replicas - current;
       history = {
-        proposals: remember(history.proposals, proposed, now_ms),
-        added: change > 0 ? remember(history.added, change, now_ms) : history.added,
-        removed: change < 0 ? remember(history.removed, -change, now_ms) : history.removed,
+        proposals: appendToHistory(history.proposals, proposed, now_ms),
+        added: change > 0 ? appendToHistory(history.added, change, now_ms) : history.added,
+        removed: change < 0 ? appendToHistory(history.removed, -change, now_ms) : history.removed,
       };
       current = replicas;
       sizes.push(current);
     };
     let now_ms = 1_000_000;
-    for (let i = 0; i < 200; i++, now_ms += SYNC_MS) look(now_ms, randomInt(random, 50) + 1);
-    for (let i = 0; i < 400; i++, now_ms += SYNC_MS) look(now_ms, 6);
+    for (let i = 0; i < 200; i++, now_ms += SYNC_MS) reconcile(now_ms, randomInt(random, 50) + 1);
+    for (let i = 0; i < 400; i++, now_ms += SYNC_MS) reconcile(now_ms, 6);
     assert.equal(current, 6);
   });
 }

@@ -31,7 +31,7 @@ export interface Measured {
   resourceOf(apiVersion: string | undefined, kind: string): string;
 }
 
-export interface Answer {
+export interface MetricResult {
   replicas: number;
   /** Description of the metric, for messages such as "… above target". */
   name: string;
@@ -58,8 +58,8 @@ const quantity = (milli: number, format: "DecimalSI" | "BinarySI" = "DecimalSI")
   formatQuantity({ nanos: BigInt(milli) * 1_000_000n, format });
 
 /** Returns how many replicas one metric needs. @throws MetricError */
-export async function measure(metric: MetricSpec, target: Measured, source: MetricsSource): Promise<Answer> {
-  const failing = async (reason: string, prefix: string, work: Promise<Answer>) =>
+export async function measure(metric: MetricSpec, target: Measured, source: MetricsSource): Promise<MetricResult> {
+  const failing = async (reason: string, prefix: string, work: Promise<MetricResult>) =>
     work.catch((error) => {
       const { message } = error as Error;
       throw new MetricError(reason, message, `${prefix}${message}`, { cause: error });
@@ -78,14 +78,14 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
     case "Pods":
       return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods!, target, source));
     case "Object": {
-      const aim = aimByType(metric.object!.target);
-      const more = aim?.averageValue === undefined ? "" : `failed to get ${metric.object?.metric.name} object metric: `;
+      const metricTarget = targetByType(metric.object!.target);
+      const more = metricTarget?.averageValue === undefined ? "" : `failed to get ${metric.object?.metric.name} object metric: `;
       return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object!, target, source));
     }
     case "External": {
-      const { metric: asked, target: aim } = metric.external!;
-      const more = aim.averageValue === undefined ? `external metric ${asked.name}` : `${asked.name} external metric`;
-      const prefix = `failed to get ${asked.name} external metric value: failed to get ${more}: `;
+      const { metric: identifier, target: metricTarget } = metric.external!;
+      const more = metricTarget.averageValue === undefined ? `external metric ${identifier.name}` : `${identifier.name} external metric`;
+      const prefix = `failed to get ${identifier.name} external metric value: failed to get ${more}: `;
       return failing("FailedGetExternalMetric", prefix, externalMetric(metric.external!, target, source));
     }
     default: {
@@ -95,8 +95,8 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
   }
 }
 
-async function resource({ type, resource, containerResource }: MetricSpec, target: Measured, source: MetricsSource): Promise<Answer> {
-  const { name, target: aim } = (containerResource ?? resource)!;
+async function resource({ type, resource, containerResource }: MetricSpec, target: Measured, source: MetricsSource): Promise<MetricResult> {
+  const { name, target: metricTarget } = (containerResource ?? resource)!;
   const container = containerResource?.container;
   const shown = (milli: number) => quantity(milli, name === "memory" ? "BinarySI" : "DecimalSI");
   const { pods, readiness, now_ms, specReplicas, tolerance } = target;
@@ -108,8 +108,8 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
     });
     const groups = groupPods(pods, values, name, readiness, now_ms);
     const counted = new Map([...groups.counted].map(([pod, { value }]) => [pod, value]));
-    if (aim.averageValue !== undefined) {
-      const wanted = quantityMilliValue(aim.averageValue);
+    if (metricTarget.averageValue !== undefined) {
+      const wanted = quantityMilliValue(metricTarget.averageValue);
       const replicas = proposeFromPods(
         specReplicas,
         pods,
@@ -121,31 +121,34 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
       return { replicas, name: `${name} resource`, status: status({ averageValue: shown(averageOf(counted)) }) };
     }
     const requests = requestsOf(pods, name, container);
-    const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / aim.averageUtilization!;
+    const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / metricTarget.averageUtilization!;
     // A pod without a value is assumed to use all that it requests, or even more if the target is above that.
-    const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, aim.averageUtilization!)) / 100);
+    const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, metricTarget.averageUtilization!)) / 100);
     const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
     const { percent, average } = utilizationOf(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };
     const what = container === undefined ? "resource" : "container resource";
     return { replicas, name: `${name} ${what} utilization (percentage of request)`, status: status(current) };
   } catch (error) {
-    throw new Error(`failed to get ${name} ${aim.averageValue === undefined ? "utilization" : "usage"}: ${(error as Error).message}`, {
-      cause: error,
-    });
+    throw new Error(
+      `failed to get ${name} ${metricTarget.averageValue === undefined ? "utilization" : "usage"}: ${(error as Error).message}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
 async function podsMetric(
-  { metric, target: aim }: NonNullable<MetricSpec["pods"]>,
+  { metric, target: metricTarget }: NonNullable<MetricSpec["pods"]>,
   target: Measured,
   source: MetricsSource,
-): Promise<Answer> {
+): Promise<MetricResult> {
   const values = await source.pods(metric.name, target.namespace, target.selector, metric.selector).catch((error) => {
     throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message}`, { cause: error });
   });
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.now_ms);
-  const wanted = quantityMilliValue(aim.averageValue);
+  const wanted = quantityMilliValue(metricTarget.averageValue);
   const ratioOf = (some: ReadonlyMap<string, number>) => averageOf(some) / wanted;
   const replicas = proposeFromPods(target.specReplicas, target.pods, groups, target.tolerance, ratioOf, () => wanted);
   const average = averageOf(new Map([...groups.counted].map(([pod, { value }]) => [pod, value])));
@@ -156,32 +159,32 @@ async function podsMetric(
   };
 }
 
-type Aim = NonNullable<MetricSpec["object"]>["target"];
+type MetricTarget = NonNullable<MetricSpec["object"]>["target"];
 
 /** The target of an object's metric may have both values, and its type chooses one. Returns undefined if that one is missing. */
-function aimByType({ type, value, averageValue }: Aim): Aim | undefined {
+function targetByType({ type, value, averageValue }: MetricTarget): MetricTarget | undefined {
   if (type === "Value" && value !== undefined) return { type, value };
   return type === "AverageValue" && averageValue !== undefined ? { type, averageValue } : undefined;
 }
 
-async function objectMetric(spec: NonNullable<MetricSpec["object"]>, target: Measured, source: MetricsSource): Promise<Answer> {
+async function objectMetric(spec: NonNullable<MetricSpec["object"]>, target: Measured, source: MetricsSource): Promise<MetricResult> {
   const { metric, describedObject } = spec;
   const { apiVersion, kind, name } = describedObject;
   const { namespace } = target;
-  const aim = aimByType(spec.target);
-  if (!aim) throw new Error("invalid object metric source: neither a value target nor an average value target was set");
+  const metricTarget = targetByType(spec.target);
+  if (!metricTarget) throw new Error("invalid object metric source: neither a value target nor an average value target was set");
   const total = await Promise.resolve()
     .then(() => source.object(metric.name, namespace, target.resourceOf(apiVersion, kind), name, metric.selector))
     .catch((error) => {
       // The parts are in upstream's odd order, since people search for this text.
       throw new Error(`unable to get metric ${metric.name}: ${kind} on ${namespace} ${name}/${(error as Error).message}`, { cause: error });
     });
-  const { replicas, current } = fromTotal(total, aim, target);
-  const shown = aim.averageValue === undefined ? `${kind} metric ${metric.name}` : nameOfExternal(metric);
+  const { replicas, current } = fromTotal(total, metricTarget, target);
+  const shown = metricTarget.averageValue === undefined ? `${kind} metric ${metric.name}` : nameOfExternal(metric);
   return { replicas, name: shown, status: { type: "Object", object: { metric, describedObject, current } } };
 }
 
-async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target: Measured, source: MetricsSource): Promise<Answer> {
+async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target: Measured, source: MetricsSource): Promise<MetricResult> {
   const { metric } = spec;
   const shown = printed(metric.selector);
   const total = await source.external(metric.name, target.namespace, metric.selector).catch((error) => {
@@ -193,7 +196,7 @@ async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target:
   return { replicas, name: nameOfExternal(metric), status: { type: "External", external: { metric, current } } };
 }
 
-function fromTotal(total: number, { value, averageValue }: Aim, target: Measured) {
+function fromTotal(total: number, { value, averageValue }: MetricTarget, target: Measured) {
   const { specReplicas, statusReplicas, pods, tolerance } = target;
   if (averageValue !== undefined) {
     const { replicas, average } = proposeFromShare(statusReplicas, total, quantityMilliValue(averageValue), tolerance);
@@ -205,7 +208,7 @@ function fromTotal(total: number, { value, averageValue }: Aim, target: Measured
   };
 }
 
-/** Upstream also calls metrics of objects so, if they have a target for each pod. */
+/** Upstream also uses this name for object metrics with a per-pod target. */
 const nameOfExternal = ({ name, selector }: { name: string; selector?: LabelSelector }) => `external metric ${name}(${printed(selector)})`;
 
 const printed = (selector: LabelSelector | undefined): string => (selector ? printedSelector(selector) : "nil");

@@ -112,7 +112,7 @@ export class MetricsSource {
   private async first<R>([path, ...others]: string[]): Promise<R> {
     return this.read<R>(path!).catch((error) => {
       if (others.length === 0 || !isNotFound(error)) throw error;
-      // If the adapter has said that it doesn't know the metric, this tells more than that it lacks an older version.
+      // If the adapter has reported that it doesn't know the metric, that error is more useful than the 404 for an older version.
       return this.first<R>(others).catch((next) => Promise.reject(isUnserved(next) ? error : next));
     });
   }
@@ -120,5 +120,5 @@ export class MetricsSource {
 
 const NO_RESOURCE = "the server could not find the requested resource";
 
-/** Whether nothing serves the path. An adapter that only lacks a metric answers with a message of its own. */
+/** Whether nothing serves the path. An adapter that only lacks a metric responds with its own message. */
 const isUnserved = (error: unknown): boolean => isNotFound(error) && ["404 page not found", NO_RESOURCE].includes((error as Error).message);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Deployments, type HorizontalPodAutoscaler, type KubeObject, type ResourceType } from "@flotilla/api";
-import { type Answer, MetricError, type MetricStatus } from "./measure.ts";
+import { MetricError, type MetricResult, type MetricStatus } from "./measure.ts";
 import { type AutoscalerView, planAutoscaler, planResized } from "./plan.ts";
 import type { Readings } from "./readings.ts";
 
@@ -12,9 +12,9 @@ const autoscaler: HorizontalPodAutoscaler = {
 };
 const scale = (replicas: number) => ({ metadata: {}, spec: { replicas }, status: { replicas } });
 const status: MetricStatus = { type: "Resource" };
-const cpu = (replicas: number): Answer => ({ replicas, name: "cpu", status });
+const cpu = (replicas: number): MetricResult => ({ replicas, name: "cpu", status });
 const broken = new MetricError("FailedGetPodsMetric", "no hits", "failed to get pods metric value: no hits");
-const measured = (...metrics: (Answer | MetricError)[]): Readings => ({ kind: "measured", metrics });
+const measured = (...metrics: (MetricResult | MetricError)[]): Readings => ({ kind: "measured", metrics });
 const view = (current: number, readings?: Readings): AutoscalerView => ({
   autoscaler,
   target: { type: Deployments as ResourceType<KubeObject>, scale: scale(current) },

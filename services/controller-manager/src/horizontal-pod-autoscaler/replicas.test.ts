@@ -16,7 +16,7 @@ test("the requests of a pod are those of its containers and sidecars", () => {
   assert.throws(() => requestsOf(pods, "cpu", "b"), { message: "container b not found in Pod web" });
 });
 
-test("requests of the pod as a whole count instead, unless the metric is that of one container", () => {
+test("pod-level requests count instead, unless the metric is that of one container", () => {
   const pods = podWith({ resources: { requests: { cpu: "500m" } }, containers: [requesting("a", "100m"), { name: "b" }] });
   assert.equal(requestsOf(pods, "cpu", undefined).get("web"), 500);
   assert.equal(requestsOf(pods, "cpu", "a").get("web"), 100);

@@ -106,15 +106,15 @@ function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness
 }
 
 /**
- * Returns the requests of each pod, in thousandths. If a pod has requests as a whole (KEP-2837), these count, unless the metric is that
- * of one container.
+ * Returns the requests of each pod, in thousandths. Pod-level requests (KEP-2837) take precedence, unless the metric is that of one
+ * container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
 export function requestsOf(pods: Stored<Pod>[], resource: string, container: string | undefined): Map<string, number> {
   return new Map(
     pods.map((pod) => {
-      const isWhole = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
-      return [pod.metadata.name, isWhole ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
+      const hasPodLevelRequests = container === undefined && Object.keys(pod.spec?.resources?.requests ?? {}).some(isPodLevelResource);
+      return [pod.metadata.name, hasPodLevelRequests ? podLevelRequest(pod, resource) : containersRequest(pod, resource, container)];
     }),
   );
 }
@@ -142,9 +142,12 @@ export function utilizationOf(
   values: ReadonlyMap<string, number>,
   requests: ReadonlyMap<string, number>,
 ): { percent: number; average: number } {
-  const known = [...values].filter(([name]) => requests.has(name));
-  const used = known.reduce((sum, [, value]) => sum + value, 0);
-  const requested = known.reduce((sum, [name]) => sum + requests.get(name)!, 0);
+  const known = [...values].flatMap(([name, value]) => {
+    const request = requests.get(name);
+    return request === undefined ? [] : [{ value, request }];
+  });
+  const used = known.reduce((sum, { value }) => sum + value, 0);
+  const requested = known.reduce((sum, { request }) => sum + request, 0);
   if (requested === 0) throw new Error("no metrics returned matched known pods");
   return { percent: Math.trunc((used * 100) / requested), average: Math.trunc(used / known.length) };
 }

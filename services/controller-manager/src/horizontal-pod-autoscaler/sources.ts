@@ -9,7 +9,7 @@ import {
 import { objectKey, splitKey } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { type Scale, Scales } from "../shared/scales.ts";
-import { type Answer, type Measured, MetricError, measure } from "./measure.ts";
+import { type Measured, MetricError, type MetricResult, measure } from "./measure.ts";
 import { MetricsSource } from "./metrics.ts";
 import { planBySize, sizeOf, type Target } from "./plan.ts";
 import type { Readings } from "./readings.ts";
@@ -69,11 +69,11 @@ export class AutoscalerSources {
     const matcher = parseLabelSelector(selector);
     const pods = this.pods.lister.list({ namespace }).filter((pod) => matcher.matches(pod.metadata.labels));
     this.selectors.set(key, selector);
-    const rivals = [...this.selectors].filter(([other, text]) => {
+    const overlapping = [...this.selectors].filter(([other, text]) => {
       const theirs = parseLabelSelector(text);
       return splitKey(other).namespace === namespace && pods.some((pod) => theirs.matches(pod.metadata.labels));
     });
-    if (rivals.length > 1) return { kind: "ambiguous", selector, autoscalers: rivals.map(([other]) => other) };
+    if (overlapping.length > 1) return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
     const target: Measured = {
       namespace,
       selector,
@@ -109,7 +109,7 @@ function problemOf(selector: string): string | undefined {
   }
 }
 
-function asReading(error: unknown): Answer | MetricError {
+function asReading(error: unknown): MetricResult | MetricError {
   if (error instanceof MetricError) return error;
   throw error;
 }

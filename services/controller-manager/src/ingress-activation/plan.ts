@@ -1,11 +1,11 @@
 import type { Deployment } from "@flotilla/api";
 
 /**
- * Annotation of a Deployment that only runs while an Ingress or a Gateway needs it. Its value is the number of replicas that it
- * has then. Without this annotation the Deployment is left alone.
+ * Annotation of a Deployment that only runs while an Ingress or a Gateway needs it. Its value is the number of replicas while in use. A
+ * Deployment without this annotation is ignored.
  */
 export const REPLICAS_IN_USE = "flotilla.dev/replicas-in-use";
-/** How long the Deployment goes on after the last object has been deleted, because manifests are often deleted and applied again. */
+/** How long the Deployment keeps running after the last object has been deleted, because manifests are often deleted and reapplied. */
 export const LINGER_MS = 60_000;
 
 export type ActivationStep = { kind: "none" } | { kind: "wait"; rest_ms: number } | { kind: "scale"; replicas: number };

@@ -2,8 +2,8 @@ import type { Pod, Stored } from "@flotilla/api";
 import { FAILURES, finishedAt_ms, IGNORED_FAILURES, inheritedCount } from "./pods.ts";
 
 /** Upstream's DefaultJobPodFailureBackOff and MaxJobPodFailureBackOff. */
-const FIRST_MS = 10_000;
-const LONGEST_MS = 600_000;
+const BACKOFF_MS_INITIAL = 10_000;
+const BACKOFF_MS_MAX = 600_000;
 
 /** Failures of a Job's pods since the last success. */
 export interface FailureStreak {
@@ -13,7 +13,7 @@ export interface FailureStreak {
 
 export const NO_FAILURES: FailureStreak = { failures: 0, last_ms: 0 };
 
-/** Returns the streak after these pods have ended. Only failures after the last success count. */
+/** Returns the streak after these pods have finished. Only failures after the last success count. */
 export function continueStreak(before: FailureStreak, succeeded: Stored<Pod>[], failed: Stored<Pod>[]): FailureStreak {
   const lastSuccess_ms = Math.max(Number.NEGATIVE_INFINITY, ...succeeded.map(finishedAt_ms));
   const later = failed.map(finishedAt_ms).filter((at_ms) => at_ms > lastSuccess_ms);
@@ -27,7 +27,7 @@ export function continueStreak(before: FailureStreak, succeeded: Stored<Pod>[], 
  */
 export function waitAfter_ms({ failures, last_ms }: FailureStreak, now_ms: number): number {
   if (failures === 0) return 0;
-  return Math.max(0, last_ms + Math.min(FIRST_MS * 2 ** (failures - 1), LONGEST_MS) - now_ms);
+  return Math.max(0, last_ms + Math.min(BACKOFF_MS_INITIAL * 2 ** (failures - 1), BACKOFF_MS_MAX) - now_ms);
 }
 
 /**

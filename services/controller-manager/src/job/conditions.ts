@@ -5,13 +5,13 @@ import type { JobStatus } from "./tracking.ts";
 
 type Conditions = NonNullable<JobStatus["conditions"]>;
 
-const OURS = "kubernetes.io/job-controller";
+const JOB_CONTROLLER_NAME = "kubernetes.io/job-controller";
 
 export const isFinished = ({ status }: Job): boolean =>
   (status?.conditions ?? []).some((each) => (each.type === "Complete" || each.type === "Failed") && each.status === "True");
 
 /** Whether another controller manages this Job (KEP-4368). Then we must not change it. */
-export const isManagedElsewhere = ({ spec }: Job): boolean => (spec?.managedBy ?? OURS) !== OURS;
+export const isManagedElsewhere = ({ spec }: Job): boolean => (spec?.managedBy ?? JOB_CONTROLLER_NAME) !== JOB_CONTROLLER_NAME;
 
 /** Returns the conditions with one of them updated. A condition that was never True is not added as False. */
 function withJobCondition(
@@ -29,10 +29,7 @@ function withJobCondition(
   return old ? conditions.map((each) => (each === old ? next : each)) : [...conditions, next];
 }
 
-/**
- * Updates the condition Suspended. startTime is removed during a suspension and set again afterwards, so that the deadline starts
- * again.
- */
+/** Updates the Suspended condition. startTime is removed during a suspension and set again on resume, which resets the deadline. */
 export function withSuspension(status: JobStatus, suspended: boolean, now_ms: number): JobStatus {
   const [reason, message] = suspended ? ["JobSuspended", "Job suspended"] : ["JobResumed", "Job resumed"];
   const before = status.conditions ?? [];
@@ -42,13 +39,16 @@ export function withSuspension(status: JobStatus, suspended: boolean, now_ms: nu
   return { ...rest, conditions, ...(suspended ? {} : { startTime: rfc3339(now_ms) }) };
 }
 
-/** Adds a condition that tells how the Job will end, while its pods are still being stopped and counted. */
-export function withDecision(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
+/**
+ * Adds the interim condition (SuccessCriteriaMet or FailureTarget) that applies while the Job's pods are still being terminated and
+ * counted.
+ */
+export function withInterimCondition(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
   const type = outcome.success ? "SuccessCriteriaMet" : "FailureTarget";
   return { ...status, conditions: withJobCondition(status.conditions ?? [], type, "True", outcome, now_ms) };
 }
 
-export function withEnd(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
+export function withFinishedCondition(status: JobStatus, outcome: Outcome, now_ms: number): JobStatus {
   const conditions = withJobCondition(status.conditions ?? [], outcome.success ? "Complete" : "Failed", "True", outcome, now_ms);
   return { ...status, conditions, ...(outcome.success ? { completionTime: rfc3339(now_ms) } : {}) };
 }

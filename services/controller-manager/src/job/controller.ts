@@ -15,11 +15,11 @@ import { TRACKING_FINALIZER } from "./pods.ts";
 import { JobProgress } from "./progress.ts";
 import { JobView } from "./view.ts";
 
-/** Pods of a Job often end together. This delay handles them in one reconciliation. */
+/** Pods of a Job often finish together. This delay batches them into one reconciliation. */
 const BATCH_MS = 100;
 const RETRY = { initial_ms: 1_000, max_ms: 60_000 };
 
-/** Runs pods until each Job is complete, and counts how they ended. */
+/** Runs pods until each Job is complete, and counts their successes and failures. */
 export function startJobController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
   const { client, clock, informers } = context;
   const recorder = context.recorder("job-controller");
@@ -51,7 +51,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
       const complete = await progress.record(key, view, work, changes);
       if (!complete) controller.queue.add(key);
       const left_ms = deadlineLeft_ms(view);
-      // The delay after an error may last longer than the Job has left.
+      // The backoff after an error may extend past the Job's deadline.
       if (changes.error && left_ms !== undefined && left_ms > 0) controller.queue.addAfter(key, left_ms);
       if (changes.error) throw changes.error;
       const waits = [changes.wait_ms, left_ms].filter((wait_ms) => wait_ms !== undefined);

@@ -9,10 +9,10 @@ import { startJobController } from "./controller.ts";
 import { isTracked } from "./pods.ts";
 
 /**
- * Simulates random events in the life of a Job: pods that succeed, fail, are deleted, or vanish as soon as possible; suspension,
- * an API server that refuses calls or ends watches, and for a while a second manager.
- * - Always: with one manager, there are never more pods than parallelism allows.
- * - At the end, without further disturbance: the Job is complete, and each ended pod has been counted exactly once.
+ * Simulates random events for a Job: pods that succeed, fail, are deleted, or are collected as soon as possible; suspension, an API server
+ * that rejects calls or closes watches, and for a while a second manager.
+ * - Safety: with one manager, there are never more pods than parallelism allows.
+ * - Liveness, once faults stop: the Job completes, and each finished pod has been counted exactly once.
  */
 async function world(random: Random) {
   const c = startControllers([startJobController]);
@@ -24,20 +24,20 @@ async function world(random: Random) {
     Jobs,
     newJob({ completionMode, completions, parallelism, backoffLimit: 1_000, podReplacementPolicy: pick("Failed", "TerminatingOrFailed") }),
   );
-  /** Every pod that has ended by itself, and how. The Job's status must match this. */
-  const ended = new Map<string, { succeeded: boolean; index: string | undefined }>();
+  /** Every pod that has finished on its own, and its result. The Job's status must match this. */
+  const finished = new Map<string, { succeeded: boolean; index: string | undefined }>();
   const refusals: (() => void)[] = [];
   let crowded = false;
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
     c.api.all(Pods).filter((pod) => !pod.metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
   const end = async (exitCode: number) => {
-    // A pod whose finalizer was removed before its deletion doesn't count, however it ends.
+    // A pod whose finalizer was removed before its deletion doesn't count, whatever its result.
     const counted = alive().filter(isTracked);
     const pod = counted[randomInt(random, Math.max(1, counted.length))];
     if (!pod) return;
     await endPod(c, pod, exitCode);
-    ended.set(pod.metadata.uid!, { succeeded: exitCode === 0, index: pod.spec!.hostname });
+    finished.set(pod.metadata.uid!, { succeeded: exitCode === 0, index: pod.spec.hostname });
   };
   const steps: Record<string, () => unknown> = {
     succeed: () => end(0),
@@ -48,7 +48,7 @@ async function world(random: Random) {
     },
     /** Deletes finished pods, like the pod garbage collector or a user. Only their finalizer keeps them. */
     tidy: async () => {
-      for (const pod of c.api.all(Pods).filter((each) => ended.has(each.metadata.uid!))) {
+      for (const pod of c.api.all(Pods).filter((each) => finished.has(each.metadata.uid!))) {
         await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
       }
     },
@@ -76,11 +76,11 @@ async function world(random: Random) {
     await c.api.update(Jobs, {
       ...job(),
       metadata: { ...job().metadata, resourceVersion: undefined },
-      spec: { ...job().spec!, ...spec },
+      spec: { ...job().spec, ...spec },
     } as Job);
   };
   const step = async () => {
-    // The refused calls are meant for the controller, but the simulated users and kubelets get them, too.
+    // The injected errors are meant for the controller, but the simulated users and kubelets get them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -89,7 +89,7 @@ async function world(random: Random) {
   /** If two managers both notice a missing pod, each creates one. */
   const most = () => (crowded ? 2 * parallelism : parallelism);
   const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, job, alive, change, step, end, ended, completions, most, calm };
+  return { ...c, job, alive, change, step, end, ended: finished, completions, most, calm };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -115,7 +115,7 @@ for (let seed = 1; seed <= 12; seed++) {
     assert.equal(status?.failed ?? 0, all.filter(({ succeeded }) => !succeeded).length);
     const successes = all.filter(({ succeeded }) => succeeded);
     assert.equal(
-      w.job().spec!.completionMode === "Indexed" ? new Set(successes.map(({ index }) => index)).size : successes.length,
+      w.job().spec.completionMode === "Indexed" ? new Set(successes.map(({ index }) => index)).size : successes.length,
       w.completions,
     );
     assert.deepEqual([status?.active ?? 0, status?.terminating, status?.uncountedTerminatedPods], [0, 0, {}]);

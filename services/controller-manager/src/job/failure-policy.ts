@@ -3,7 +3,7 @@ import type { ContainerStatus, Job, Pod } from "@flotilla/api";
 type Rule = NonNullable<NonNullable<Job["spec"]>["podFailurePolicy"]>["rules"][number];
 type ExitCodes = NonNullable<Rule["onExitCodes"]>;
 
-export interface Judgement {
+export interface FailurePolicyMatch {
   /** Whether the failure counts towards the backoff limits. */
   counts: boolean;
   action?: string;
@@ -12,7 +12,7 @@ export interface Judgement {
 }
 
 /** Applies a Job's podFailurePolicy to a failed pod. The first matching rule decides (KEP-3329). */
-export function judgeFailure(job: Job, pod: Pod): Judgement {
+export function matchPodFailurePolicy(job: Job, pod: Pod): FailurePolicyMatch {
   for (const [index, rule] of (job.spec?.podFailurePolicy?.rules ?? []).entries()) {
     const what = matches(rule, pod);
     if (what === undefined) continue;

@@ -21,10 +21,10 @@ async function world(spec: object) {
   const conditions = () => (job().status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`);
   const events = () => c.api.all(Events).map((event) => `${event.reason}: ${event.message}`.replace(/work-[\w-]+/, "POD"));
   const edit = async (change: object) => {
-    await c.api.update(Jobs, { ...job(), spec: { ...job().spec!, ...change } });
+    await c.api.update(Jobs, { ...job(), spec: { ...job().spec, ...change } });
     await c.run(1_000);
   };
-  const index = (n: number) => (pod: Pod) => pod.spec!.hostname === `work-${n}`;
+  const index = (n: number) => (pod: Pod) => pod.spec.hostname === `work-${n}`;
   return { ...c, job, alive, end, conditions, events, edit, index };
 }
 
@@ -70,12 +70,12 @@ test("an indexed job gives each pod its index, and counts each index once", asyn
   assert.match(name!, /^work-0-\w{5}$/);
   assert.equal(labels!["batch.kubernetes.io/job-completion-index"], "0");
   assert.equal(annotations!["batch.kubernetes.io/job-completion-index"], "0");
-  assert.equal(pod!.spec!.containers[0]!.env![0]!.name, "JOB_COMPLETION_INDEX");
+  assert.equal(pod!.spec.containers[0]!.env![0]!.name, "JOB_COMPLETION_INDEX");
   await w.end(0, w.index(1));
   assert.deepEqual(
     w
       .alive()
-      .map((each) => each.spec!.hostname)
+      .map((each) => each.spec.hostname)
       .sort(),
     ["work-0", "work-2"],
   );
@@ -101,7 +101,7 @@ test("failures are counted per index, and one failing index does not stop the ot
   w.stop.abort();
 });
 
-test("a pod failure policy can ignore a failure or end the job at once", async () => {
+test("a pod failure policy can ignore a failure or fail the job immediately", async () => {
   const rules = [
     { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
     { action: "FailJob", onExitCodes: { operator: "In", values: [42] } },
@@ -120,7 +120,7 @@ test("a pod failure policy can ignore a failure or end the job at once", async (
   w.stop.abort();
 });
 
-test("a success policy ends a job as soon as its leader has succeeded", async () => {
+test("a success policy completes a job as soon as its leader has succeeded", async () => {
   const w = await world({
     completions: 3,
     parallelism: 3,
@@ -154,7 +154,7 @@ test("a deadline stops a job, but a suspended job has no deadline and no pods", 
   w.stop.abort();
 });
 
-test("terminating pods are replaced at once, or only after they have ended", async () => {
+test("terminating pods are replaced immediately, or only once they are terminal", async () => {
   for (const [podReplacementPolicy, expected] of [
     ["TerminatingOrFailed", 1],
     ["Failed", 0],
@@ -187,7 +187,7 @@ test("pods of a deleted job lose their finalizer", async () => {
   w.stop.abort();
 });
 
-test("a thousand pods that end at once are counted in batches, each pod once", async () => {
+test("a thousand pods that finish at once are counted in batches, each pod once", async () => {
   const w = await world({ completions: 1_200, parallelism: 1_200, backoffLimit: 1_000 });
   for (let i = 0; i < 20 && w.alive().length < 1_200; i++) await w.run(500);
   assert.equal(w.alive().length, 1_200);
@@ -214,7 +214,7 @@ test("an index whose pod was deleted gets a new pod when the old one has failed"
   w.stop.abort();
 });
 
-test("a job whose pods are refused still ends at its deadline", async () => {
+test("a job whose pods are rejected still fails at its deadline", async () => {
   const w = await world({ completions: 1, activeDeadlineSeconds: 70, suspend: true });
   w.api.react("create", "pods", () => {
     throw apiError("Forbidden", "exceeded quota");

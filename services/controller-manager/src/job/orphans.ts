@@ -33,7 +33,7 @@ export function startOrphanRelease(
     if (!owner) return false;
     if (!isOfType(owner, Jobs)) return true;
     const { namespace } = pod.metadata;
-    // If the Job is not in the cache, the server is asked, since the cache may be behind. A pod released too early would never be
+    // A Job that is not in the cache is read from the API server, since the cache may be stale. A pod released too early would never be
     // counted.
     const job = jobs.lister.get(owner.name, namespace) ?? (await client.get(Jobs, owner.name, { namespace }).catch(ignoreNotFound));
     return job !== undefined && job.metadata.uid === owner.uid && (isManagedElsewhere(job) || !isFinished(job));

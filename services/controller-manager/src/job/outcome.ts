@@ -1,10 +1,10 @@
 import { findCondition, type Job, type Pod } from "@flotilla/api";
-import { judgeFailure } from "./failure-policy.ts";
+import { matchPodFailurePolicy } from "./failure-policy.ts";
 import { IndexSet } from "./indexes.ts";
 import { isFailed } from "./pods.ts";
 import type { JobView } from "./view.ts";
 
-/** How a Job ends. Its pods must be stopped and counted before the Job becomes Complete or Failed. */
+/** The result of a Job. Its pods must be terminated and counted before the Job becomes Complete or Failed. */
 export interface Outcome {
   success: boolean;
   reason: string;
@@ -13,8 +13,8 @@ export interface Outcome {
 
 const failure = (reason: string, message: string): Outcome => ({ success: false, reason, message });
 
-/** Returns how the Job ends if there is another reason than that all its work is done. An earlier decision is final. */
-export function judge(view: JobView): Outcome | undefined {
+/** Returns the outcome if the Job finishes for a reason other than reaching its completions. An earlier decision is final. */
+export function earlyOutcome(view: JobView): Outcome | undefined {
   return decidedBefore(view.job) ?? byFailurePolicy(view) ?? byLimits(view) ?? byFailedIndexes(view) ?? bySuccessPolicy(view);
 }
 
@@ -37,7 +37,7 @@ function decidedBefore({ status }: Job): Outcome | undefined {
 
 function byFailurePolicy({ job, pods }: JobView): Outcome | undefined {
   for (const pod of pods) {
-    const message = isFailed(pod, job) ? judgeFailure(job, pod).failsJob : undefined;
+    const message = isFailed(pod, job) ? matchPodFailurePolicy(job, pod).failsJob : undefined;
     if (message !== undefined) return failure("PodFailurePolicy", message);
   }
   return undefined;
@@ -45,7 +45,8 @@ function byFailurePolicy({ job, pods }: JobView): Outcome | undefined {
 
 function byLimits(view: JobView): Outcome | undefined {
   const { job, failed, pods } = view;
-  if (failed > job.spec.backoffLimit! || restartedTooOften(job, pods)) {
+  const { backoffLimit } = job.spec;
+  if (backoffLimit !== undefined && (failed > backoffLimit || pastBackoffLimitOnFailure(job, pods, backoffLimit))) {
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   }
   const left_ms = deadlineLeft_ms(view);
@@ -53,11 +54,11 @@ function byLimits(view: JobView): Outcome | undefined {
 }
 
 /** With the restart policy OnFailure the pod itself never fails, so the restarts of its containers count instead. */
-function restartedTooOften({ spec }: Job, pods: Pod[]): boolean {
+function pastBackoffLimitOnFailure({ spec }: Job, pods: Pod[], backoffLimit: number): boolean {
   if (spec.template.spec?.restartPolicy !== "OnFailure") return false;
-  const going = pods.filter(({ status }) => status?.phase === "Running" || status?.phase === "Pending");
-  const containers = going.flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]);
-  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0) >= Math.max(1, spec.backoffLimit!);
+  const active = pods.filter(({ status }) => status?.phase === "Running" || status?.phase === "Pending");
+  const containers = active.flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]);
+  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0) >= Math.max(1, backoffLimit);
 }
 
 /** Returns the milliseconds until activeDeadlineSeconds have passed, or undefined if the Job has no deadline or is suspended. */
@@ -74,7 +75,9 @@ function byFailedIndexes({ job, completions, failedIndexes, succeededIndexes }: 
   if (most !== undefined && failed > most) {
     return failure("MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes");
   }
-  return failed + succeededIndexes.size >= completions! ? failure("FailedIndexes", "Job has failed indexes") : undefined;
+  return completions !== undefined && failed + succeededIndexes.size >= completions
+    ? failure("FailedIndexes", "Job has failed indexes")
+    : undefined;
 }
 
 function bySuccessPolicy({ job, completions, succeededIndexes: done }: JobView): Outcome | undefined {

@@ -1,7 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { pickYoungest } from "../replicaset/ranking.ts";
 import { waitAfter_ms, waitAtIndex_ms } from "./backoff.ts";
-import { isLeaving, replacesOnlyFailed } from "./pods.ts";
+import { isTerminatingActive, replacesOnlyFailed } from "./pods.ts";
 import type { JobView } from "./view.ts";
 
 /** Maximum number of pods that one reconciliation creates or deletes. */
@@ -12,7 +12,7 @@ export interface PodPlan {
   remove: Stored<Pod>[];
   /** One entry for each new pod: its completion index, or undefined if the Job is not indexed. */
   create: (number | undefined)[];
-  /** Time after which pods can be created that must wait because of a failure. */
+  /** Remaining failure backoff before pods can be created. */
   wait_ms?: number;
 }
 
@@ -44,21 +44,21 @@ function wantedActive({ job, completions, succeeded, active }: JobView): number 
  * ones.
  */
 function surplus(view: JobView, atLeast: number): Stored<Pod>[] {
-  const misplaced = view.indexed ? view.active.filter((pod) => view.indexOf(pod) === undefined) : [];
+  const invalidIndex = view.indexed ? view.active.filter((pod) => view.indexOf(pod) === undefined) : [];
   const atIndex = new Map<number, Stored<Pod>[]>();
   for (const pod of view.indexed ? view.active : []) {
     const index = view.indexOf(pod);
     if (index !== undefined) atIndex.set(index, [...(atIndex.get(index) ?? []), pod]);
   }
-  const doubled = [...atIndex.values()].flatMap((pods) => (pods.length > 1 ? pickYoungest(pods, pods.length - 1) : []));
-  const first = new Set([...misplaced, ...doubled]);
+  const duplicates = [...atIndex.values()].flatMap((pods) => (pods.length > 1 ? pickYoungest(pods, pods.length - 1) : []));
+  const first = new Set([...invalidIndex, ...duplicates]);
   const others = view.active.filter((pod) => !first.has(pod));
   return [...first, ...pickYoungest(others, Math.max(0, atLeast - first.size))];
 }
 
 function pendingIndexes(view: JobView, count: number): number[] {
   const { job, pods, active, succeededIndexes, failedIndexes } = view;
-  const occupied = replacesOnlyFailed(job) ? [...active, ...pods.filter(isLeaving)] : active;
+  const occupied = replacesOnlyFailed(job) ? [...active, ...pods.filter(isTerminatingActive)] : active;
   const taken = succeededIndexes.union(view.indexesOf(occupied));
   return (failedIndexes ? taken.union(failedIndexes) : taken).missing(count, view.completions!);
 }

@@ -1,6 +1,6 @@
 import { isPodReady, type Pod } from "@flotilla/api";
 import { withSuspension } from "./conditions.ts";
-import { isDone, judge, type Outcome } from "./outcome.ts";
+import { earlyOutcome, isDone, type Outcome } from "./outcome.ts";
 import { planPods } from "./plan.ts";
 import type { PodWork } from "./pod-work.ts";
 import type { JobStatus } from "./tracking.ts";
@@ -25,12 +25,12 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
   const { job, now_ms } = view;
   const status = job.status ?? {};
   const counts = { active: view.active.length, ready: view.ready, terminating: view.terminating };
-  const outcome = judge(view);
+  const outcome = earlyOutcome(view);
   if (outcome) {
     const { deleted, error } = await work.remove(key, job, view.active, "counted");
-    // The Job can't end yet if pods are left or the cache may not show some of them.
-    const settled = deleted.length === view.active.length && current;
-    return { ...without(counts, deleted), status, error, outcome: settled ? outcome : undefined };
+    // The Job can't finish yet if pods are left or the cache may be missing some of them.
+    const allDeleted = deleted.length === view.active.length && current;
+    return { ...without(counts, deleted), status, error, outcome: allDeleted ? outcome : undefined };
   }
   if (!current || job.metadata.deletionTimestamp) {
     // New pods appear in the cache one after the other. The status keeps its old count until all of them have arrived.
@@ -42,9 +42,9 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
   const { made, error = kept } = await work.create(key, view, plan.create);
   const left = without(counts, deleted);
   const active = left.active + made;
-  const end = isDone(view, active);
-  const next = end ? status : withSuspension(status, job.spec?.suspend === true, now_ms);
-  return { ...left, active, outcome: end, status: next, wait_ms: plan.wait_ms, error };
+  const done = isDone(view, active);
+  const next = done ? status : withSuspension(status, job.spec?.suspend === true, now_ms);
+  return { ...left, active, outcome: done, status: next, wait_ms: plan.wait_ms, error };
 }
 
 function without(counts: Pick<PodChanges, "active" | "ready" | "terminating">, deleted: Pod[]): typeof counts {

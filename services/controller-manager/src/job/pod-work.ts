@@ -36,7 +36,7 @@ export class PodWork {
   }
 
   /**
-   * Deletes pods. With "forgotten" they are surplus and lose their finalizer first, so that their end doesn't count as a failure.
+   * Deletes pods. With "forgotten" they are surplus and lose their finalizer first, so that their termination doesn't count as a failure.
    */
   remove(key: string, job: Job, victims: Stored<Pod>[], end: "counted" | "forgotten"): Promise<{ deleted: Pod[]; error?: unknown }> {
     return this.control.remove(key, job, victims, end === "forgotten" ? (pod) => this.untrack(pod) : undefined);

@@ -11,20 +11,20 @@ export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.include
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === "Indexed";
 
 /**
- * Whether terminating pods are replaced only after they have ended. Users can request this, and a failure policy implies it,
- * because it needs the exit codes.
+ * Whether terminating pods are replaced only once they are terminal. Users can request this, and a failure policy implies it, because it
+ * needs the exit codes.
  */
 export const replacesOnlyFailed = ({ spec }: Job): boolean =>
   spec?.podReplacementPolicy === "Failed" || spec?.podFailurePolicy !== undefined;
 
-export const isLeaving = (pod: Pod): boolean => isPodTerminating(pod) && !isPodTerminal(pod);
+export const isTerminatingActive = (pod: Pod): boolean => isPodTerminating(pod) && !isPodTerminal(pod);
 
 /**
  * Whether a pod counts as failed. A deleted pod may vanish without reaching the phase Failed, so normally its deletion already
  * counts.
  */
 export function isFailed(pod: Pod, job: Job): boolean {
-  return pod.status?.phase === "Failed" || (isLeaving(pod) && !replacesOnlyFailed(job));
+  return pod.status?.phase === "Failed" || (isTerminatingActive(pod) && !replacesOnlyFailed(job));
 }
 
 /** Returns the pod's index in an indexed Job, or undefined if it has none below `completions`. */
@@ -39,7 +39,7 @@ export function inheritedCount(pod: Pod, annotation: typeof FAILURES | typeof IG
   return /^\d+$/.test(text) && Number(text) <= INT32_MAX ? Number(text) : 0;
 }
 
-/** Returns when a pod ended: when its last container finished, or else when it became unready, or else when it was deleted. */
+/** Returns a pod's finish time: when its last container terminated, or else when it became unready, or else when it was deleted. */
 export function finishedAt_ms(pod: Stored<Pod>): number {
   const ready = findCondition(pod.status?.conditions, "Ready");
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = pod.metadata;
@@ -52,8 +52,11 @@ export function finishedAt_ms(pod: Stored<Pod>): number {
 
 function containersFinishedAt_ms({ spec, status }: Pod): number | undefined {
   const sidecars = new Set((spec?.initContainers ?? []).filter(isSidecar).map(({ name }) => name));
-  const lasting = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name))];
-  const ends = lasting.map(({ state }) => state?.terminated?.finishedAt);
+  const longRunning = [
+    ...(status?.containerStatuses ?? []),
+    ...(status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name)),
+  ];
+  const ends = longRunning.map(({ state }) => state?.terminated?.finishedAt);
   return ends.length === 0 || !ends.every((end): end is string => Boolean(end))
     ? undefined
     : Math.max(...ends.map((end) => Date.parse(end)));

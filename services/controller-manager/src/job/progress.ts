@@ -2,15 +2,15 @@ import { type Job, Jobs, type Stored } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { MutationCache, semanticEqual } from "@flotilla/controller";
 import { type FailureStreak, NO_FAILURES } from "./backoff.ts";
-import { withDecision, withEnd } from "./conditions.ts";
+import { withFinishedCondition, withInterimCondition } from "./conditions.ts";
 import type { Outcome } from "./outcome.ts";
 import type { PodChanges } from "./pod-changes.ts";
 import type { PodWork } from "./pod-work.ts";
 import { isTracked } from "./pods.ts";
-import { countPods, type JobStatus, settle } from "./tracking.ts";
+import { cleanUncountedPods, countPods, type JobStatus } from "./tracking.ts";
 import type { JobView } from "./view.ts";
 
-/** Writes the progress of Jobs into their status. Owns the failures in a row of each Job, and the last written status. */
+/** Writes the progress of Jobs into their status. Owns each Job's consecutive failures and last written status. */
 export class JobProgress {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
@@ -38,24 +38,24 @@ export class JobProgress {
   }
 
   /**
-   * Counts the pods that have ended, in the steps that `countPods` explains, and ends the Job when nothing is left to count. Returns
-   * whether all pods were counted.
+   * Counts the finished pods, in the steps that `countPods` explains, and finishes the Job when nothing is left to count. Returns whether
+   * all pods were counted.
    */
   async record(key: string, view: JobView, work: PodWork, changes: PodChanges): Promise<boolean> {
     const { active, ready, terminating, outcome } = changes;
     const count = countPods(view, { ...changes.status, active, ready, terminating }, outcome);
-    const decided = outcome ? withDecision(count.status, outcome, view.now_ms) : count.status;
+    const decided = outcome ? withInterimCondition(count.status, outcome, view.now_ms) : count.status;
     let job = await this.write(view.job, decided);
     this.streaks.set(key, view.streak);
-    this.announceSuspension(view.job, job);
+    this.recordSuspensionEvent(view.job, job);
     const held = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid));
     const { released, error } = await work.release(count.release);
     for (const pod of released) held.delete(pod.metadata.uid);
-    const settled = settle(job.status!, held);
-    const uncounted = Object.keys(settled.uncountedTerminatedPods ?? {}).length > 0;
-    const ends = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
-    job = await this.write(job, ends ? withEnd(settled, ends, view.now_ms) : settled);
-    if (ends) this.announceEnd(job, ends);
+    const cleaned = cleanUncountedPods(job.status!, held);
+    const uncounted = Object.keys(cleaned.uncountedTerminatedPods ?? {}).length > 0;
+    const finalOutcome = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
+    job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.now_ms) : cleaned);
+    if (finalOutcome) this.recordFinishedEvent(job, finalOutcome);
     if (error) throw error;
     return count.all;
   }
@@ -69,14 +69,14 @@ export class JobProgress {
     return written;
   }
 
-  private announceSuspension(before: Job, after: Job): void {
+  private recordSuspensionEvent(before: Job, after: Job): void {
     const state = ({ status }: Job) => status?.conditions?.find(({ type }) => type === "Suspended");
     const now = state(after);
     if (!now || now.status === state(before)?.status) return;
     this.recorder.event(after, "Normal", now.status === "True" ? "Suspended" : "Resumed", now.message!);
   }
 
-  private announceEnd(job: Job, { success, reason, message }: Outcome): void {
+  private recordFinishedEvent(job: Job, { success, reason, message }: Outcome): void {
     if (!success) return this.recorder.event(job, "Warning", reason, message);
     if ((job.status?.succeeded ?? 0) > (job.spec?.completions ?? Number.POSITIVE_INFINITY)) {
       this.recorder.event(job, "Warning", "TooManySucceededPods", "Too many succeeded pods running after completion count reached");

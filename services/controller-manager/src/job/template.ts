@@ -1,7 +1,7 @@
 import { type Container, Jobs, type Pod, type PodTemplateSpec } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { podFromTemplate } from "../shared/pod-control.ts";
-import { judgeFailure } from "./failure-policy.ts";
+import { matchPodFailurePolicy } from "./failure-policy.ts";
 import { COMPLETION_INDEX, FAILURES, IGNORED_FAILURES, inheritedCount, TRACKING_FINALIZER } from "./pods.ts";
 import type { JobView } from "./view.ts";
 
@@ -18,7 +18,7 @@ export function podOf(view: JobView, index: number | undefined): Pod {
   const { metadata = {}, spec } = job.spec.template;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), TRACKING_FINALIZER])];
   const make = (template: PodTemplateSpec) => podFromTemplate(template, job.metadata, controllerRef(Jobs, job));
-  if (index === undefined) return make({ metadata: { ...metadata, finalizers }, spec });
+  if (index === undefined || !spec) return make({ metadata: { ...metadata, finalizers }, spec });
   const name = job.metadata.name;
   const pod = make({
     metadata: {
@@ -32,10 +32,10 @@ export function podOf(view: JobView, index: number | undefined): Pod {
       },
     },
     spec: {
-      ...spec!,
+      ...spec,
       hostname: `${name}-${index}`,
-      containers: spec!.containers.map(withIndexVariable),
-      ...(spec!.initContainers ? { initContainers: spec!.initContainers.map(withIndexVariable) } : {}),
+      containers: spec.containers.map(withIndexVariable),
+      ...(spec.initContainers ? { initContainers: spec.initContainers.map(withIndexVariable) } : {}),
     },
   });
   const suffix = `-${index}-`;
@@ -56,7 +56,7 @@ function withIndexVariable(container: Container): Container {
 function failureCounts({ job, awaitingSuccessor }: JobView, index: number): Record<string, string> {
   const before = awaitingSuccessor.get(index);
   if (!before) return { [FAILURES]: "0" };
-  const { counts } = judgeFailure(job, before);
+  const { counts } = matchPodFailurePolicy(job, before);
   const ignored = inheritedCount(before, IGNORED_FAILURES) + (counts ? 0 : 1);
   return {
     [FAILURES]: String(inheritedCount(before, FAILURES) + (counts ? 1 : 0)),

@@ -1,5 +1,5 @@
 import type { Job, Pod, Stored } from "@flotilla/api";
-import { judgeFailure } from "./failure-policy.ts";
+import { matchPodFailurePolicy } from "./failure-policy.ts";
 import type { Outcome } from "./outcome.ts";
 import { isFailed, isTracked } from "./pods.ts";
 import type { JobView } from "./view.ts";
@@ -10,11 +10,11 @@ export type JobStatus = NonNullable<Job["status"]>;
 const UNCOUNTED_MAX = 500;
 
 /**
- * A pod that has ended is counted in three steps, so that a crash between them cannot count it twice or never:
+ * A finished pod is counted in three steps, so that it is counted exactly once even after a crash between them:
  * 1. Its uid is added to status.uncountedTerminatedPods.
  * 2. Its finalizer is removed.
- * 3. Its uid is removed from the list, and status.succeeded or status.failed is increased.
- * Successes of an indexed Job need no list, because the completed indexes already contain them.
+ * 3. Its uid is removed from the list, and status.succeeded or status.failed is incremented.
+ *  Successes of an indexed Job need no list, because the completed indexes already contain them.
  */
 export interface Count {
   status: JobStatus;
@@ -26,9 +26,9 @@ export interface Count {
 
 export function countPods(view: JobView, status: JobStatus, outcome: Outcome | undefined): Count {
   const tracked = view.pods.filter(isTracked);
-  const settled = settle(status, new Set(tracked.map((pod) => pod.metadata.uid)));
-  const succeeded = new Set(settled.uncountedTerminatedPods?.succeeded);
-  const failed = new Set(settled.uncountedTerminatedPods?.failed);
+  const cleaned = cleanUncountedPods(status, new Set(tracked.map((pod) => pod.metadata.uid)));
+  const succeeded = new Set(cleaned.uncountedTerminatedPods?.succeeded);
+  const failed = new Set(cleaned.uncountedTerminatedPods?.failed);
   const release: Stored<Pod>[] = [];
   const removable = tracked.filter((pod) => isRemovable(view, pod, outcome));
   for (const pod of removable) {
@@ -40,19 +40,19 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
     } else if (countsAsFailed(view, pod, outcome)) failed.add(uid);
   }
   const uncounted = { ...(succeeded.size > 0 ? { succeeded: [...succeeded] } : {}), ...(failed.size > 0 ? { failed: [...failed] } : {}) };
-  const next = { ...settled, ...indexCounts(view), uncountedTerminatedPods: uncounted };
+  const next = { ...cleaned, ...indexCounts(view), uncountedTerminatedPods: uncounted };
   return { status: next, release, all: release.length === removable.length };
 }
 
 /** Takes the third step: pods in the list that have no finalizer any more are added to the counts. */
-export function settle(status: JobStatus, held: ReadonlySet<string>): JobStatus {
+export function cleanUncountedPods(status: JobStatus, held: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const left = { succeeded: succeeded.filter((uid) => held.has(uid)), failed: failed.filter((uid) => held.has(uid)) };
-  const rise = (before: number | undefined, by: number) => (by === 0 ? before : (before ?? 0) + by);
+  const increment = (before: number | undefined, by: number) => (by === 0 ? before : (before ?? 0) + by);
   return {
     ...status,
-    succeeded: rise(status.succeeded, succeeded.length - left.succeeded.length),
-    failed: rise(status.failed, failed.length - left.failed.length),
+    succeeded: increment(status.succeeded, succeeded.length - left.succeeded.length),
+    failed: increment(status.failed, failed.length - left.failed.length),
     uncountedTerminatedPods: {
       ...(left.succeeded.length > 0 ? { succeeded: left.succeeded } : {}),
       ...(left.failed.length > 0 ? { failed: left.failed } : {}),
@@ -79,5 +79,5 @@ function isRemovable(view: JobView, pod: Pod, outcome: Outcome | undefined): boo
 /** Whether the pod counts as failed. If the whole Job fails, its remaining pods do, too. */
 function countsAsFailed(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
   if (view.indexed && view.indexOf(pod) === undefined) return false;
-  return (isFailed(pod, view.job) || outcome?.success === false) && judgeFailure(view.job, pod).counts;
+  return (isFailed(pod, view.job) || outcome?.success === false) && matchPodFailurePolicy(view.job, pod).counts;
 }

@@ -1,6 +1,6 @@
 import { isPodActive, isPodReady, type Job, type Pod, type Stored } from "@flotilla/api";
 import { continueStreak, type FailureStreak } from "./backoff.ts";
-import { judgeFailure } from "./failure-policy.ts";
+import { matchPodFailurePolicy } from "./failure-policy.ts";
 import { IndexSet } from "./indexes.ts";
 import {
   completionIndex,
@@ -10,14 +10,13 @@ import {
   inheritedCount,
   isFailed,
   isIndexed,
-  isLeaving,
+  isTerminatingActive,
   isTracked,
 } from "./pods.ts";
 
 /**
- * A Job and its pods, as one reconciliation sees them.
- * Each ended pod is counted once. If it has its tracking finalizer, it is new or in status.uncountedTerminatedPods. Without the
- * finalizer, status.succeeded or status.failed already includes it.
+ * A Job and its pods, as one reconciliation sees them. Each finished pod is counted once. If it has its tracking finalizer, it is new or in
+ * status.uncountedTerminatedPods. Without the finalizer, status.succeeded or status.failed already includes it.
  */
 export class JobView {
   readonly job: Stored<Job>;
@@ -48,22 +47,22 @@ export class JobView {
     this.completions = job.spec?.completions;
     this.active = pods.filter(isPodActive);
     this.ready = this.active.filter(isPodReady).length;
-    this.terminating = pods.filter(isLeaving).length;
+    this.terminating = pods.filter(isTerminatingActive).length;
     const { uncountedTerminatedPods: uncounted, succeeded = 0, failed = 0, completedIndexes, failedIndexes } = job.status ?? {};
     const counted = { succeeded: uncounted?.succeeded ?? [], failed: uncounted?.failed ?? [] };
-    const tracked = pods.filter((pod) => isTracked(pod) && this.hasPlace(pod));
-    const ended = tracked.filter((pod) => pod.status?.phase === "Succeeded");
+    const tracked = pods.filter((pod) => isTracked(pod) && this.hasValidIndex(pod));
+    const finished = tracked.filter((pod) => pod.status?.phase === "Succeeded");
     const failures = tracked.filter((pod) => isFailed(pod, job));
-    const newlyEnded = ended.filter((pod) => !counted.succeeded.includes(pod.metadata.uid));
+    const newlySucceeded = finished.filter((pod) => !counted.succeeded.includes(pod.metadata.uid));
     const newlyFailed = failures.filter((pod) => !counted.failed.includes(pod.metadata.uid));
     this.countedIndexes = IndexSet.parse(this.indexed ? completedIndexes : "", this.completions ?? 0);
-    this.succeededIndexes = this.indexed ? this.countedIndexes.union(this.indexesOf(ended)) : IndexSet.EMPTY;
-    this.succeeded = this.indexed ? this.succeededIndexes.size : succeeded + counted.succeeded.length + newlyEnded.length;
-    this.failed = failed + counted.failed.length + newlyFailed.filter((pod) => judgeFailure(job, pod).counts).length;
-    this.streak = continueStreak(streak, newlyEnded, newlyFailed);
+    this.succeededIndexes = this.indexed ? this.countedIndexes.union(this.indexesOf(finished)) : IndexSet.EMPTY;
+    this.succeeded = this.indexed ? this.succeededIndexes.size : succeeded + counted.succeeded.length + newlySucceeded.length;
+    this.failed = failed + counted.failed.length + newlyFailed.filter((pod) => matchPodFailurePolicy(job, pod).counts).length;
+    this.streak = continueStreak(streak, newlySucceeded, newlyFailed);
     if (!this.indexed || job.spec?.backoffLimitPerIndex === undefined) return;
     const known = IndexSet.parse(failedIndexes, this.completions ?? 0);
-    this.failedIndexes = known.union(this.indexesOf(failures.filter((pod) => this.endsIndex(pod))));
+    this.failedIndexes = known.union(this.indexesOf(failures.filter((pod) => this.failsIndex(pod))));
     this.findAwaiting(failures, this.failedIndexes);
   }
 
@@ -75,24 +74,26 @@ export class JobView {
     return IndexSet.of(pods.map((pod) => this.indexOf(pod)).filter((index) => index !== undefined));
   }
 
-  private hasPlace(pod: Pod): boolean {
+  private hasValidIndex(pod: Pod): boolean {
     return !this.indexed || this.indexOf(pod) !== undefined;
   }
 
-  /** Whether the pod's index has now failed for good. */
-  private endsIndex(pod: Pod): boolean {
-    const { action, counts } = judgeFailure(this.job, pod);
-    return action === "FailIndex" || (counts && inheritedCount(pod, FAILURES) >= this.job.spec.backoffLimitPerIndex!);
+  /** Whether the pod's index has now failed permanently. */
+  private failsIndex(pod: Pod): boolean {
+    const { action, counts } = matchPodFailurePolicy(this.job, pod);
+    const limit = this.job.spec.backoffLimitPerIndex;
+    return action === "FailIndex" || (counts && limit !== undefined && inheritedCount(pod, FAILURES) >= limit);
   }
 
   private findAwaiting(failures: Stored<Pod>[], failed: IndexSet): void {
-    const settled = this.succeededIndexes.union(failed).union(this.indexesOf(this.active));
+    const resolved = this.succeededIndexes.union(failed).union(this.indexesOf(this.active));
     const count = (pod: Pod) => inheritedCount(pod, FAILURES) + inheritedCount(pod, IGNORED_FAILURES);
     for (const pod of failures) {
-      const index = this.indexOf(pod)!;
+      const index = this.indexOf(pod);
+      if (index === undefined) continue;
       const other = this.awaitingSuccessor.get(index);
       const isLater = !other || (count(other) <= count(pod) && finishedAt_ms(other) <= finishedAt_ms(pod));
-      if (!settled.has(index) && isLater) this.awaitingSuccessor.set(index, pod);
+      if (!resolved.has(index) && isLater) this.awaitingSuccessor.set(index, pod);
     }
   }
 }

@@ -15,7 +15,7 @@ export interface Expansion {
   claim: PersistentVolumeClaim;
 }
 
-/** Plans the expansion of a claim. A folder has no fixed size, so only the two objects have to be updated. */
+/** Plans the expansion of a claim. A directory has no fixed size, so only the two objects have to be updated. */
 export function planExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined): Expansion | undefined {
   if (claim.status?.phase !== "Bound" || volume?.metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return undefined;
   const storage = storageRequest(claim);

@@ -12,7 +12,7 @@ import {
   StorageClasses,
 } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
-import { startVolumeBinder } from "../persistent-volumes/controller.ts";
+import { startPersistentVolumeController } from "../persistent-volumes/controller.ts";
 import { startVolumeProtection } from "../storage-protection/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startLocalVolumeProvisioner } from "./controller.ts";
@@ -28,7 +28,7 @@ const storageClass = (parameters: Record<string, string>): StorageClass => ({
 });
 
 async function world(parameters: Record<string, string> = { nodePath: "/m/$(NODE_NAME)/volumes", helperImage: "i:1" }) {
-  const c = startControllers([startVolumeBinder, startLocalVolumeProvisioner, startVolumeProtection]);
+  const c = startControllers([startPersistentVolumeController, startLocalVolumeProvisioner, startVolumeProtection]);
   c.api.seed(Nodes, { metadata: { name: "w1", labels: { "kubernetes.io/hostname": "w1" } } });
   c.api.seed(StorageClasses, storageClass(parameters));
   await c.run();
@@ -47,7 +47,7 @@ async function world(parameters: Record<string, string> = { nodePath: "/m/$(NODE
   };
 }
 
-test("a claim gets a folder on its node, and a pod there removes it after the claim is deleted", async () => {
+test("a claim gets a directory on its node, and a helper pod removes it after the claim is deleted", async () => {
   const w = await world();
   const { metadata } = await w.claim("data");
   const name = `pvc-${metadata.uid}`;
@@ -69,7 +69,7 @@ test("a claim gets a folder on its node, and a pod there removes it after the cl
   w.stop.abort();
 });
 
-test("a failing helper pod is reported and retried, and a folder on a removed node counts as deleted", async () => {
+test("a failing helper pod is reported and retried, and a directory on a removed node counts as deleted", async () => {
   const w = await world();
   await w.claim("data");
   await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
@@ -87,7 +87,7 @@ test("a failing helper pod is reported and retried, and a folder on a removed no
   w.stop.abort();
 });
 
-test("a volume with the policy Retain keeps its folder, and its object can be deleted", async () => {
+test("a volume with the policy Retain keeps its directory, and its object can be deleted", async () => {
   const w = await world();
   await w.claim("data");
   const [volume] = w.api.all(PersistentVolumes);
@@ -100,7 +100,7 @@ test("a volume with the policy Retain keeps its folder, and its object can be de
   w.stop.abort();
 });
 
-test("a folder stays if somebody has decided to keep the volume, and the controller doesn't know it yet", async () => {
+test("a directory is kept if the reclaim policy has changed to Retain and the controller's cache is stale", async () => {
   const w = await world();
   await w.claim("data");
   const refuse = (verb: "create" | "watch", resource: string) =>
@@ -122,7 +122,7 @@ test("a folder stays if somebody has decided to keep the volume, and the control
   w.stop.abort();
 });
 
-test("requests that a folder cannot satisfy are refused with the reason", async () => {
+test("requests that a directory cannot satisfy are rejected with the reason", async () => {
   const w = await world();
   await w.claim("shared", { accessModes: ["ReadWriteMany"] });
   await w.claim("block", { volumeMode: "Block" });
@@ -134,7 +134,7 @@ test("requests that a folder cannot satisfy are refused with the reason", async 
       .map((e) => e.split(": ").slice(1).join(": ")),
     [
       "ReadWriteMany is not supported: only the pods of one node can reach a local volume",
-      "block volumes are not supported: a local volume is a folder",
+      "block volumes are not supported: a local volume is a directory",
       'node "w9" not found',
     ],
   );
@@ -153,7 +153,7 @@ test("a claim that requests more storage gets it at once", async () => {
   w.stop.abort();
 });
 
-test("a claim gets its folder if its node reaches the cache after it", async () => {
+test("a claim gets its directory if its node reaches the cache after it", async () => {
   const w = await world();
   await w.claim("data", {}, "w2");
   w.api.seed(Nodes, { metadata: { name: "w2", labels: { "kubernetes.io/hostname": "w2" } } });

@@ -15,14 +15,14 @@ import { type Needs, startReconciler } from "../context.ts";
 import { planExpansion } from "./expansion.ts";
 import { planProvision } from "./provision.ts";
 
-interface Ports {
+interface Deps {
   recorder: EventRecorder;
   volumes: Informer<PersistentVolume>;
   nodes: Informer<Node>;
 }
 
-/** Creates volumes for the claims that ask this provisioner, and expands them. */
-export function startProvisioning(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Ports): void {
+/** Creates and expands volumes for the claims that name this provisioner. */
+export function startProvisioning(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Deps): void {
   const { client, informers } = context;
   const claims = informers.informer(PersistentVolumeClaims);
   const classes = informers.informer(StorageClasses);

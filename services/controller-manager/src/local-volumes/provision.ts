@@ -12,15 +12,15 @@ import {
 } from "@flotilla/api";
 
 export const PROVISIONER = "flotilla.dev/local-path";
-/** Keeps a volume's object until its folder has been deleted. All external provisioners use this name. */
+/** Keeps a volume's object until its directory has been deleted. All external provisioners use this name. */
 export const FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 export const HELPER_IMAGE = "flotilla.dev/helper-image";
 
 /** Parameters that a StorageClass of this provisioner must have. */
 interface Parameters {
-  /** Folder on the node in which each volume gets its own folder. "$(NODE_NAME)" is replaced by the node's name. */
+  /** Directory on the node in which each volume gets a subdirectory. "$(NODE_NAME)" is replaced by the node's name. */
   nodePath?: string;
-  /** Image that contains `rm`, for the pod that deletes the folder. */
+  /** Image that contains `rm`, for the pod that deletes the directory. */
   helperImage?: string;
 }
 
@@ -33,13 +33,13 @@ export function planProvision(
   storageClass: StorageClass | undefined,
   node: Stored<Node> | undefined,
 ): Provision {
-  const asked = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
-  if (!asked || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
+  const requested = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
+  if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
   const { nodePath, helperImage }: Parameters = storageClass.parameters ?? {};
   if (!nodePath?.startsWith("/") || !helperImage) return refuse("the parameters nodePath (an absolute path) and helperImage are required");
   if (claim.spec?.selector) return refuse("claim.Spec.Selector is not supported");
-  if (claim.spec?.volumeMode === "Block") return refuse("block volumes are not supported: a local volume is a folder");
+  if (claim.spec?.volumeMode === "Block") return refuse("block volumes are not supported: a local volume is a directory");
   if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) return refuse("volumes cannot be filled from a data source");
   if (claim.spec?.volumeAttributesClassName) return refuse("a local volume has no attributes that a VolumeAttributesClass could change");
   const shared = (claim.spec?.accessModes ?? []).find((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod");
@@ -58,7 +58,7 @@ function volumeFor(
 ): PersistentVolume {
   const { name: claimName, namespace, uid, resourceVersion } = claim.metadata;
   const name = `pvc-${uid}`;
-  const folder = parameters.nodePath.replaceAll("$(NODE_NAME)", node.metadata.name).replace(/\/+$/, "");
+  const dir = parameters.nodePath.replaceAll("$(NODE_NAME)", node.metadata.name).replace(/\/+$/, "");
   const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
   return {
     metadata: {
@@ -74,7 +74,7 @@ function volumeFor(
       ...(storageClass.mountOptions ? { mountOptions: storageClass.mountOptions } : {}),
       volumeMode: "Filesystem",
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name: claimName, namespace, uid, resourceVersion },
-      hostPath: { path: `${folder}/${name}`, type: "DirectoryOrCreate" },
+      hostPath: { path: `${dir}/${name}`, type: "DirectoryOrCreate" },
       nodeAffinity: {
         required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [hostname] }] }] },
       },

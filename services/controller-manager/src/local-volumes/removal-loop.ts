@@ -16,14 +16,14 @@ import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
 import { FINALIZER } from "./provision.ts";
 import { HELPER_NAMESPACE, helperName, isOwnHelper, planRemoval, type Removal } from "./removal.ts";
 
-interface Ports {
+interface Deps {
   recorder: EventRecorder;
   volumes: Informer<PersistentVolume>;
   nodes: Informer<Node>;
 }
 
-/** Deletes the folders of volumes whose claim has been deleted, each by a helper pod on its node. */
-export function startRemoval(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Ports): void {
+/** Deletes the directories of volumes whose claim has been deleted, each with a helper pod on its node. */
+export function startRemoval(context: Needs<"client" | "informers">, { recorder, volumes, nodes }: Deps): void {
   const { client, informers } = context;
   const pods = informers.informer(Pods);
 
@@ -39,10 +39,10 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
       }
       const { kind } = planRemoval(volume, helper, nodes.lister.list());
       if (kind === "none" || kind === "wait") return;
-      // This deletes data for good. Our cache may be behind: somebody may want to keep the volume now, or its node may be new.
+      // This deletes data permanently. Our cache may be stale: the reclaim policy may have changed, or the volume's node may be new.
       const live = await client.get(PersistentVolumes, name).catch(ignoreNotFound);
       if (live?.metadata.uid !== volume.metadata.uid) return;
-      await carryOut({ client, recorder }, live, helper, planRemoval(live, helper, (await client.list(Nodes)).items));
+      await executeStep({ client, recorder }, live, helper, planRemoval(live, helper, (await client.list(Nodes)).items));
     },
   });
 
@@ -52,7 +52,7 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
   loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name.slice(prefix.length) : undefined));
 }
 
-async function carryOut(
+async function executeStep(
   { client, recorder }: { client: ApiClient; recorder: EventRecorder },
   volume: Stored<PersistentVolume>,
   helper: Stored<Pod> | undefined,
@@ -60,8 +60,8 @@ async function carryOut(
 ): Promise<void> {
   const { name, uid } = volume.metadata;
   switch (step.kind) {
-    case "let-go":
-      return letGo(client, volume);
+    case "remove-finalizer":
+      return removeFinalizer(client, volume);
     case "start-helper":
       await client.create(Pods, step.pod).catch((error) => {
         if (!isAlreadyExists(error)) throw error;
@@ -71,8 +71,8 @@ async function carryOut(
       recorder.event(volume, "Warning", "VolumeFailedDelete", step.why);
       if (helper) await removeHelper(client, helper);
       throw new Error(step.why); // the reconciler retries after a delay
-    case "forget":
-      await letGo(client, volume);
+    case "delete-volume":
+      await removeFinalizer(client, volume);
       // The helper pod is removed after the volume's object has been deleted.
       await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid } }));
   }
@@ -81,7 +81,7 @@ async function carryOut(
 const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Stored<Pod>): Promise<void> =>
   unlessChanged(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
 
-async function letGo(client: ApiClient, volume: PersistentVolume): Promise<void> {
+async function removeFinalizer(client: ApiClient, volume: PersistentVolume): Promise<void> {
   const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
   if (finalizers.length === volume.metadata.finalizers?.length) return;
   await tolerateGone(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));

@@ -9,45 +9,45 @@ const MANAGER = "local-volume-provisioner";
 /** The next step of a volume's removal. */
 export type Removal =
   | { kind: "none" }
-  /** The volume's folder must be kept, so only the finalizer is removed. */
-  | { kind: "let-go" }
+  /** The volume's directory must be kept, so only the finalizer is removed. */
+  | { kind: "remove-finalizer" }
   | { kind: "start-helper"; pod: Pod }
   | { kind: "wait" }
   | { kind: "failed"; why: string }
-  /** The folder has been deleted. */
-  | { kind: "forget" };
+  /** The directory has been deleted. */
+  | { kind: "delete-volume" };
 
 /**
- * Plans the removal of a volume's folder. It needs a pod on the volume's node, since the folder can't be reached from elsewhere.
- * @param helper that pod, if it exists already
+ * Plans the removal of a volume's directory. This needs a pod on the volume's node, since the directory can't be reached from elsewhere.
+ * @param helper that pod, if it already exists
  * @param nodes all nodes of the cluster
  */
 export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | undefined, nodes: readonly Stored<Node>[]): Removal {
   const { metadata, spec, status } = volume;
   if (metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return { kind: "none" };
   if (spec?.persistentVolumeReclaimPolicy !== "Delete")
-    return metadata.finalizers?.includes(FINALIZER) ? { kind: "let-go" } : { kind: "none" };
+    return metadata.finalizers?.includes(FINALIZER) ? { kind: "remove-finalizer" } : { kind: "none" };
   if (status?.phase !== "Released" && status?.phase !== "Failed") return { kind: "none" };
   const path = spec.hostPath?.path;
-  // A user may have edited the volume's path. Nothing but the volume's own folder may ever be deleted.
+  // A user may have edited the volume's path. Only the volume's own directory may ever be deleted.
   if (!path?.startsWith("/") || path.includes("/../") || !path.endsWith(`/${metadata.name}`)) {
-    return { kind: "failed", why: `${path ?? "nothing"} is not the folder of ${metadata.name}` };
+    return { kind: "failed", why: `${path ?? "nothing"} is not the directory of ${metadata.name}` };
   }
   // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand would have /etc deleted.
   if (!metadata.name.startsWith("pvc-")) return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
-  if (helper?.status?.phase === "Succeeded") return { kind: "forget" };
-  if (helper?.status?.phase === "Failed") return { kind: "failed", why: wordsOf(helper) };
+  if (helper?.status?.phase === "Succeeded") return { kind: "delete-volume" };
+  if (helper?.status?.phase === "Failed") return { kind: "failed", why: failureMessage(helper) };
   if (helper) return { kind: "wait" };
   const hostname = spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values?.[0];
   const node = nodes.find((one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname);
-  // The node no longer exists, and neither does the folder.
-  if (!node) return { kind: "forget" };
+  // The node no longer exists, and neither does the directory.
+  if (!node) return { kind: "delete-volume" };
   return { kind: "start-helper", pod: helperPod(volume, node.metadata.name, path) };
 }
 
 export const helperName = (volume: string): string => `helper-pod-delete-${volume}`;
 
-/** Tells our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
+/** Distinguishes our helper pods from other pods with such a name, which must be neither trusted nor deleted. */
 export const isOwnHelper = (pod: Pod): boolean => pod.metadata.labels?.[MANAGED_BY] === MANAGER;
 
 function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: string): Pod {
@@ -60,7 +60,7 @@ function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: str
     spec: {
       nodeName,
       restartPolicy: "Never",
-      // The pod uses the machine's own network and file system, since a single `rm` needs no isolation.
+      // The pod uses the node's network and file system, since a single `rm` needs no isolation.
       runtimeClassName: "process",
       hostNetwork: true,
       automountServiceAccountToken: false,
@@ -78,9 +78,9 @@ function helperPod(volume: Stored<PersistentVolume>, nodeName: string, path: str
   };
 }
 
-function wordsOf({ status }: Pod): string {
-  const ended = status?.containerStatuses?.[0]?.state?.terminated;
-  return ended
-    ? `rm ended with exit code ${ended.exitCode}${ended.message ? `: ${ended.message}` : ""}`
+function failureMessage({ status }: Pod): string {
+  const terminated = status?.containerStatuses?.[0]?.state?.terminated;
+  return terminated
+    ? `rm exited with code ${terminated.exitCode}${terminated.message ? `: ${terminated.message}` : ""}`
     : (status?.message ?? "the helper pod failed");
 }

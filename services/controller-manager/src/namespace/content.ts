@@ -4,7 +4,7 @@ import { ALL_TYPES } from "../shared/resource-types.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 import type { Remaining } from "./plan.ts";
 
-export interface Emptied {
+export interface DeletionResult {
   /** What is left of each resource. */
   remaining: Remaining[];
   failures: string[];
@@ -15,16 +15,16 @@ export interface Emptied {
  * (KEP-5080, ordered namespace deletion).
  * @param added kinds that aren't built in
  */
-export async function empty(client: ApiClient, namespace: string, added: ResourceType<KubeObject>[]): Promise<Emptied> {
+export async function deleteAllContent(client: ApiClient, namespace: string, added: ResourceType<KubeObject>[]): Promise<DeletionResult> {
   const failures: string[] = [];
-  const podsLeft = await emptyOne(client, Pods, namespace, failures);
+  const podsLeft = await deleteAllOfType(client, Pods, namespace, failures);
   if (podsLeft.count > 0 || failures.length > 0) return { remaining: [podsLeft], failures };
   const others = [...ALL_TYPES, ...added].filter((type) => type.namespaced && type !== Pods);
-  const remaining = await Promise.all(others.map((type) => emptyOne(client, type, namespace, failures)));
+  const remaining = await Promise.all(others.map((type) => deleteAllOfType(client, type, namespace, failures)));
   return { remaining, failures };
 }
 
-async function emptyOne(client: ApiClient, type: ResourceType, namespace: string, failures: string[]): Promise<Remaining> {
+async function deleteAllOfType(client: ApiClient, type: ResourceType, namespace: string, failures: string[]): Promise<Remaining> {
   const resource = `${type.resource}.${type.group}`;
   try {
     const before = await client.list(type, { namespace });

@@ -4,7 +4,7 @@ import { semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
 import { discoverExtensionTypes } from "../shared/extension-types.ts";
-import { empty } from "./content.ts";
+import { deleteAllContent } from "./content.ts";
 import { deletionConditions } from "./plan.ts";
 
 /** The built-in finalizer in spec.finalizers. */
@@ -13,9 +13,9 @@ const FINALIZER = "kubernetes";
  * Limits for the interval at which remaining objects with finalizers or a grace period are checked again. It grows with the time
  * since the deletion, because each check lists all kinds, and some namespaces wait for days.
  */
-const AGAIN_MS = { min: 1_000, max: 8_000 };
-/** Interval for checks while an extension server doesn't answer. Its return usually causes an event, which is faster. */
-const UNDISCOVERED_MS = 15_000;
+const REQUEUE_MS = { min: 1_000, max: 8_000 };
+/** Retry interval while discovery of an extension server fails. Its recovery usually causes an event sooner. */
+const DISCOVERY_RETRY_MS = 15_000;
 
 /** Deletes everything in namespaces that are being deleted, then removes their finalizer. */
 export function startNamespaceController(context: Needs<"client" | "informers" | "readPath", "concurrentSyncs">): void {
@@ -30,18 +30,19 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
     workers: context.config.concurrentSyncs.namespace,
     reconcile: async (name) => {
       if (!namespaces.lister.get(name)?.metadata.deletionTimestamp) return;
-      // While an extension server doesn't answer, its objects in this namespace are unknown, so the namespace must stay.
+      // While an extension server is unavailable, its objects in this namespace are unknown, so the namespace can't be finalized.
       const { types, stale } = await discoverExtensionTypes(readPath, apiServices.lister.list(), ["delete", "list"]);
-      // Our cache may be behind. If a new namespace with the same name exists, its content must not be deleted.
+      // Our cache may be stale. If a new namespace with the same name exists, its content must not be deleted.
       const namespace = await client.get(Namespaces, name).catch(ignoreNotFound);
       if (!namespace?.metadata.deletionTimestamp) return;
       if ((namespace.spec?.finalizers ?? []).length === 0) return;
-      const { remaining, failures } = await empty(client, name, [...custom.all(), ...types]);
+      const { remaining, failures } = await deleteAllContent(client, name, [...custom.all(), ...types]);
       const conditions = deletionConditions(namespace, { remaining, failures, stale }, clock.now());
       const current = await report(client, namespace, conditions);
       if (!current) return;
-      if (failures.length > 0 || remaining.some((r) => r.count > 0)) return { requeueAfter_ms: againIn_ms(namespace, clock.now()) };
-      if (stale.length > 0) return { requeueAfter_ms: UNDISCOVERED_MS };
+      if (failures.length > 0 || remaining.some((r) => r.count > 0))
+        return { requeueAfter_ms: requeueDelay_ms(namespace.metadata.deletionTimestamp, clock.now()) };
+      if (stale.length > 0) return { requeueAfter_ms: DISCOVERY_RETRY_MS };
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);
       await client.update(Namespaces, { ...current, spec: { ...current.spec, finalizers } }, { subresource: "finalize" });
       return;
@@ -55,9 +56,9 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
   controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), { on: ["delete"] });
 }
 
-function againIn_ms({ metadata }: Namespace, now_ms: number): number {
-  const lasted_ms = now_ms - Date.parse(metadata.deletionTimestamp!);
-  return Math.min(Math.max(lasted_ms / 10, AGAIN_MS.min), AGAIN_MS.max);
+function requeueDelay_ms(deletionTimestamp: string, now_ms: number): number {
+  const lasted_ms = now_ms - Date.parse(deletionTimestamp);
+  return Math.min(Math.max(lasted_ms / 10, REQUEUE_MS.min), REQUEUE_MS.max);
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */

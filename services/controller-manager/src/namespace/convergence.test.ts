@@ -37,11 +37,11 @@ const apiService = (available: boolean) => ({
 });
 
 /**
- * Simulates random events in the life of two namespaces. They are filled, deleted and created again with the same name, while
- * finalizers and running pods hold their content, an extension server is down, the API server refuses calls or ends watches, and
- * for a while there is a second manager.
- * - Always: only namespaces that are being deleted are emptied, pods first, and none disappears before it is empty.
- * - At the end, without further disturbance: deleted namespaces are gone, and everything else still exists.
+ * Simulates random events for two namespaces. They are filled, deleted and recreated with the same name, while finalizers and running pods
+ * hold their content, an extension server is down, the API server rejects calls or closes watches, and for a while there is a second
+ * manager.
+ * - Safety: only terminating namespaces are emptied, pods first, and none is removed before it is empty.
+ * - Liveness, once faults stop: deleted namespaces are gone, and everything else still exists.
  */
 function world(random: Random) {
   const c = startControllers([startNamespaceController]);
@@ -55,7 +55,7 @@ function world(random: Random) {
   const content = (namespace: string) =>
     TYPES.flatMap((type) => c.api.all<KubeObject>(type, namespace).map((object) => ({ type, object })));
 
-  /** Wrong actions of the controller. They are recorded because an error thrown here would only make the controller retry. */
+  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
   c.api.react("deletecollection", "*", ({ resource, namespace }) => {
     if (!find(namespace!)) return undefined;
@@ -70,8 +70,8 @@ function world(random: Random) {
     return undefined;
   });
 
-  /** Makes a call as a user or kubelet. Refused calls may affect it, too. */
-  const people = async (act: () => unknown) => {
+  /** Makes a call as a user or kubelet. Injected errors may affect it, too. */
+  const asUser = async (act: () => unknown) => {
     try {
       await act();
     } catch (error) {
@@ -82,7 +82,7 @@ function world(random: Random) {
   const kept = new Set<string>();
   let made = 0;
   const fill = () =>
-    people(async () => {
+    asUser(async () => {
       // As the real API server does, create nothing in a namespace that is being deleted.
       const namespace = pick(...NAMES);
       if (!isLiving(namespace)) return;
@@ -97,13 +97,13 @@ function world(random: Random) {
     if (!find(name)) c.api.seed<any>(Namespaces, { metadata: { name }, spec: { finalizers: ["kubernetes"] } });
   };
   const end = (name: string) =>
-    people(async () => {
+    asUser(async () => {
       if (!isLiving(name)) return;
       await c.api.delete(Namespaces, name);
       for (const { object } of content(name)) kept.delete(object.metadata.uid!);
     });
   const letGo = () =>
-    people(async () => {
+    asUser(async () => {
       for (const { type, object } of NAMES.flatMap(content)) {
         const { name, namespace, deletionTimestamp, finalizers = [] } = object.metadata;
         if (!deletionTimestamp || finalizers.length === 0) continue;
@@ -117,8 +117,8 @@ function world(random: Random) {
     await c.api.delete(Pods, name!, { namespace, gracePeriodSeconds: 0 });
     kept.delete(uid!);
   };
-  const kubelets = () => people(() => serve(c.api, c.clock));
-  const extension = (available: boolean) => people(() => c.api.updateStatus<any>(APIServices, apiService(available)));
+  const kubelets = () => asUser(() => serve(c.api, c.clock));
+  const extension = (available: boolean) => asUser(() => c.api.updateStatus<any>(APIServices, apiService(available)));
   const refusals: (() => void)[] = [];
   const refuse = (verb: "list" | "update" | "deletecollection" | "watch", resource: string, times: number) => {
     let left = times;
@@ -151,7 +151,7 @@ function world(random: Random) {
       await c.run(pick(10, 1_100));
       NAMES.forEach(begin);
       for (let i = 0; i < 4; i++) await fill();
-      await people(evict);
+      await asUser(evict);
     },
     second: async () => {
       const other = startControllers([startNamespaceController], {}, c);

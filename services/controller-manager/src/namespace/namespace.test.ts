@@ -18,7 +18,7 @@ import { startNamespaceController } from "./controller.ts";
 
 const NAME = "v1beta1.custom.metrics.k8s.io";
 
-/** Creates the APIService of an extension server that answers or doesn't. */
+/** Creates the APIService of an available or unavailable extension server. */
 const apiService = (available: boolean): APIService =>
   ({
     metadata: { name: NAME },
@@ -26,7 +26,7 @@ const apiService = (available: boolean): APIService =>
     status: { conditions: [{ type: "Available", status: available ? "True" : "False" }] },
   }) as APIService;
 
-const going = (): Namespace =>
+const terminating = (): Namespace =>
   ({
     metadata: { name: "ns", deletionTimestamp: "2026-01-01T00:00:00Z" },
     spec: { finalizers: ["kubernetes"] },
@@ -40,7 +40,7 @@ const problems = (namespace: Namespace | undefined) =>
 test("an extension server that is down blocks a namespace, which reports why, until the APIService is deleted", async () => {
   const c = startControllers([startNamespaceController]);
   c.api.seed(APIServices, apiService(false));
-  c.api.seed(Namespaces, going());
+  c.api.seed(Namespaces, terminating());
   await c.run(60_000);
   const [namespace] = c.api.all(Namespaces);
   assert.deepEqual(namespace?.spec?.finalizers, ["kubernetes"]);
@@ -59,7 +59,7 @@ const METRICS = { group: "custom.metrics.k8s.io", version: "v1beta1", namespaced
 const Gauges: ResourceType<KubeObject> = { ...METRICS, resource: "gauges", kind: "Gauge" };
 const Readings: ResourceType<KubeObject> = { ...METRICS, resource: "readings", kind: "Reading" };
 
-/** Answers discovery requests. Gauges can be deleted, but readings can't, since they are not stored objects. */
+/** Serves discovery requests. Gauges can be deleted, but readings can't, since they are not stored objects. */
 function discovery(path: string): unknown {
   if (path !== "/apis/custom.metrics.k8s.io/v1beta1") throw apiError("NotFound", path);
   const verbs = { gauges: ["create", "delete", "get", "list"], readings: ["get", "list"] };
@@ -79,7 +79,7 @@ for (const collections of [true, false]) {
     const named = (name: string, namespace: string) => ({ metadata: { name, namespace } }) as KubeObject;
     c.api.seed(Gauges, named("a", "ns"), named("b", "ns"), named("a", "other"));
     c.api.seed(Readings, named("a", "ns"));
-    c.api.seed(Namespaces, going());
+    c.api.seed(Namespaces, terminating());
     await c.run(5_000);
     assert.deepEqual(
       c.api.all(Gauges).map(({ metadata }) => metadata.namespace),
@@ -95,7 +95,7 @@ test("an available server that does not list its kinds blocks the namespace", as
   const c = startControllers([startNamespaceController]);
   c.pages.read = () => Promise.reject(apiError("ServiceUnavailable", "service unavailable"));
   c.api.seed(APIServices, apiService(true));
-  c.api.seed(Namespaces, going());
+  c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.match(problems(c.api.all(Namespaces)[0])[0]!, /^DiscoveryFailed: /);
   c.pages.read = async (path) => discovery(path);
@@ -107,7 +107,7 @@ test("an available server that does not list its kinds blocks the namespace", as
 test("the conditions name content with a finalizer", async () => {
   const c = startControllers([startNamespaceController]);
   c.api.seed(ConfigMaps, { metadata: { name: "held", namespace: "ns", finalizers: ["example.com/hold"] } } as KubeObject);
-  c.api.seed(Namespaces, going());
+  c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.deepEqual(problems(c.api.all(Namespaces)[0]), [
     "SomeResourcesRemain: Some resources are remaining: configmaps. has 1 resource instances",
@@ -124,7 +124,7 @@ test("pods are deleted before the objects that they may still need", async () =>
   };
   c.api.seed(Pods, held as Pod);
   c.api.seed(ConfigMaps, { metadata: { name: "settings", namespace: "ns" } } as KubeObject);
-  c.api.seed(Namespaces, going());
+  c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.equal(c.api.all(ConfigMaps).length, 1);
   await c.api.update(Pods, { ...c.api.all(Pods)[0]!, metadata: { ...c.api.all(Pods)[0]!.metadata, finalizers: [] } });
@@ -148,7 +148,7 @@ test("custom resources are deleted with their namespace, even if they are called
     status: { conditions: [{ type: "Established", status: "True" }] },
   });
   c.api.seed(Whales, { metadata: { name: "w", namespace: "ns" } });
-  c.api.seed(Namespaces, going());
+  c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.deepEqual(c.api.all(Whales), []);
   assert.deepEqual(c.api.all(Namespaces)[0]?.spec?.finalizers ?? [], []);

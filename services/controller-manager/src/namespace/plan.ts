@@ -14,11 +14,11 @@ export interface Findings {
   remaining: readonly Remaining[];
   /** Resources that could not be deleted, with the reason. */
   failures: readonly string[];
-  /** API versions whose server does not answer, such as "custom.metrics.k8s.io/v1beta1". */
+  /** API versions whose discovery failed, such as "custom.metrics.k8s.io/v1beta1". */
   stale: readonly string[];
 }
 
-interface Verdict {
+interface ConditionUpdate {
   type: string;
   /** Undefined if nothing is wrong. */
   problem: string | undefined;
@@ -26,7 +26,7 @@ interface Verdict {
   good: [reason: string, message: string];
 }
 
-function verdicts({ remaining, failures, stale }: Findings): Verdict[] {
+function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUpdate[] {
   const left = remaining.filter(({ count }) => count > 0);
   const holders = new Map<string, number>();
   for (const { finalizers } of left) for (const name of finalizers) holders.set(name, (holders.get(name) ?? 0) + 1);
@@ -90,7 +90,7 @@ function verdicts({ remaining, failures, stale }: Findings): Verdict[] {
  */
 export function deletionConditions(namespace: Namespace, findings: Findings, now_ms: number): StatusCondition[] {
   let conditions: StatusCondition[] = namespace.status?.conditions ?? [];
-  for (const { type, problem, bad, good } of verdicts(findings)) {
+  for (const { type, problem, bad, good } of conditionUpdates(findings)) {
     const status = problem === undefined ? "False" : "True";
     const [reason, message] = problem === undefined ? good : [bad, problem];
     conditions = replaceCondition(conditions, { type, status, reason, message }, now_ms);

@@ -29,8 +29,8 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
     },
   });
 
-  const placed = (pod: Pod) => (pod.spec?.nodeName ? ownKey(pod) : undefined);
-  controller.watch(pods, placed, {
+  const scheduledKey = (pod: Pod) => (pod.spec?.nodeName ? ownKey(pod) : undefined);
+  controller.watch(pods, scheduledKey, {
     on: ["add", "update"],
     changed: ({ spec }, old) =>
       spec?.nodeName !== old.spec?.nodeName || JSON.stringify(spec?.tolerations) !== JSON.stringify(old.spec?.tolerations),

@@ -8,11 +8,11 @@ import { type Eviction, toleratedUntil } from "../shared/taint-eviction.ts";
  */
 export function planEviction(pod: Pod, taints: Taint[], since_ms: number, now_ms: number): Eviction {
   const created_ms = time(pod.metadata.creationTimestamp) ?? 0;
-  const met = ({ timeAdded }: Taint) => Math.max(time(timeAdded) ?? since_ms, created_ms);
+  const toleratedSince = ({ timeAdded }: Taint) => Math.max(time(timeAdded) ?? since_ms, created_ms);
   const tolerations = (pod.spec?.tolerations ?? []) as Toleration[];
   // As upstream, only the first toleration that matches a taint counts.
   const first = (taint: Taint) => tolerations.filter((one) => toleratesTaint(one, taint)).slice(0, 1);
-  const at_ms = Math.min(...taints.map((taint) => toleratedUntil([taint], first(taint), met)));
+  const at_ms = Math.min(...taints.map((taint) => toleratedUntil([taint], first(taint), toleratedSince)));
   return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "leave", at_ms: Math.max(at_ms, now_ms) };
 }
 

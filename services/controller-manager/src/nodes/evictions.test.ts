@@ -9,7 +9,7 @@ import { startTaintEvictionController } from "./eviction-controller.ts";
 import { planEviction } from "./eviction-plan.ts";
 import { decideEviction } from "./evictions.ts";
 import { NOT_READY, planTaints, UNREACHABLE } from "./taints.ts";
-import { EvictionBudget } from "./zones.ts";
+import { EvictionRateLimiter } from "./zones.ts";
 
 const node = (status: string, labels = {}): Node =>
   ({ metadata: { name: "n", labels }, status: { conditions: [{ type: "Ready", status }] } }) as Node;
@@ -21,13 +21,14 @@ const briefly = { ...forever, key: "mine", tolerationSeconds: 3 };
 
 test("nodes with the label exclude-disruption don't count for the health of the cluster or their zone", () => {
   const excluded = (status: string) => node(status, { "node.kubernetes.io/exclude-disruption": "" });
-  const taintOf = (...all: Node[]) => decideEviction(all[0]!, "Unknown", all, new EvictionBudget(new FakeClock()), defaultConfig).taint;
+  const taintOf = (...all: Node[]) =>
+    decideEviction(all[0]!, "Unknown", all, new EvictionRateLimiter(new FakeClock()), defaultConfig).taint;
   assert.equal(taintOf(node("Unknown"), excluded("True")), undefined);
   assert.equal(taintOf(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")), UNREACHABLE);
   assert.equal(taintOf(excluded("Unknown")), UNREACHABLE);
 });
 
-test("the time of tolerations goes on when a node that is not ready becomes unreachable", () => {
+test("tolerationSeconds keeps counting when a NotReady node becomes unreachable", () => {
   const before = { key: NOT_READY, effect: "NoExecute", timeAdded: rfc3339(0) };
   const taints = planTaints({ ...node("Unknown"), spec: { taints: [before] } }, UNREACHABLE, 200_000);
   assert.deepEqual(taints?.at(-1), { ...before, key: UNREACHABLE });

@@ -1,7 +1,7 @@
 import { findCondition, isConditionTrue, type Node } from "@flotilla/api";
 import type { Readiness } from "./health.ts";
-import { evictionTaint } from "./taints.ts";
-import { type EvictionBudget, evictionRate, type ZoneSettings, zoneOf, zoneState } from "./zones.ts";
+import { evictionTaint, NOT_READY, UNREACHABLE } from "./taints.ts";
+import { type EvictionRateLimiter, evictionRate, type ZoneSettings, zoneOf, zoneState } from "./zones.ts";
 
 export interface EvictionDecision {
   /** The NoExecute taint that the node must have, undefined to remove it, or "keep" to change nothing. */
@@ -10,16 +10,16 @@ export interface EvictionDecision {
   wait_ms: number;
 }
 
-const TAINTS = [evictionTaint("False")!, evictionTaint("Unknown")!];
-/** Nodes with this label say nothing about the health of their zone or of the cluster. */
+const TAINTS = [NOT_READY, UNREACHABLE];
+/** Nodes with this label are excluded from the disruption state of their zone and of the cluster. */
 const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
-/** Decides whether the pods of a node must leave now. @param all all nodes of the cluster */
+/** Decides whether a node must get a NoExecute taint now. @param all all nodes of the cluster */
 export function decideEviction(
   node: Node,
   readiness: Readiness,
   all: Node[],
-  budget: EvictionBudget,
+  budget: EvictionRateLimiter,
   settings: ZoneSettings,
 ): EvictionDecision {
   const now = (taint: EvictionDecision["taint"]) => ({ taint, wait_ms: Number.POSITIVE_INFINITY });
@@ -28,14 +28,15 @@ export function decideEviction(
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
   if (!wanted) return now(undefined);
   const counted = all.filter(({ metadata }) => metadata.labels?.[EXCLUDED] === undefined);
-  // If no node is ready, this controller is probably cut off from them, so it evicts no pods (upstream's master disruption mode).
+  // If no node is ready, this controller is probably partitioned from them, so it evicts no pods (upstream's master disruption mode).
   if (counted.length > 0 && !counted.some(({ status }) => isConditionTrue(status?.conditions, "Ready"))) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
-  if (TAINTS.some((taint) => holds(node, taint))) return now(wanted);
+  if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(wanted);
   const zone = zoneOf(node);
   const peers = counted.filter((each) => zoneOf(each) === zone);
-  const right = budget.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
-  return right === true ? now(wanted) : { taint: "keep", wait_ms: right };
+  const token = budget.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
+  return token === true ? now(wanted) : { taint: "keep", wait_ms: token };
 }
 
-const holds = (node: Node, key: string): boolean => (node.spec?.taints ?? []).some((t) => t.key === key && t.effect === "NoExecute");
+const hasNoExecuteTaint = (node: Node, key: string): boolean =>
+  (node.spec?.taints ?? []).some((t) => t.key === key && t.effect === "NoExecute");

@@ -2,9 +2,9 @@ import { findCondition, type Lease, type Node } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { StatusCondition } from "@flotilla/controller";
 
-/** The last sign of life of a node, with the time by our own monotonic clock, since the node's clock may differ. */
+/** The last heartbeat of a node, timestamped with our own monotonic clock, since the node's clock may be skewed. */
 export interface Heartbeat {
-  /** These two change with each sign of life. They are only compared, never interpreted as times. */
+  /** These two change with each heartbeat. They are only compared, never interpreted as times. */
   posted: string;
   renewed: string;
   seen_ms: number;
@@ -15,18 +15,19 @@ export type Readiness = "True" | "False" | "Unknown";
 export interface HealthPlan {
   heartbeat: Heartbeat;
   readiness: Readiness;
-  /** New status conditions. Only set if the node has been silent for too long. */
+  /** New status conditions. Only set if the node has sent no heartbeat within the grace period. */
   conditions?: StatusCondition[];
 }
 
-/** Conditions that become Unknown if the node is silent. */
+/** Conditions that become Unknown if the node is unresponsive. */
 const WATCHED = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /**
- * Decides whether a node is alive.
- * @param grace how long a node may be silent: `startup_ms` applies to nodes that have never reported, `monitor_ms` to all others
+ * Determines a node's health from its heartbeats (upstream's tryUpdateNodeHealth).
+ * @param grace how long a node may go without a heartbeat: `startup_ms` applies to nodes that have never reported, `monitor_ms` to all
+ *   others
  */
-export function judgeNode(
+export function evaluateNodeHealth(
   node: Node,
   lease: Lease | undefined,
   before: Heartbeat | undefined,
@@ -35,11 +36,11 @@ export function judgeNode(
 ): HealthPlan {
   const conditions = (node.status?.conditions ?? []) as (StatusCondition & { lastHeartbeatTime?: string })[];
   const ready = findCondition(conditions, "Ready");
-  // The status Unknown was written by this controller, so it is not a sign of life.
+  // The status Unknown was written by this controller, so it is not a heartbeat.
   const posted = ready && ready.status !== "Unknown" ? `${ready.lastHeartbeatTime} ${ready.status}` : "";
   const renewed = lease?.spec?.renewTime ?? "";
-  const isNews = (now: string, then: string) => now !== "" && now !== then;
-  const alive = !before || isNews(posted, before.posted) || isNews(renewed, before.renewed);
+  const hasChanged = (now: string, then: string) => now !== "" && now !== then;
+  const alive = !before || hasChanged(posted, before.posted) || hasChanged(renewed, before.renewed);
   const heartbeat = { posted, renewed, seen_ms: alive ? time.monotonic_ms : before.seen_ms };
   const allowed_ms = ready ? grace.monitor_ms : grace.startup_ms;
   if (time.monotonic_ms - heartbeat.seen_ms <= allowed_ms) return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
@@ -55,11 +56,11 @@ function unknown(conditions: StatusCondition[], type: string, node: Node, now_ms
     const never = { type, status: "Unknown", reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status." };
     return [...conditions, { ...never, lastHeartbeatTime: node.metadata.creationTimestamp, lastTransitionTime: time } as StatusCondition];
   }
-  const silent = {
+  const unresponsive = {
     status: "Unknown",
     reason: "NodeStatusUnknown",
     message: "Kubelet stopped posting node status.",
     lastTransitionTime: time,
   };
-  return conditions.map((c) => (c.type === type ? { ...c, ...silent } : c));
+  return conditions.map((c) => (c.type === type ? { ...c, ...unresponsive } : c));
 }

@@ -5,8 +5,8 @@ import { type Needs, startReconciler } from "../context.ts";
 import { CidrSet, rangeOf } from "./cidr-set.ts";
 
 /**
- * Assigns a part of the cluster's pod addresses to each node (spec.podCIDRs), in dual-stack clusters one of each IP family.
- * Owns the sets of parts. Invariant: the parts of all known nodes are marked as taken before the first one is allocated.
+ * Allocates a subnet of the cluster CIDR to each node (spec.podCIDRs), in dual-stack clusters one of each IP family. Owns the CIDR sets.
+ * Invariant: the subnets of all known nodes are marked as occupied before the first one is allocated.
  */
 export function startNodeIpamController(
   context: Needs<"client" | "informers" | "recorder", "allocateNodeCidrs" | "clusterCidrs" | "nodeCidrMaskSizes" | "serviceCidrs">,
@@ -23,13 +23,13 @@ export function startNodeIpamController(
   };
   for (const cidr of config.serviceCidrs) occupy(rangeOf(cidr));
   const nodes = informers.informer(Nodes);
-  /** Parts that have been allocated but are not in the cache yet, by node. */
-  const promised = new Map<string, IpRange[]>();
+  /** Subnets that have been allocated but are not in the cache yet, by node. */
+  const assumed = new Map<string, IpRange[]>();
 
   const allocate = (): IpRange[] | undefined => {
-    const parts = sets.flatMap((set) => set.allocate() ?? []);
-    if (parts.length === sets.length) return parts;
-    parts.forEach(release);
+    const subnets = sets.flatMap((set) => set.allocate() ?? []);
+    if (subnets.length === sets.length) return subnets;
+    subnets.forEach(release);
     return undefined;
   };
 
@@ -38,23 +38,23 @@ export function startNodeIpamController(
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       if (!node || node.spec?.podCIDR) return;
-      const parts = promised.get(name) ?? allocate();
-      if (!parts) {
+      const subnets = assumed.get(name) ?? allocate();
+      if (!subnets) {
         recorder.event(node, "Normal", "CIDRNotAvailable", `Node ${name} status is now: CIDRNotAvailable`);
         throw new Error(`no free CIDR for node ${name}`);
       }
-      promised.set(name, parts);
-      const podCIDRs = parts.map(formatCidr);
+      assumed.set(name, subnets);
+      const podCIDRs = subnets.map(formatCidr);
       await client.patch(Nodes, name, { type: "strategic", body: { spec: { podCIDR: podCIDRs[0], podCIDRs } } });
     },
   });
 
-  const partsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(rangeOf);
+  const podCidrsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(rangeOf);
   const known = (node: Stored<Node>) => {
-    const parts = partsOf(node);
-    if (parts.length === 0) return;
-    parts.forEach(occupy);
-    promised.delete(node.metadata.name);
+    const subnets = podCidrsOf(node);
+    if (subnets.length === 0) return;
+    subnets.forEach(occupy);
+    assumed.delete(node.metadata.name);
   };
   controller.watch(nodes, (node) => (node.spec?.podCIDR ? undefined : ownKey(node)));
   nodes.subscribe({
@@ -62,9 +62,9 @@ export function startNodeIpamController(
     update: known,
     delete: (node) => {
       const name = node.metadata.name;
-      const parts = promised.get(name) ?? partsOf(node);
-      promised.delete(name);
-      parts.forEach(release);
+      const subnets = assumed.get(name) ?? podCidrsOf(node);
+      assumed.delete(name);
+      subnets.forEach(release);
     },
   });
 }

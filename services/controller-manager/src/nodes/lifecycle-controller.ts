@@ -3,22 +3,21 @@ import { ownKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
 import { nodeIndex } from "../shared/indexes.ts";
+import { planBetaLabels } from "./beta-labels.ts";
 import { decideEviction } from "./evictions.ts";
-import { type HealthPlan, type Heartbeat, judgeNode } from "./health.ts";
-import { announceNodes } from "./node-events.ts";
-import { planOlderLabels } from "./older-labels.ts";
+import { evaluateNodeHealth, type HealthPlan, type Heartbeat } from "./health.ts";
+import { recordNodeEvents } from "./node-events.ts";
+import { PodReadinessMarker } from "./pod-readiness.ts";
 import { planTaints } from "./taints.ts";
-import { UnreadyMarks } from "./unready-marks.ts";
-import { EvictionBudget, type ZoneSettings } from "./zones.ts";
+import { EvictionRateLimiter, type ZoneSettings } from "./zones.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 
 type Settings = ZoneSettings & Pick<ManagerConfig, "nodeMonitorPeriod_ms" | "nodeMonitorGracePeriod_ms" | "nodeStartupGracePeriod_ms">;
 
 /**
- * Detects silent nodes. It marks these nodes and their pods as not ready and taints the nodes, so that the scheduler avoids them
- * and the taint eviction controller evicts their pods.
- * Owns the last heartbeats of the nodes and the eviction budget of each zone.
+ * Detects unresponsive nodes. It marks these nodes and their pods as not ready and taints the nodes, so that the scheduler avoids them and
+ * the taint eviction controller evicts their pods. Owns the last heartbeats of the nodes and the eviction rate limiter of each zone.
  */
 export function startNodeLifecycleController(context: Needs<"client" | "informers" | "recorder", keyof Settings>): void {
   const { client, clock, config, informers } = context;
@@ -27,8 +26,8 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   const pods = informers.informer(Pods, { indexers: nodeIndex });
   const leases = informers.informer(Leases);
   const heartbeats = new Map<string, Heartbeat>();
-  const marks = new UnreadyMarks(context, recorder);
-  const budget = new EvictionBudget(clock);
+  const marks = new PodReadinessMarker(context, recorder);
+  const budget = new EvictionRateLimiter(clock);
   const grace = { monitor_ms: config.nodeMonitorGracePeriod_ms, startup_ms: config.nodeStartupGracePeriod_ms };
 
   const controller = startReconciler(context, [nodes, pods, leases], {
@@ -43,9 +42,9 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       }
       const lease = leases.lister.get(name, LEASE_NAMESPACE);
       const time = { now_ms: clock.now(), monotonic_ms: clock.monotonic() };
-      const plan = judgeNode(node, lease, heartbeats.get(name), grace, time);
+      const plan = evaluateNodeHealth(node, lease, heartbeats.get(name), grace, time);
       heartbeats.set(name, plan.heartbeat);
-      const current = await describe(node, plan);
+      const current = await updateNode(node, plan);
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown") await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
@@ -57,10 +56,10 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
     },
   });
 
-  /** Writes the node's conditions and older labels, if they have changed. Returns the newest node. */
-  async function describe(node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
+  /** Writes the node's conditions and deprecated labels, if they have changed. Returns the updated node. */
+  async function updateNode(node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
     const current = conditions ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node) : node;
-    const labels = planOlderLabels(current);
+    const labels = planBetaLabels(current);
     return labels ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } }) : current;
   }
 
@@ -70,10 +69,10 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
 
   controller.watch(nodes, ownKey);
   // Heartbeats only trigger a check if the node is considered dead.
-  const thoughtDead = ({ metadata }: Stored<Lease>) => {
+  const notReadyNodeKey = ({ metadata }: Stored<Lease>) => {
     const node = metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name) : undefined;
     return node && !isConditionTrue(node.status?.conditions, "Ready") ? metadata.name : undefined;
   };
-  controller.watch(leases, thoughtDead, { on: ["update"] });
-  announceNodes(recorder, nodes);
+  controller.watch(leases, notReadyNodeKey, { on: ["update"] });
+  recordNodeEvents(recorder, nodes);
 }

@@ -64,7 +64,7 @@ async function cluster() {
   return { ...c, live, taints, ready, pods };
 }
 
-test("a silent node is marked and tainted, its pods leave according to their tolerations, and a returning node loses the taints", async () => {
+test("an unresponsive node is marked and tainted, its pods are evicted according to their tolerations, and a recovered node loses the taints", async () => {
   const c = await cluster();
   await c.live(30, "n1", "n2", "n3");
   assert.deepEqual([c.taints("n1"), c.ready("n1").status], ["", "True"]);
@@ -89,17 +89,17 @@ test("a silent node is marked and tainted, its pods leave according to their tol
   c.stop.abort();
 });
 
-test("the pods of a silent node are marked as not ready only once, even if its kubelet still says that they are ready", async () => {
+test("the pods of an unresponsive node are marked as not ready only once, even if its kubelet still reports them as ready", async () => {
   const c = await cluster();
   await c.live(55, "n2", "n3");
   const pod = () => c.api.all(Pods).find((p) => p.metadata.name === "ever")!;
   assert.equal(pod().status!.conditions![0]!.status, "False");
-  // The kubelet is alive, but the machine is so busy that it can't renew its lease.
+  // The kubelet is alive, but the node is so overloaded that it can't renew its lease.
   await c.api.updateStatus(Pods, { ...pod(), status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
   const { resourceVersion } = pod().metadata;
   await c.live(30, "n2", "n3");
   assert.equal(pod().metadata.resourceVersion, resourceVersion);
-  // After the node was ready, the next silence counts again.
+  // Once the node has been ready, the next outage marks its pods again.
   const n1 = c.api.all(Nodes).find((n) => n.metadata.name === "n1")!;
   await c.api.updateStatus(Nodes, { ...n1, status: node("n1").status });
   await c.live(10, "n1", "n2", "n3");
@@ -146,8 +146,8 @@ test("pressure and cordon lead to NoSchedule taints, and foreign taints stay", (
 
 test("a new node keeps the taint of the API server until it reports that it is ready", () => {
   const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }];
-  const silent = { ...node("n"), spec: { taints }, status: {} };
-  assert.equal(planTaints(silent, "keep", 0), undefined);
+  const unresponsive = { ...node("n"), spec: { taints }, status: {} };
+  assert.equal(planTaints(unresponsive, "keep", 0), undefined);
   assert.deepEqual(planTaints({ ...node("n"), spec: { taints } }, undefined, 0), []);
 });
 
@@ -205,7 +205,7 @@ test("node CIDRs are allocated without overlap", async () => {
   c.stop.abort();
 });
 
-test("in dual-stack clusters each node gets a range of both IP families", async () => {
+test("in dual-stack clusters each node gets a CIDR of each IP family", async () => {
   const c = startControllers([startNodeIpamController], { allocateNodeCidrs: true, clusterCidrs: ["10.244.0.0/16", "fd00:10:244::/56"] });
   c.api.seed(Nodes, { ...node("old"), spec: { podCIDR: "10.244.0.0/24", podCIDRs: ["10.244.0.0/24", "fd00:10:244::/64"] } }, node("n1"));
   await c.run();

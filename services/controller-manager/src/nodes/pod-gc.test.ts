@@ -20,7 +20,7 @@ const outOfService = (name: string, status: string): Node => ({
   status: { conditions: [{ type: "Ready", status }] },
 });
 
-test("collected pods fail unless they have ended, and only those of a removed node count as disrupted", async () => {
+test("collected pods are marked Failed unless they are terminal, and only those of a removed node count as disrupted", async () => {
   const c = startControllers([startPodGarbageCollector]);
   c.api.seed(Nodes, outOfService("off", "Unknown"), outOfService("on", "True"));
   c.api.seed(
@@ -43,7 +43,7 @@ test("evicted pods are collected before older ones that have finished", () => {
   assert.deepEqual(planPodGc([old, evicted], new Map(), 1).terminated, [evicted]);
 });
 
-test("a pod whose deletion is refused doesn't keep the others, and failed pods tell their generation", async () => {
+test("a pod whose deletion is rejected doesn't block the others, and failed pods report their observedGeneration", async () => {
   const c = startControllers([startPodGarbageCollector]);
   c.api.react("delete", "pods", ({ name }) => {
     if (name === "kept") throw apiError("Forbidden", "denied by a webhook");

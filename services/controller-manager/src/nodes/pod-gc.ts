@@ -9,7 +9,7 @@ const PERIOD_MS = 20_000;
 const QUARANTINE_MS = 40_000;
 const KEY = "all";
 
-/** Deletes pods that no kubelet will ever end. */
+/** Deletes pods that no kubelet will ever clean up (upstream's PodGC). */
 export function startPodGarbageCollector(context: Needs<"client" | "informers", "terminatedPodGcThreshold">): void {
   const { client, clock, config, informers, log } = context;
   const nodes = informers.informer(Nodes);
@@ -22,41 +22,41 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     reconcile: async () => {
       const byName = new Map(nodes.lister.list().map((n) => [n.metadata.name, n]));
       const plan = planPodGc(pods.lister.list(), byName, config.terminatedPodGcThreshold);
-      const gone = await confirmedGone(plan.orphaned);
+      const deleted = await confirmedDeleted(plan.orphaned);
       const lost = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" as const };
-      // A pod whose deletion is refused, for example by a webhook, must not keep the others from being collected.
+      // A pod whose deletion is rejected, for example by a webhook, must not block the collection of the others.
       const errors: unknown[] = [];
       const later = (error: unknown) => errors.push(error);
-      for (const pod of plan.orphaned.filter((p) => gone.has(p.spec.nodeName!))) await remove(pod, lost).catch(later);
+      for (const pod of plan.orphaned.filter((p) => p.spec.nodeName && deleted.has(p.spec.nodeName))) await remove(pod, lost).catch(later);
       for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(later);
       if (errors.length === 0) return { requeueAfter_ms: PERIOD_MS };
-      // The delay after repeated errors grows beyond the period.
+      // The backoff after repeated errors grows beyond the period.
       collector.queue.addAfter(KEY, PERIOD_MS);
       throw errors[0];
     },
   });
 
   /** Returns the nodes that have been missing for long enough and don't exist on the server either. */
-  async function confirmedGone(orphaned: Pod[]): Promise<Set<string>> {
-    const names = new Set(orphaned.map((p) => p.spec.nodeName!));
+  async function confirmedDeleted(orphaned: Pod[]): Promise<Set<string>> {
+    const names = new Set(orphaned.flatMap((p) => p.spec.nodeName ?? []));
     for (const name of missing.keys()) if (!names.has(name)) missing.delete(name);
-    const gone = new Set<string>();
+    const deleted = new Set<string>();
     for (const name of names) {
       const since = missing.get(name) ?? clock.monotonic();
       missing.set(name, since);
       if (clock.monotonic() - since < QUARANTINE_MS) continue;
       await client.get(Nodes, name).catch((error) => {
         if (!isNotFound(error)) throw error;
-        gone.add(name);
+        deleted.add(name);
       });
     }
-    return gone;
+    return deleted;
   }
 
   async function remove(pod: Stored<Pod>, why?: { reason: string; message: string; phase: "Failed" }): Promise<void> {
     const { name, namespace, uid } = pod.metadata;
     log.info("collecting pod", { pod: `${namespace}/${name}`, why: why?.message });
-    // A finalizer may keep the pod, and a Job may wait for its end before it replaces it.
+    // A finalizer may keep the pod, and a Job may wait for a terminal phase before it replaces it.
     if (!isPodTerminal(pod)) await (why ? markDisrupted(context, pod, why) : markFailed(pod));
     await tolerateGone(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
   }
@@ -67,6 +67,6 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
   }
 
   collector.queue.add(KEY);
-  // No kubelet has to end a pod that was deleted before it was scheduled, so it can be removed at once.
+  // No kubelet has to terminate a pod that was deleted before it was scheduled, so it can be removed immediately.
   collector.watch(pods, (pod) => (pod.metadata.deletionTimestamp && !pod.spec?.nodeName ? KEY : undefined), { on: ["update"] });
 }

@@ -53,7 +53,7 @@ export function planTaints(node: Node, evict: string | undefined | "keep", now_m
   const has = (key: string, effect: string) => present.some((t) => t.key === key && t.effect === effect);
   const timeAdded = rfc3339(now_ms);
   const added: Taint[] = noSchedule.filter((key) => !has(key, "NoSchedule")).map((key) => ({ key, effect: "NoSchedule", timeAdded }));
-  // Tolerations count from timeAdded. If it began again, a node that alternates between the two taints would never lose its pods.
+  // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints would never have its pods evicted.
   const since = present.find((t) => t.effect === "NoExecute" && OURS_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;
   if (evict && evict !== "keep" && !has(evict, "NoExecute")) added.push({ key: evict, effect: "NoExecute", timeAdded: since });
   const kept = present.filter(isWanted);

@@ -9,8 +9,8 @@ const STEPS: [number, number][] = [
   [500, 15],
   [1000, 30],
   [2000, 60],
-  [Number.POSITIVE_INFINITY, 300],
 ];
+const TTL_SECONDS_MAX = 300;
 
 /** Tells kubelets how long they may cache Secrets and ConfigMaps, depending on the size of the cluster. */
 export function startTtlController(context: Needs<"client" | "informers">): void {
@@ -21,7 +21,7 @@ export function startTtlController(context: Needs<"client" | "informers">): void
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       const count = nodes.lister.list().length;
-      const ttl = String(STEPS.find(([max]) => count <= max)![1]);
+      const ttl = String(STEPS.find(([max]) => count <= max)?.[1] ?? TTL_SECONDS_MAX);
       if (!node || node.metadata.annotations?.[ANNOTATION] === ttl) return;
       await client.patch(Nodes, name, { type: "merge", body: { metadata: { annotations: { [ANNOTATION]: ttl } } } });
     },

@@ -19,8 +19,8 @@ export function zoneOf(node: Node): string {
 }
 
 /**
- * Returns the state of a zone. If all nodes are down, we are probably cut off from the zone. If most of them and more than two
- * are down, there is a larger problem.
+ * Returns the state of a zone. If all nodes are down, we are probably partitioned from the zone. If most of them and more than two are
+ * down, there is a larger problem.
  */
 export function zoneState(nodes: Node[], unhealthyThreshold: number): ZoneState {
   const ready = nodes.filter((n) => isConditionTrue(n.status?.conditions, "Ready")).length;
@@ -36,8 +36,10 @@ export function evictionRate(state: ZoneState, zoneSize: number, settings: ZoneS
   return zoneSize > settings.largeClusterSizeThreshold ? settings.secondaryNodeEvictionRate : 0;
 }
 
-/** Limits the evictions in each zone. A zone has at most one token, which is refilled at its current rate. */
-export class EvictionBudget {
+/**
+ * Rate-limits evictions with a token bucket for each zone. A bucket holds at most one token, and is refilled at the zone's current rate.
+ */
+export class EvictionRateLimiter {
   private readonly clock: Clock;
   private readonly zones = new Map<string, { tokens: number; at_ms: number }>();
 

@@ -9,13 +9,13 @@ import type { BindingWriter } from "./writer.ts";
 /** Waiting claims and volumes are checked and reported again at this interval, which is upstream's resync period. */
 const RESYNC: Result = { requeueAfter_ms: 15_000 };
 
-interface Ports {
+interface Deps {
   writer: BindingWriter;
   recorder: EventRecorder;
 }
 
-/** Carries out what `planClaim` has decided. Returns when to look at the claim again. */
-export async function carryOutClaim({ writer, recorder }: Ports, claim: PersistentVolumeClaim, step: ClaimStep): Promise<Result> {
+/** Executes a step from `planClaim`. Returns when to requeue the claim. */
+export async function executeClaimStep({ writer, recorder }: Deps, claim: PersistentVolumeClaim, step: ClaimStep): Promise<Result> {
   switch (step.kind) {
     case "assign-class":
       await writer.assignClass(claim, step.className);
@@ -40,12 +40,12 @@ export async function carryOutClaim({ writer, recorder }: Ports, claim: Persiste
   }
 }
 
-/** Carries out what `planVolume` has decided. @param claim the claim to which the volume refers, if it exists */
-export async function carryOutVolume(
-  { writer, recorder }: Ports,
+/** Executes a step from `planVolume`. @param claim the claim to which the volume refers, if it exists */
+export async function executeVolumeStep(
+  { writer, recorder }: Deps,
   volume: PersistentVolume,
   claim: PersistentVolumeClaim | undefined,
-  step: Exclude<VolumeStep, { kind: "look-at-claim" }>,
+  step: Exclude<VolumeStep, { kind: "sync-claim" }>,
 ): Promise<void> {
   switch (step.kind) {
     case "phase":

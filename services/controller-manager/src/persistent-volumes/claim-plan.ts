@@ -22,11 +22,11 @@ export type ClaimStep =
   | { kind: "assign-class"; className: string }
   | { kind: "bind"; volume: Stored<PersistentVolume> }
   | { kind: "wait"; note?: Note }
-  /** Tell the provisioner, which is a separate program, by an annotation. */
+  /** Annotate the claim for the external provisioner. */
   | { kind: "provision"; provisioner: string; note: Note }
   /** The claim's volume and its data are lost. */
   | { kind: "lose"; note: Note }
-  /** Our cache contradicts itself, so it must be behind. Try again later. */
+  /** Our cache is inconsistent, so it must be stale. Retry later. */
   | { kind: "retry"; note: Note };
 
 export interface ClaimView {
@@ -78,8 +78,8 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   const waits = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
-  const standard = className === undefined ? defaultStorageClassOf(classes) : undefined;
-  if (standard) return { kind: "assign-class", className: standard.metadata.name! };
+  const defaultClass = className === undefined ? defaultStorageClassOf(classes) : undefined;
+  if (defaultClass) return { kind: "assign-class", className: defaultClass.metadata.name! };
   if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", note: waitingForConsumer(pods) };
   if (!className) {
     return { kind: "wait", note: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };

@@ -11,7 +11,7 @@ import {
   StorageClasses,
 } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
-import { startVolumeBinder } from "./controller.ts";
+import { startPersistentVolumeController } from "./controller.ts";
 
 type VolumeSpec = NonNullable<PersistentVolume["spec"]>;
 type ClaimSpec = NonNullable<PersistentVolumeClaim["spec"]>;
@@ -33,7 +33,7 @@ const claim = (name: string, storage: string, spec: Partial<ClaimSpec> = {}): Pe
 });
 
 async function world(objects: { volumes?: PersistentVolume[]; claims?: PersistentVolumeClaim[]; classes?: StorageClass[] }) {
-  const c = startControllers([startVolumeBinder]);
+  const c = startControllers([startPersistentVolumeController]);
   c.api.seed(StorageClasses, ...(objects.classes ?? []));
   c.api.seed(PersistentVolumes, ...(objects.volumes ?? []));
   await c.run();
@@ -150,7 +150,7 @@ test("a claim gets the size of the file system if that has not grown with the vo
   w.stop.abort();
 });
 
-const standard = (binding: string, extra: Partial<StorageClass> = {}): StorageClass => ({
+const defaultClass = (binding: string, extra: Partial<StorageClass> = {}): StorageClass => ({
   metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
   provisioner: "example.com/disks",
   volumeBindingMode: binding,
@@ -159,7 +159,7 @@ const standard = (binding: string, extra: Partial<StorageClass> = {}): StorageCl
 
 test("a claim without a class gets the default class when there is one, and its provisioner is notified", async () => {
   const w = await world({ claims: [claim("a", "1Gi", { storageClassName: undefined }), claim("none", "1Gi", { storageClassName: "" })] });
-  w.api.seed(StorageClasses, standard("Immediate"));
+  w.api.seed(StorageClasses, defaultClass("Immediate"));
   await w.run();
   const [a, none] = w.api.all(PersistentVolumeClaims);
   assert.equal(a!.spec!.storageClassName, "standard");
@@ -171,7 +171,7 @@ test("a claim without a class gets the default class when there is one, and its 
 
 test("with WaitForFirstConsumer, the scheduler chooses the node first", async () => {
   const w = await world({
-    classes: [standard("WaitForFirstConsumer")],
+    classes: [defaultClass("WaitForFirstConsumer")],
     volumes: [volume("v", "1Gi", { storageClassName: "standard" })],
     claims: [claim("a", "1Gi", { storageClassName: "standard" })],
   });

@@ -1,13 +1,13 @@
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { carryOutClaim, carryOutVolume } from "./actions.ts";
+import { executeClaimStep, executeVolumeStep } from "./actions.ts";
 import { planClaim } from "./claim-plan.ts";
 import { BindingSources, claimRefKey } from "./sources.ts";
 import { planVolume } from "./volume-plan.ts";
 import { BindingWriter } from "./writer.ts";
 
 /** Binds PersistentVolumes to claims, and handles volumes whose claim has been deleted. */
-export function startVolumeBinder(context: Needs<"client" | "informers" | "recorder">): void {
+export function startPersistentVolumeController(context: Needs<"client" | "informers" | "recorder">): void {
   const recorder = context.recorder("persistentvolume-controller");
   const sources = new BindingSources(context);
   const writer = new BindingWriter(context.client, sources.ownVolumes, sources.ownClaims);
@@ -17,7 +17,7 @@ export function startVolumeBinder(context: Needs<"client" | "informers" | "recor
     name: "pv_binder_claims",
     reconcile: async (key) => {
       const claim = sources.claim(key);
-      return claim && carryOutClaim(ports, claim, planClaim(claim, sources.view(key)));
+      return claim && executeClaimStep(ports, claim, planClaim(claim, sources.view(key)));
     },
   });
 
@@ -28,8 +28,8 @@ export function startVolumeBinder(context: Needs<"client" | "informers" | "recor
       if (!volume) return;
       const claim = await sources.claimOf(volume);
       const step = planVolume(volume, claim);
-      if (step.kind === "look-at-claim") claimLoop.queue.add(claimRefKey(volume));
-      else await carryOutVolume(ports, volume, claim, step);
+      if (step.kind === "sync-claim") claimLoop.queue.add(claimRefKey(volume));
+      else await executeVolumeStep(ports, volume, claim, step);
     },
   });
 

@@ -11,16 +11,15 @@ import {
 } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
-import { startVolumeBinder } from "./controller.ts";
+import { startPersistentVolumeController } from "./controller.ts";
 
 /**
- * Simulates random events in the life of volumes and claims of two classes. They are created, deleted and bound by name, while
- * the API server refuses writes, watches end, and for a while two managers work.
- * At the end, each Bound volume and claim refer to each other, no volume has two claims, and no claim waits while a matching
- * volume is free.
+ * Simulates random events for volumes and claims of two classes. They are created, deleted and bound by name, while the API server rejects
+ * writes, watches close, and for a while two managers run. At the end, each Bound volume and claim refer to each other, no volume has two
+ * claims, and no claim waits while a matching volume is free.
  */
 async function live(random: Random) {
-  const c = startControllers([startVolumeBinder, startVolumeBinder]);
+  const c = startControllers([startPersistentVolumeController, startPersistentVolumeController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   let serial = 0;
   const size = () => `${1 + randomInt(random, 5)}Gi`;

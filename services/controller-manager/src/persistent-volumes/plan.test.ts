@@ -84,7 +84,7 @@ const released = (persistentVolumeReclaimPolicy: string, annotations = {}) =>
   volume({ claimRef: refTo("c"), persistentVolumeReclaimPolicy }, "Released", annotations);
 const volumes: [name: string, volume: PersistentVolume, claim: PersistentVolumeClaim | undefined, expected: string][] = [
   ["free", volume(), undefined, "phase Available"],
-  ["reserved for a claim that isn't bound yet", volume({ claimRef: refTo("c") }), claim(), "look-at-claim"],
+  ["reserved for a claim that isn't bound yet", volume({ claimRef: refTo("c") }), claim(), "sync-claim"],
   ["in use", volume({ claimRef: refTo("c") }), claim({ volumeName: "v" }), "phase Bound"],
   ["reserved for a claim that uses another one", volume({ claimRef: refTo("c") }), claim({ volumeName: "w" }), "unbind"],
   ["left by its claim", volume({ claimRef: refTo("c") }, "Bound"), undefined, "phase Released"],

@@ -69,8 +69,8 @@ export class BindingSources {
   }
 
   /**
-   * Returns the claim to which the volume is bound. Before a volume is released, the server is asked, since our cache may be
-   * behind.
+   * Returns the claim to which the volume is bound. Before a volume is released, the claim is read from the API server, since our cache may
+   * be stale.
    */
   async claimOf(volume: PersistentVolume): Promise<PersistentVolumeClaim | undefined> {
     const { name, namespace, uid } = volume.spec?.claimRef ?? {};

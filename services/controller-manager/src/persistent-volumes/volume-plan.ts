@@ -5,13 +5,13 @@ import { type Note, warning } from "../shared/notes.ts";
 export type VolumeStep =
   | { kind: "phase"; phase: "Available" | "Bound" | "Released" }
   /** The volume is reserved for a claim that is not bound yet, so the claim must be reconciled. */
-  | { kind: "look-at-claim" }
+  | { kind: "sync-claim" }
   | { kind: "mismatch"; onVolume: Note; onClaim: Note }
   /** The claim uses another volume, so this one becomes available to others. */
   | { kind: "unbind" }
   /** The volume is released, and its reclaim policy keeps it or leaves its deletion to an external provisioner. */
   | { kind: "keep" }
-  /** The reclaim policy can't be carried out. */
+  /** The reclaim policy can't be applied. */
   | { kind: "fail"; note: Note };
 
 /**
@@ -28,7 +28,7 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
     const provisioned = volume.metadata.annotations?.[PROVISIONED_BY] !== undefined;
     return provisioned && volume.spec.persistentVolumeReclaimPolicy === "Delete" ? planReclaim(volume) : { kind: "unbind" };
   }
-  if (sameVolumeMode(volume, claim)) return { kind: "look-at-claim" };
+  if (sameVolumeMode(volume, claim)) return { kind: "sync-claim" };
   return {
     kind: "mismatch",
     onVolume: warning(
@@ -71,7 +71,7 @@ function planReclaim(volume: PersistentVolume): VolumeStep {
     case "Delete": {
       const provisioner = volume.metadata.annotations?.[PROVISIONED_BY];
       if (provisioner && !provisioner.startsWith("kubernetes.io/")) return { kind: "keep" };
-      // A CSI driver also deletes the volumes that an administrator has made by hand.
+      // A CSI driver also deletes statically provisioned volumes.
       if (!provisioner && volume.spec.csi) return { kind: "keep" };
       const { name } = volume.metadata;
       return fail("VolumeFailedDelete", `error getting deleter volume plugin for volume "${name}": no deletable volume plugin matched`);

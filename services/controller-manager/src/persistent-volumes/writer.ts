@@ -20,8 +20,8 @@ type ClaimStatus = NonNullable<PersistentVolumeClaim["status"]>;
 const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
 
 /**
- * Writes bindings. Each write contains the object's resourceVersion, so a decision based on old data fails with a conflict and is
- * made again. All steps can be repeated safely.
+ * Writes bindings. Each write contains the object's resourceVersion, so a decision based on stale data fails with a conflict and is
+ * retried. All steps are idempotent.
  */
 export class BindingWriter {
   private readonly client: ApiClient;
@@ -116,7 +116,7 @@ function usableCapacity({ metadata, spec }: PersistentVolume): ClaimStatus["capa
   try {
     return { storage: canonicalQuantity(storage) };
   } catch {
-    // Annotations aren't validated, and a damaged one must not prevent the binding.
+    // Annotations aren't validated, and a malformed one must not prevent the binding.
     return spec?.capacity;
   }
 }

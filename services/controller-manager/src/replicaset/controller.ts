@@ -70,7 +70,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
       const owned = await claim(context, type, object, set.spec?.selector, Pods, ownedOrOrphaned(pods.lister, set.metadata));
       const related = relatedPods(set, sets.lister, pods.lister);
       const action: PodAction = current ? planPods(set, owned, related, clock.now()) : { kind: "none" };
-      const error = await carryOut(podControl, key, set, controllerRef(type, set), action);
+      const error = await manageReplicas(podControl, key, set, controllerRef(type, set), action);
       const status = kind.status(planStatus(set, owned, clock.now(), error && { action: action.kind, message: error.message }));
       if (!semanticEqual(status, set.status)) await client.updateStatus(type, { ...object, status });
       if (error) throw error;
@@ -95,7 +95,7 @@ function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Po
   return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid));
 }
 
-async function carryOut(
+async function manageReplicas(
   podControl: PodControl,
   key: string,
   set: ReplicaSet,

@@ -26,12 +26,11 @@ const KINDS = [
 ];
 
 /**
- * Simulates random events in the life of a ReplicaSet or ReplicationController: scaling, pods that fail, are evicted or lose
- * their label, pods to adopt, an owner that is replaced, an API server that refuses calls or ends watches, and for a while a
- * second manager.
- * - Always, if there is one manager with a current cache: no pod is created if there are enough, none is deleted unless there
+ * Simulates random events for a ReplicaSet or ReplicationController: scaling, pods that fail, are evicted or lose their label, pods to
+ * adopt, an owner that is replaced, an API server that rejects calls or closes watches, and for a while a second manager.
+ * - Safety, with one manager and a current cache: no pod is created if there are enough, none is deleted unless there
  *   are too many, and an available pod is only deleted if all pods are available.
- * - At the end, without further disturbance: the number of pods is right.
+ * - Liveness, once faults stop: the number of pods is right.
  */
 function world(random: Random, { type, start, selector }: (typeof KINDS)[number]) {
   const c = startControllers([start]);
@@ -46,11 +45,9 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
 
   const set = () => c.api.all(type)[0]!;
   const members = () => c.api.all(Pods).filter((pod) => pod.metadata.labels?.["app"] === "web" && isPodActive(pod));
-  /** Wrong actions of the controller. They are recorded because an error thrown here would only make the controller retry. */
+  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
-  /**
-   * False while a manager cannot know better, because its watches have ended, a call was refused, or another manager is working.
-   */
+  /** False while a manager's view may be stale, because its watches have closed, a call was rejected, or another manager is active. */
   let informed = true;
   let byHand = false;
   c.api.react("create", "pods", ({ subresource }) => {
@@ -66,8 +63,8 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
     if (victim && isPodReady(victim) && !now.every(isPodReady)) faults.push("deleted a pod that serves before one that does not");
     return undefined;
   });
-  /** Makes a call as a user or kubelet, to whom the rules for controllers don't apply. Refused calls may affect it, too. */
-  const people = async (act: () => unknown) => {
+  /** Makes a call as a user or kubelet, to whom the invariants for controllers don't apply. Injected errors may affect it, too. */
+  const asUser = async (act: () => unknown) => {
     byHand = true;
     try {
       await act();
@@ -79,9 +76,9 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
   };
   const patch = (of: ResourceType<any>, { metadata }: KubeObject, body: object) =>
     c.api.patch(of, metadata.name!, { type: "merge", body }, { namespace: "default" });
-  const one = (act: (pod: Pod) => unknown) => people(() => members().length > 0 && act(pick(...members())));
-  const size = (replicas: number) => people(() => patch(type, set(), { spec: { replicas } }));
-  const kubelets = (works?: (pod: Pod) => boolean) => people(() => serve(c.api, c.clock, works));
+  const one = (act: (pod: Pod) => unknown) => asUser(() => members().length > 0 && act(pick(...members())));
+  const size = (replicas: number) => asUser(() => patch(type, set(), { spec: { replicas } }));
+  const kubelets = (works?: (pod: Pod) => boolean) => asUser(() => serve(c.api, c.clock, works));
   const refusals: (() => void)[] = [];
   const refuse = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
     let left = times;
@@ -102,7 +99,7 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
     fail: () => one((pod) => c.api.updateStatus(Pods, { ...pod, status: { phase: pick("Failed", "Succeeded") } })),
     release: () => one((pod) => patch(Pods, pod as KubeObject, { metadata: { labels: { app: "set-aside" } } })),
     stray: () =>
-      people(() => c.api.create(Pods, { metadata: { generateName: "stray-", namespace: "default", labels }, spec: template.spec })),
+      asUser(() => c.api.create(Pods, { metadata: { generateName: "stray-", namespace: "default", labels }, spec: template.spec })),
     /** Deletes the object like `kubectl delete --cascade=orphan`, and creates a new one with the same name. */
     replace: async () => {
       const { replicas } = set().spec;

@@ -68,7 +68,7 @@ test("without an owner, the youngest pod is deleted even if older ones share a n
   c.stop.abort();
 });
 
-test("a pod that somebody else has just deleted causes no warning", async () => {
+test("a pod that another client has just deleted causes no warning", async () => {
   const c = startControllers([startReplicationController]);
   c.api.seed(Pods, running("a", "n1", rfc3339(c.clock.now())));
   let asked = false;

@@ -7,7 +7,7 @@ import { planResourceClaim, withoutProtection, withUser } from "./plan.ts";
 import { type ClaimSources, concernedClaims, usesClaims } from "./sources.ts";
 
 /**
- * Releases claims whose pods have ended, and deletes those that were created for such a pod. Reserves claims for pods that have bypassed
+ * Releases claims whose pods are terminal, and deletes those that were created for such a pod. Reserves claims for pods that have bypassed
  * the scheduler.
  */
 export function startClaimLoop(context: Needs<"client">, sources: ClaimSources): void {
@@ -43,7 +43,7 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
 
   /**
    * Returns the pods for which a claim is reserved and which our cache lacks. The scheduler reserves a claim for a pod that was just
-   * created, so the cache may not have it yet. Another pod would get its devices if the reservation ended now.
+   * created, so the cache may not have it yet. Another pod would get its devices if the reservation were removed now.
    */
   async function usersOf({ metadata: { namespace }, status }: ResourceClaim): Promise<Map<string, Pod>> {
     const users = new Map<string, Pod>();

@@ -16,16 +16,13 @@ export const POD_CLAIM_NAME = "resource.kubernetes.io/pod-claim-name";
 type Entry = NonNullable<NonNullable<Pod["spec"]>["resourceClaims"]>[number];
 
 /** A pod's reference to a template, with the claim that was created from it, if there is one. */
-export interface MadeClaim {
+export interface GeneratedClaim {
   entry: Entry;
   claim: ResourceClaim | undefined;
 }
 
-/**
- * Returns the claims that a pod needs from templates, including those that exist already. A pod that has ended or is being
- * deleted needs none.
- */
-export function madeClaims(pod: Pod, owned: readonly ResourceClaim[]): MadeClaim[] {
+/** Returns the claims that a pod needs from templates, including those that already exist. A terminal or terminating pod needs none. */
+export function generatedClaims(pod: Pod, owned: readonly ResourceClaim[]): GeneratedClaim[] {
   if (pod.metadata.deletionTimestamp || isPodTerminal(pod)) return [];
   return (pod.spec?.resourceClaims ?? [])
     .filter(({ resourceClaimTemplateName }) => resourceClaimTemplateName)
@@ -49,8 +46,8 @@ export function claimFrom({ spec }: ResourceClaimTemplate, pod: Pod, name: strin
 
 /** Returns the names of the claims that a pod refers to, as far as they are known yet. */
 export function claimNamesOf({ spec, status }: Pod): string[] {
-  const made = (entry: string) => status?.resourceClaimStatuses?.find(({ name }) => name === entry)?.resourceClaimName;
-  return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => resourceClaimName ?? made(name) ?? []);
+  const generated = (entry: string) => status?.resourceClaimStatuses?.find(({ name }) => name === entry)?.resourceClaimName;
+  return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => resourceClaimName ?? generated(name) ?? []);
 }
 
 /**
@@ -82,8 +79,8 @@ export function withoutProtection(claim: ResourceClaim): ResourceClaim {
 }
 
 /**
- * Decides what to do with a claim. Pods that have ended are removed from its users, a claim without users releases its devices,
- * and a claim that was created for a pod is deleted when that pod has ended. This function is pure.
+ * Decides what to do with a claim. Terminal pods are removed from reservedFor, a claim without consumers is deallocated, and a claim that
+ * was created for a pod is deleted when that pod is terminal. This function is pure.
  */
 export function planResourceClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ResourceClaimStep {
   const { metadata, status } = claim;
@@ -97,13 +94,13 @@ export function planResourceClaim(claim: ResourceClaim, podOf: (name: string) =>
   const held = metadata.finalizers?.includes(CLAIM_PROTECTION) === true;
   if (reservedFor.length < before.length || (held && status?.allocation && before.length === 0 && metadata.deletionTimestamp)) {
     const { allocation, ...rest } = status ?? {};
-    // Without the finalizer, the devices were not allocated by the scheduler, so somebody else has to release them.
+    // Without the finalizer, the devices were not allocated by the scheduler, so it is not up to us to deallocate them.
     const keeps = reservedFor.length > 0 || !held;
     return { kind: "status", claim: { ...claim, status: { ...rest, ...(keeps ? { allocation } : {}), reservedFor } } };
   }
   if (held && metadata.deletionTimestamp && !status?.allocation) return { kind: "metadata", claim: withoutProtection(claim) };
   const owner = controllerOf(claim);
   const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;
-  const ended = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);
-  return ended && !metadata.deletionTimestamp ? { kind: "delete" } : { kind: "none" };
+  const ownerDone = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);
+  return ownerDone && !metadata.deletionTimestamp ? { kind: "delete" } : { kind: "none" };
 }

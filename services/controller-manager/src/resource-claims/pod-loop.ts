@@ -3,7 +3,7 @@ import { objectKey, splitKey } from "@flotilla/client";
 import { ControllerExpectations, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
-import { claimFrom, type MadeClaim, madeClaims } from "./plan.ts";
+import { claimFrom, type GeneratedClaim, generatedClaims } from "./plan.ts";
 import { type ClaimSources, ownersOf, usesClaims } from "./sources.ts";
 
 /** Creates the claims that pods request by templates, and writes the claims' names into the pods' status. */
@@ -22,10 +22,10 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       if (!pod) return expectations.forget(key);
       // A claim that was just created may be missing in the cache. The event of its arrival queues the pod again.
       if (!expectations.satisfied(key)) return;
-      const made = madeClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid));
-      if (made.length === 0) return;
+      const generated = generatedClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid));
+      if (generated.length === 0) return;
       const resourceClaimStatuses = [];
-      for (const { entry, claim } of made) {
+      for (const { entry, claim } of generated) {
         const resourceClaimName = claim?.metadata.name ?? (isUnneeded(pod, entry.name) ? undefined : await create(key, pod, entry));
         resourceClaimStatuses.push({ name: entry.name, ...(resourceClaimName ? { resourceClaimName } : {}) });
       }
@@ -36,9 +36,9 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
   });
 
   /** Returns the name of the new claim. */
-  async function create(key: string, pod: Pod, entry: MadeClaim["entry"]): Promise<string> {
+  async function create(key: string, pod: Pod, entry: GeneratedClaim["entry"]): Promise<string> {
     const { name, resourceClaimTemplateName: wanted } = entry;
-    const template = templates.lister.get(wanted!, pod.metadata.namespace);
+    const template = wanted && templates.lister.get(wanted, pod.metadata.namespace);
     if (!template) {
       const why = `resource claim template "${wanted}": resourceclaimtemplate.resource.k8s.io "${wanted}" not found`;
       recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
@@ -68,6 +68,6 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
   loop.watch(templates, ({ metadata }) => waiting(metadata.namespace).map((pod) => objectKey(pod.metadata)), { on: ["add"] });
 }
 
-/** Whether somebody has decided that the pod doesn't need a claim. The pod's status then lists it without a name. */
+/** Whether the claim has been marked as not needed. The pod's status then lists it without a name. */
 const isUnneeded = ({ status }: Pod, entry: string): boolean =>
   status?.resourceClaimStatuses?.some(({ name, resourceClaimName }) => name === entry && !resourceClaimName) ?? false;

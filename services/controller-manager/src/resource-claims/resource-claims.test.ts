@@ -14,7 +14,7 @@ const template = {
   spec: { metadata: { labels: { team: "x" } }, spec: { devices: { requests: [{ name: "gpu", exactly: { deviceClassName: "gpu" } }] } } },
 };
 
-test("a pod gets its own claim as soon as the template exists, and the claim is deleted when the pod has ended", async () => {
+test("a pod gets its own claim as soon as the template exists, and the claim is deleted when the pod has finished", async () => {
   const c = startControllers([startResourceClaimController]);
   await c.api.create(Pods, pod("one-gpu"));
   await c.run();
@@ -24,13 +24,13 @@ test("a pod gets its own claim as soon as the template exists, and the claim is 
   const [claim] = c.api.all(ResourceClaims);
   assert.match(claim!.metadata.name!, /^train-gpu-/);
   assert.deepEqual([claim!.metadata.labels, claim!.spec], [{ team: "x" }, c.api.all(ResourceClaimTemplates)[0]!.spec.spec]);
-  const [made] = c.api.all(Pods);
-  const owner = { apiVersion: "v1", kind: "Pod", name: "train", uid: made!.metadata.uid, controller: true };
+  const [generated] = c.api.all(Pods);
+  const owner = { apiVersion: "v1", kind: "Pod", name: "train", uid: generated!.metadata.uid, controller: true };
   assert.deepEqual(claim!.metadata.ownerReferences, [owner]);
-  assert.deepEqual(made!.status?.resourceClaimStatuses, [{ name: "gpu", resourceClaimName: claim!.metadata.name }]);
+  assert.deepEqual(generated!.status?.resourceClaimStatuses, [{ name: "gpu", resourceClaimName: claim!.metadata.name }]);
   await c.run(60_000);
   assert.equal(c.api.all(ResourceClaims).length, 1, "only one");
-  await c.api.updateStatus(Pods, { ...made!, status: { ...made!.status, phase: "Succeeded" } });
+  await c.api.updateStatus(Pods, { ...generated!, status: { ...generated!.status, phase: "Succeeded" } });
   await c.run();
   assert.equal(c.api.all(ResourceClaims).length, 0);
   c.stop.abort();
@@ -46,7 +46,7 @@ test("no claim is created if the pod's status says that it isn't needed", async 
   c.stop.abort();
 });
 
-test("the devices of a shared claim are released when its last pod has ended", async () => {
+test("the devices of a shared claim are released when its last pod has finished", async () => {
   const c = startControllers([startResourceClaimController]);
   const [user] = c.api.seed(Pods, { ...pod("x"), status: { phase: "Running" } });
   const reservedFor = [
@@ -132,7 +132,7 @@ test("a pod that is deleted before it has a node releases its claim, even if a f
   c.stop.abort();
 });
 
-test("an event tells why the server has refused a pod's claim", async () => {
+test("an event reports why the server has rejected a pod's claim", async () => {
   const c = startControllers([startResourceClaimController]);
   c.api.react("create", "resourceclaims", () => {
     throw apiError("Forbidden", "exceeded quota");

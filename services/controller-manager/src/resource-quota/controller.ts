@@ -45,9 +45,9 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
       const { counted, unknown } = sources.objectsFor(Object.keys(quota.spec?.hard ?? {}), namespace);
       const status = planStatus(quota, counted, clock.now(), unknown);
       const change = compareStatus(quota, status);
-      const wait_ms = change === "less" ? charges.unsettled_ms(key) : 0;
+      const wait_ms = change === "less" ? charges.remainingWait_ms(key) : 0;
       if (wait_ms > 0) return { requeueAfter_ms: wait_ms };
-      charges.settled(key);
+      charges.counted(key);
       if (change !== "none") await client.updateStatus(ResourceQuotas, { ...quota, status });
       return { requeueAfter_ms: RESYNC_MS };
     },
@@ -89,7 +89,7 @@ function releases(type: { resource: string; group: string }, object: KubeObject,
   return false;
 }
 
-/** A pod uses less when it has ended, when its containers got other resources, and when it moves to quotas of another scope. */
+/** A pod uses less when it is terminal, when its containers are resized, and when it moves to quotas of another scope. */
 function podReleases(pod: Pod, old: Pod): boolean {
   const given = ({ status }: Pod) =>
     JSON.stringify(
@@ -98,6 +98,6 @@ function podReleases(pod: Pod, old: Pod): boolean {
   return (isPodTerminal(pod) && !isPodTerminal(old)) || isTerminating(pod) !== isTerminating(old) || given(pod) !== given(old);
 }
 
-/** If an expansion is taken back, the claim uses less only when its status follows. */
+/** If an expansion is reverted, the claim uses less only once its status is updated. */
 const claimed = (claim: PersistentVolumeClaim): string =>
   JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, attributesClassesOf(claim)]);

@@ -19,11 +19,10 @@ import { startControllers } from "../testing/controllers.ts";
 import { startResourceQuotaController } from "./controller.ts";
 
 /**
- * Simulates random events in the life of a ResourceQuota. Admission charges objects shortly before they are written, or crashes
- * in between. Meanwhile pods end or are deleted, limits change, the API server refuses calls or ends watches, and for a while
- * there is a second manager.
- * - Always: the status never shows less than what is used and charged, so that nothing is admitted beyond the limits.
- * - At the end, without further disturbance: the status is exact.
+ * Simulates random events for a ResourceQuota. Admission charges objects shortly before they are written, or crashes in between. Meanwhile
+ * pods finish or are deleted, limits change, the API server rejects calls or closes watches, and for a while there is a second manager.
+ * - Safety: the status never shows less than what is used and charged, so that nothing is admitted beyond the limits.
+ * - Liveness, once faults stop: the status is exact.
  */
 function world(random: Random) {
   const c = startControllers([startResourceQuotaController]);
@@ -44,21 +43,21 @@ function world(random: Random) {
     return [pods.length, cpu.reduce((a, b) => a + b, 0), configMaps];
   };
   const thousandths = (cpu: string) => (cpu.endsWith("m") ? Number.parseInt(cpu, 10) : Number(cpu) * 1_000);
-  const said = ({ status }: ResourceQuota) => {
+  const reported = ({ status }: ResourceQuota) => {
     const used = status!.used as Record<string, string>;
     return [Number(used["pods"]), thousandths(used["requests.cpu"]!), Number(used["count/configmaps"])];
   };
 
-  /** Wrong actions of the controller. They are recorded because an error thrown here would only make the controller retry. */
+  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
   let byHand = false;
   c.api.react("update", "resourcequotas", ({ subresource, body }) => {
     if (byHand || subresource !== "status" || body.metadata.resourceVersion !== quota().metadata.resourceVersion) return undefined;
     const real = truth();
-    if (said(body).some((count, i) => count < real[i]!)) faults.push(`said ${said(body)} where ${real} is used`);
+    if (reported(body).some((count, i) => count < real[i]!)) faults.push(`said ${reported(body)} where ${real} is used`);
     return undefined;
   });
-  /** Makes a call as a user or server. Refused calls may affect it, too. */
+  /** Makes a call as a user or server. Injected errors may affect it, too. */
   const call = async (act: () => Promise<unknown>): Promise<boolean> => {
     byHand = true;
     const called = act();
@@ -143,7 +142,7 @@ function world(random: Random) {
     other?.stop.abort();
   };
   const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, quota, truth, said, faults, step, admit, remove, calm };
+  return { ...c, quota, truth, said: reported, faults, step, admit, remove, calm };
 }
 
 for (let seed = 1; seed <= 8; seed++) {

@@ -39,7 +39,7 @@ async function started(...seed: [typeof Pods | typeof ConfigMaps | typeof Resour
   return { ...c, used };
 }
 
-test("existing objects are counted, except those that have ended", async () => {
+test("existing objects are counted, except terminal pods", async () => {
   const { used, stop } = await started(
     [ResourceQuotas, quota({ pods: "5", "requests.cpu": "2", "count/pods": "9", "count/configmaps": "3", secrets: "1" })],
     [Pods, pod("a", { cpu: "300m" }), pod("b", { cpu: "1" }), pod("c", { cpu: "1" }, "Succeeded")],
@@ -55,7 +55,7 @@ test("a scope limits which pods are counted", async () => {
   stop.abort();
 });
 
-test("usage decreases when objects end or are deleted, and a changed spec is followed", async () => {
+test("usage decreases when pods finish or objects are deleted, and a changed spec takes effect", async () => {
   const { api, run, used, stop } = await started([ResourceQuotas, quota({ pods: "5" })], [Pods, pod("a"), pod("b"), pod("c")]);
   assert.deepEqual(used(), { pods: "3" });
   await api.delete(Pods, "a", { namespace: "n" });

@@ -31,8 +31,8 @@ export interface SourceHandler {
 }
 
 /**
- * What the quota controller reads: the objects of all kinds in namespaces. Of the kinds that come and go at runtime, only those that a
- * quota names are watched, since there may be many.
+ * The quota controller's informers for all namespaced kinds (upstream's QuotaMonitor). Of the kinds that are added at runtime, only those
+ * that a quota names are watched, since there may be many.
  */
 export class QuotaSources {
   private readonly context: Needs<"client" | "informers">;
@@ -40,7 +40,7 @@ export class QuotaSources {
   private readonly classes: Informer<DeviceClass>;
   private readonly custom: CustomTypes;
   private readonly extensions: ExtensionKinds;
-  private readonly passing = new Map<ResourceType<KubeObject>, Source & PassingInformer>();
+  private readonly dynamic = new Map<ResourceType<KubeObject>, Source & PassingInformer>();
   private handler: SourceHandler | undefined;
 
   constructor(context: Needs<"client" | "informers" | "readPath">) {
@@ -64,8 +64,8 @@ export class QuotaSources {
     const types = {
       added: (type: ResourceType<KubeObject>) => handler.changed(targetOf(type)),
       removed: (type: ResourceType<KubeObject>) => {
-        this.passing.get(type)?.stop();
-        this.passing.delete(type);
+        this.dynamic.get(type)?.stop();
+        this.dynamic.delete(type);
         handler.changed(targetOf(type));
       },
     };
@@ -78,28 +78,28 @@ export class QuotaSources {
    * as changed when it has.
    */
   objectsFor(names: readonly string[], namespace: string | undefined): { counted: Counted[]; unknown: QuotaTarget[] } {
-    const passing = this.passingFor(names);
+    const dynamic = this.dynamicFor(names);
     const { informers } = this.context;
     const devices: DeviceObjects = {
       deviceClass: (name) => this.classes.lister.get(name),
       pod: (name) => informers.informer(Pods).lister.get(name, namespace),
       claims: () => informers.informer(ResourceClaims).lister.list({ namespace }),
     };
-    const counted = [...this.builtIn, ...passing]
+    const counted = [...this.builtIn, ...dynamic]
       .filter(({ target }) => concerns(names, target))
       .map(({ target, informer }) => ({ target, objects: informer.lister.list({ namespace }), devices }));
-    return { counted, unknown: passing.filter(({ informer }) => !informer.hasSynced()).map(({ target }) => target) };
+    return { counted, unknown: dynamic.filter(({ informer }) => !informer.hasSynced()).map(({ target }) => target) };
   }
 
-  private passingFor(names: readonly string[]): Source[] {
+  private dynamicFor(names: readonly string[]): Source[] {
     const types = [...this.custom.all(), ...this.extensions.all()];
     const named = types.filter((type) => type.namespaced && concerns(names, targetOf(type)));
-    return named.map((type) => this.passing.get(type) ?? this.open(type));
+    return named.map((type) => this.dynamic.get(type) ?? this.open(type));
   }
 
   private open(type: ResourceType<KubeObject>): Source {
     const source = { target: targetOf(type), ...startPassingInformer(this.context, type) };
-    this.passing.set(type, source);
+    this.dynamic.set(type, source);
     this.handler?.opened(source);
     void source.informer.synced().then(() => this.handler?.changed(source.target));
     return source;

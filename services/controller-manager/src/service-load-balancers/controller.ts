@@ -19,8 +19,8 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   const services = informers.informer(Services);
   const definitions = informers.informer(CustomResourceDefinitions);
   const recorder = context.recorder("service-controller");
-  /** Addresses that were given, by the Service's key. The cache may not show the last ones yet. */
-  const given = new Map<string, string[]>();
+  /** Allocated addresses, by the Service's key. The cache may not show the latest ones yet. */
+  const allocated = new Map<string, string[]>();
 
   const controller = startReconciler(context, [services, definitions], {
     name: "service-lb-controller",
@@ -28,23 +28,27 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
-      if (!service) return void given.delete(key);
-      const plan = planLoadBalancer(service, { pool, taken: takenByOthers(key), givesWay: definitions.lister.get(METALLB) !== undefined });
+      if (!service) return void allocated.delete(key);
+      const plan = planLoadBalancer(service, {
+        pool,
+        taken: takenByOthers(key),
+        hasOtherProvider: definitions.lister.get(METALLB) !== undefined,
+      });
       if (plan.kind === "refuse") {
         const message = `Error syncing load balancer: failed to ensure load balancer: ${plan.why}`;
         recorder.event(service, "Warning", "SyncLoadBalancerFailed", message);
       } else if (plan.kind === "ensure") {
         recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
-        given.set(key, plan.addresses);
+        allocated.set(key, plan.addresses);
         const finalizers = [...new Set([...(service.metadata.finalizers ?? []), FINALIZER])];
-        // Connections end at the load balancer, which makes new ones to the node ports. That is the mode Proxy.
+        // The load balancer terminates connections and opens new ones to the node ports, which is ipMode Proxy.
         await write(service, finalizers, { ingress: plan.addresses.map((ip) => ({ ip, ipMode: "Proxy" })) });
         recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
       } else if (plan.kind === "release") {
         recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
         const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
         await write(service, finalizers, {});
-        given.delete(key);
+        allocated.delete(key);
         recorder.event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
       }
     },
@@ -56,7 +60,7 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   };
   const takenByOthers = (key: string): Set<string> => {
     const shown = services.lister.list().map((service) => [objectKey(service.metadata), addressesOf(service)] as const);
-    return new Set([...shown, ...given].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
+    return new Set([...shown, ...allocated].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
   };
   const enqueueAll = () => {
     for (const service of services.lister.list()) controller.queue.add(objectKey(service.metadata));

@@ -13,21 +13,21 @@ export type Plan =
   | { kind: "release" }
   | { kind: "refuse"; why: string };
 
-export interface Facts {
+export interface LoadBalancerState {
   /** The addresses that Services may get: a range, or one of each IP family. */
   pool: readonly AddressRange[];
   /** The addresses of other Services. */
   taken: ReadonlySet<string>;
   /** Whether another load balancer, such as MetalLB, is installed. It then gets all Services. */
-  givesWay: boolean;
+  hasOtherProvider: boolean;
 }
 
 /** Decides what to do for a Service. */
-export function planLoadBalancer(service: Service, { pool, taken, givesWay }: Facts): Plan {
+export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvider }: LoadBalancerState): Plan {
   const { metadata, spec = {} } = service;
   const finalized = metadata.finalizers?.includes(FINALIZER) ?? false;
   // Services with a class belong to the load balancer that implements it.
-  const wanted = spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp && !givesWay;
+  const wanted = spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp && !hasOtherProvider;
   if (!wanted) return finalized ? { kind: "release" } : { kind: "nothing" };
   const why = problemOf(spec);
   if (why) return { kind: "refuse", why };
@@ -38,15 +38,15 @@ export function planLoadBalancer(service: Service, { pool, taken, givesWay }: Fa
     return { kind: "refuse", why: `the load balancer only has ${ours} addresses, and the Service only ${families.join(" and ")}` };
   }
   const before = addressesOf(service);
-  const asked = spec.loadBalancerIP || undefined;
-  if (asked !== undefined && (taken.has(asked) || !ranges.some((range) => inAddressRange(range, asked)))) {
+  const requested = spec.loadBalancerIP || undefined;
+  if (requested !== undefined && (taken.has(requested) || !ranges.some((range) => inAddressRange(range, requested)))) {
     const between = ranges.map((range) => rangeText(range, "and")).join(" or ");
-    const reason = taken.has(asked) ? "another Service has it" : `it is not between ${between}`;
-    return { kind: "refuse", why: `the address ${asked} is not available: ${reason}` };
+    const reason = taken.has(requested) ? "another Service has it" : `it is not between ${between}`;
+    return { kind: "refuse", why: `the address ${requested} is not available: ${reason}` };
   }
   const addresses: string[] = [];
   for (const range of ranges) {
-    const preferred = asked !== undefined && inAddressRange(range, asked) ? [asked] : before;
+    const preferred = requested !== undefined && inAddressRange(range, requested) ? [requested] : before;
     const address = preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ?? firstFreeAddress(range, taken);
     if (address === undefined) return { kind: "refuse", why: `all addresses from ${rangeText(range, "to")} are in use` };
     addresses.push(address);

@@ -40,7 +40,7 @@ test("each Service gets an address of its own, which is free again after its del
   c.stop.abort();
 });
 
-test("a Service can ask for an address", async () => {
+test("a Service can request an address", async () => {
   const c = setUp();
   const ask = (name: string, loadBalancerIP: string) => service(name, { loadBalancerIP });
   c.api.seed(Services, ask("a", "10.0.0.2"), ask("b", "10.0.0.2"), ask("c", "10.0.0.9"));
@@ -67,7 +67,7 @@ test("Services of another class, without node ports or with SCTP get no address"
   c.stop.abort();
 });
 
-test("a Service that is no LoadBalancer any more loses its address", async () => {
+test("a Service that is no longer of type LoadBalancer loses its address", async () => {
   const c = setUp();
   c.api.seed(Services, service("a"));
   await c.run();

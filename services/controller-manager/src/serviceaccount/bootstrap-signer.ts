@@ -10,8 +10,8 @@ const KEY = `${NAMESPACE}/${NAME}`;
 const SIGNATURE = "jws-kubeconfig-";
 
 /**
- * Signs the ConfigMap cluster-info with each bootstrap token. It holds the cluster's address and CA certificate, and everybody can
- * read it. A machine that wants to join knows a token, and so can check that nobody has changed the ConfigMap on its way.
+ * Signs the ConfigMap cluster-info with each bootstrap token. It holds the cluster's address and CA certificate, and is readable without
+ * authentication. A joining node knows a token, and so can verify that the ConfigMap hasn't been tampered with in transit.
  */
 export function startBootstrapSigner(context: Needs<"client" | "informers">): void {
   const { client, clock, informers } = context;
@@ -24,7 +24,7 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
       if (map?.data?.["kubeconfig"] === undefined) return undefined;
       const now_ms = clock.now();
       const tokens = secrets.lister.list({ namespace: TOKEN_NAMESPACE }).filter(({ type }) => type === TOKEN_TYPE);
-      const data = signed(map.data, tokens, now_ms);
+      const data = signed(map.data, map.data["kubeconfig"], tokens, now_ms);
       if (!jsonEqual(data, map.data)) await unlessChanged(client.update(ConfigMaps, { ...map, data }));
       const left_ms = tokens.map((secret) => expiresIn_ms(secret, now_ms) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.
@@ -36,9 +36,14 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
 }
 
 /** Returns the ConfigMap's data with the signatures of these tokens, and no others. */
-function signed(data: NonNullable<ConfigMap["data"]>, secrets: readonly Secret[], now_ms: number): Record<string, string> {
+function signed(
+  data: NonNullable<ConfigMap["data"]>,
+  kubeconfig: string,
+  secrets: readonly Secret[],
+  now_ms: number,
+): Record<string, string> {
   const others = Object.entries(data).filter(([key]) => !key.startsWith(SIGNATURE));
   const tokens = secrets.flatMap((secret) => signingToken(secret, now_ms) ?? []);
-  const signatures = tokens.map((token) => [`${SIGNATURE}${token.id}`, detachedSignature(data["kubeconfig"]!, token)]);
+  const signatures = tokens.map((token) => [`${SIGNATURE}${token.id}`, detachedSignature(kubeconfig, token)]);
   return Object.fromEntries([...others, ...signatures]);
 }

@@ -7,7 +7,7 @@ export const TOKEN_NAMESPACE = "kube-system";
 
 const field = (secret: Secret, name: string): string => Buffer.from(secret.data?.[name] ?? "", "base64").toString("utf8");
 
-/** Returns the milliseconds until a bootstrap token expires, or undefined if it never does. An invalid expiration is over. */
+/** Returns the milliseconds until a bootstrap token expires, or undefined if it never does. An invalid expiration counts as expired. */
 export function expiresIn_ms(secret: Secret, now_ms: number): number | undefined {
   const text = field(secret, "expiration");
   if (secret.type !== TOKEN_TYPE || text === "") return undefined;

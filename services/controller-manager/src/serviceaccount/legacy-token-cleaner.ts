@@ -3,12 +3,12 @@ import { type Needs, startReconciler } from "../context.ts";
 import { unlessChanged } from "../shared/tolerate-gone.ts";
 import { dayOf, isDay, planLegacyTokens } from "./legacy-token-plan.ts";
 
-/** The API servers tell in this ConfigMap since when they record the use of tokens. */
+/** The ConfigMap in which the API servers record since when they have tracked token use. */
 const TRACKING = "kube-apiserver-legacy-service-account-token-tracking";
 const PERIOD_MS = 24 * 3600_000;
 const KEY = "all";
 
-/** Once a day, invalidates and later deletes generated service account tokens that nobody uses. */
+/** Once a day, invalidates and later deletes unused auto-generated service account tokens. */
 export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "legacyTokenCleanUpPeriod_ms">): void {
   const { client, clock, config, informers, log } = context;
   const secrets = informers.informer(Secrets);
@@ -28,11 +28,11 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
     },
   });
 
-  /** @throws Error if the ConfigMap is missing or damaged. The reconciler then tries again later. */
+  /** @throws Error if the ConfigMap is missing or malformed. The reconciler then retries. */
   async function trackedSinceDay(): Promise<string> {
     const { data } = await client.get(ConfigMaps, TRACKING, { namespace: "kube-system" });
     const since = data?.["since"];
-    if (!isDay(since)) throw new Error(`the ConfigMap ${TRACKING} doesn't tell since when the use of tokens is recorded`);
+    if (!isDay(since)) throw new Error(`the ConfigMap ${TRACKING} has no valid "since" date`);
     return since;
   }
 
@@ -48,18 +48,18 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
 
   async function invalidate({ metadata }: Secret, day: string): Promise<void> {
     const { name = "", namespace = "", uid } = metadata;
-    log.info("marking a service account token as invalid, since nobody uses it", { secret: `${namespace}/${name}` });
+    log.info("invalidating an unused service account token", { secret: `${namespace}/${name}` });
     const body = { metadata: { uid, labels: { [INVALID_SINCE]: day } } };
     await unlessChanged(client.patch(Secrets, name, { type: "merge", body }, { namespace }));
   }
 
   async function remove({ metadata }: Secret): Promise<void> {
     const { name = "", namespace = "", resourceVersion } = metadata;
-    log.info("deleting a service account token that nobody uses", { secret: `${namespace}/${name}` });
+    log.info("deleting an unused service account token", { secret: `${namespace}/${name}` });
     await unlessChanged(client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }));
   }
 
-  /** A token whose change is refused must not hold up the others. It is tried again on the next day. */
+  /** A failed update of one token must not block the others. It is retried the next day. */
   function skip({ metadata }: Secret) {
     return (error: Error) =>
       log.warn("can't clean up a service account token", { secret: `${metadata.namespace}/${metadata.name}`, error: error.message });

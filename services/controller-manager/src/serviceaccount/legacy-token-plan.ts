@@ -15,7 +15,7 @@ export function isDay(text: string | undefined): text is string {
 
 interface Facts {
   now_ms: number;
-  /** How long a token may be unused before it is refused, and then how long it is refused before it is deleted. */
+  /** How long a token may be unused before it is invalidated, and then how long until it is deleted. */
   period_ms: number;
   /** The day since which the API servers record uses. */
   trackedSince: string;
@@ -24,9 +24,9 @@ interface Facts {
 }
 
 /**
- * Decides which tokens that old clusters have generated for service accounts are useless (KEP-2799). A token that nobody has used
- * for the whole period is first refused, which an administrator can undo by removing the label, and deleted after another period.
- * Tokens that users have created themselves stay.
+ * Decides which auto-generated legacy service account tokens to clean up (KEP-2799). A token that has been unused for the whole period is
+ * first invalidated, which an administrator can undo by removing the label, and deleted after another period. Manually created tokens are
+ * kept.
  */
 export function planLegacyTokens(secrets: readonly Secret[], facts: Facts): { invalidate: Secret[]; remove: Secret[] } {
   const { now_ms, period_ms, trackedSince, accountOf, isMounted } = facts;
@@ -38,7 +38,7 @@ export function planLegacyTokens(secrets: readonly Secret[], facts: Facts): { in
     const { metadata } = secret;
     const { [LAST_USED]: lastUsed, [INVALID_SINCE]: invalidSince } = metadata.labels ?? {};
     if (secret.type !== TYPE || metadata.deletionTimestamp || Date.parse(metadata.creationTimestamp ?? "") >= limit_ms) continue;
-    // If the label has been damaged, nobody knows whether the token is used.
+    // If the label is malformed, it is unknown whether the token is in use.
     if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= dayOf(limit_ms))) continue;
     if (!accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) || isMounted(secret)) continue;
     if (!isDay(invalidSince)) plan.invalidate.push(secret);

@@ -55,7 +55,7 @@ interface Fate {
 
 const none = () => ({});
 
-test("a generated token that nobody uses becomes invalid, and is deleted after the same time again", async () => {
+test("an unused auto-generated token is invalidated, and deleted after another period", async () => {
   assert.equal(await fateOf(none), "invalid");
   assert.equal(await fateOf((day) => ({ [LAST_USED]: day(11) })), "invalid");
   assert.equal(await fateOf((day) => ({ [INVALID_SINCE]: day(10) })), "kept");
@@ -89,7 +89,7 @@ test("a token that can't be changed doesn't keep the others from being cleaned u
   c.api.react("patch", "secrets", () => {
     throw apiError("Forbidden", "a webhook denied the request");
   });
-  // The cleaner looks only once a day, so both tokens must be there when it starts.
+  // The cleaner runs only once a day, so both tokens must exist when it starts.
   const cleaner = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriod_ms: 10 * DAY_MS }, c);
   await c.run();
   assert.deepEqual(

@@ -21,14 +21,14 @@ export function signLegacyToken(keyPem: string, subject: LegacyTokenSubject): st
     sub: `system:serviceaccount:${subject.namespace}:${subject.account}`,
   };
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const text = `${part({ alg: elliptic ? "ES256" : "RS256", kid: idOf(key) })}.${part(claims)}`;
+  const text = `${part({ alg: elliptic ? "ES256" : "RS256", kid: keyId(key) })}.${part(claims)}`;
   // JWS requires r and s one after the other instead of DER (RFC 7518 section 3.4).
   const signature = sign("sha256", Buffer.from(text), elliptic ? { key, dsaEncoding: "ieee-p1363" } : key);
   return `${text}.${signature.toString("base64url")}`;
 }
 
-/** Returns the name under which the API server publishes the public key (`/openid/v1/jwks`), so that others find the right one. */
-function idOf(key: KeyObject): string {
+/** Returns the key ID under which the API server publishes the public key (`/openid/v1/jwks`). */
+function keyId(key: KeyObject): string {
   const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
   return createHash("sha256").update(publicKey).digest("base64url");
 }

@@ -14,10 +14,10 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
       const { name, namespace } = splitKey(key);
       const secret = secrets.lister.get(name, namespace);
       const left_ms = secret && expiresIn_ms(secret, clock.now());
-      if (left_ms === undefined) return undefined;
+      if (!secret || left_ms === undefined) return undefined;
       if (left_ms > 0) return { requeueAfter_ms: left_ms };
       log.info("bootstrap token has expired", { secret: key });
-      await client.delete(Secrets, name, { namespace, preconditions: { uid: secret!.metadata.uid } }).catch((error) => {
+      await client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }).catch((error) => {
         if (!isNotFound(error)) throw error;
       });
       return undefined;

@@ -40,8 +40,8 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
   });
 
   /**
-   * Returns the secret's service account. If it is not in the cache, or an earlier one with the same name is there, the server is
-   * asked, since the cache may be behind.
+   * Returns the secret's service account. If the cache lacks it or has an earlier one with the same name, it is read from the API server,
+   * since the cache may be stale.
    */
   async function accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const name = secret.metadata.annotations?.[NAME] ?? "";

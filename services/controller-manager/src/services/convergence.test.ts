@@ -10,8 +10,8 @@ const SLICE_MAX = 100;
 const here = { namespace: "default" };
 
 /**
- * Simulates pods that are created in large numbers, become ready or unready, and are deleted, a service that changes its port,
- * and ended watches. At any time, a service must have at least one slice, and no slice may have too many endpoints.
+ * Simulates pods that are created in large numbers, become ready or unready, and are deleted, a service that changes its port, and closed
+ * watches. At any time, a service must have at least one slice, and no slice may have too many endpoints.
  */
 function world(random: Random) {
   const c = startControllers([startEndpointsController, startEndpointSliceController]);
@@ -27,7 +27,7 @@ function world(random: Random) {
   let count = 0;
   const create = () => {
     const ip = `10.0.${count >> 8}.${count & 255}`;
-    // Simulates two versions of a program that have different port numbers with the same name.
+    // Simulates two versions of an application that have different port numbers with the same name.
     const containers = [{ name: "c", ports: [{ name: "http", containerPort: pick(8080, 9090) }] }];
     const status = { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: pick("True", "False") }] };
     c.api.seed(Pods, {

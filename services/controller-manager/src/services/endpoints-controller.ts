@@ -5,7 +5,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { isManaged, planEndpoints } from "./endpoints-plan.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, watchServices } from "./service-triggers.ts";
-import { TriggerTimes, withLastChange } from "./trigger-times.ts";
+import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 /** Updates the Endpoints of each service with a selector. */
 export function startEndpointsController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
@@ -13,7 +13,7 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
   const services = informers.informer(Services);
   const pods = informers.informer(Pods);
   const endpoints = informers.informer(EndpointsResource);
-  const triggers = new TriggerTimes();
+  const triggers = new TriggerTimeTracker();
 
   const controller = startReconciler(context, [services, pods, endpoints], {
     name: "endpoint",

@@ -5,7 +5,7 @@ import { addressOf, familiesOf, hasAddress, isHeadless, podHostname, podPorts, p
 type Subset = NonNullable<Endpoints["subsets"]>[number];
 type Address = NonNullable<Subset["addresses"]>[number];
 
-/** Maximum number of addresses. As upstream, an annotation marks Endpoints that were cut to this limit. */
+/** Maximum number of addresses. As upstream, an annotation marks Endpoints that were truncated to this limit. */
 const ADDRESSES_MAX = 1_000;
 const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
@@ -25,18 +25,20 @@ export function planEndpoints(service: Service, pods: Pod[], present: Endpoints 
   const annotations = { ...present?.metadata.annotations };
   if (count > ADDRESSES_MAX) annotations[OVER_CAPACITY] = "truncated";
   else delete annotations[OVER_CAPACITY];
-  const subsets = cut(all, ADDRESSES_MAX);
-  const sameMarks = present && sameStrings(present.metadata.labels, labels) && sameStrings(present.metadata.annotations, annotations);
-  if (sameMarks && semanticEqual(present.subsets, subsets)) return undefined;
+  const subsets = truncate(all, ADDRESSES_MAX);
+  const sameLabelsAndAnnotations =
+    present && sameStrings(present.metadata.labels, labels) && sameStrings(present.metadata.annotations, annotations);
+  if (sameLabelsAndAnnotations && semanticEqual(present.subsets, subsets)) return undefined;
   return { metadata: { ...present?.metadata, name, namespace, labels, annotations }, subsets };
 }
 
 /** Returns one subset for each combination of ports that pods have in common. */
 function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   const publishAll = service.spec?.publishNotReadyAddresses === true;
+  const [family] = familiesOf(service);
   const groups = new Map<string, Required<Subset>>();
   for (const pod of pods) {
-    const ip = addressOf(pod, familiesOf(service)[0]!);
+    const ip = family && addressOf(pod, family);
     if (!ip || !hasAddress(pod, publishAll)) continue;
     const ports = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
     if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
@@ -61,7 +63,7 @@ function endpointOf(service: Service, pod: Pod, ip: string): Address {
 const byIp = (a: Address, b: Address): number => (a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : 0);
 
 /** Keeps ready addresses rather than unready ones. A subset that has lost all addresses is dropped, since it would be invalid. */
-function cut(subsets: Subset[], max: number): Subset[] {
+function truncate(subsets: Subset[], max: number): Subset[] {
   let left = max;
   const take = (addresses: Address[] | undefined) => {
     const taken = addresses?.slice(0, left);

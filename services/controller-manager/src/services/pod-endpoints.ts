@@ -20,7 +20,7 @@ export function addressOf(pod: Pod, family: IpFamily): string | undefined {
   return ips.find((ip) => ip && familyOf(ip) === family);
 }
 
-/** Returns the IP families of a service, the most important one first. */
+/** Returns the IP families of a service, the primary one first. */
 export function familiesOf({ spec }: Service): IpFamily[] {
   return spec?.ipFamilies?.length ? (spec.ipFamilies as IpFamily[]) : [familyOf(spec?.clusterIP ?? "")];
 }

@@ -5,13 +5,13 @@ import { isSelecting } from "./pod-endpoints.ts";
 
 /** Queues each service that a change of a service or pod may affect. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
-  const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesLabels(service.spec.selector!, pod.metadata.labels);
+  const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesSelector(service, pod);
   controller.watch(services, ownKey);
-  controller.watch(pods, keysInNamespace(services.lister, selects), { changed: isVisible });
+  controller.watch(pods, keysInNamespace(services.lister, selects), { changed: affectsEndpoints });
 }
 
 /** Whether an update of the pod can change endpoints. Most status updates can't. */
-function isVisible(pod: Pod, old: Pod): boolean {
+function affectsEndpoints(pod: Pod, old: Pod): boolean {
   const seen = (p: Pod) => [
     p.metadata.labels,
     p.metadata.deletionTimestamp,
@@ -25,7 +25,10 @@ function isVisible(pod: Pod, old: Pod): boolean {
 }
 
 /** Returns the pods that a service selects. */
-export function selectedPods(service: Service, pods: Informer<Pod>): Pod[] {
+export function selectedPods(service: Service, pods: Informer<Pod>): Stored<Pod>[] {
   const all = pods.lister.list({ namespace: service.metadata.namespace });
-  return all.filter((pod) => matchesLabels(service.spec.selector!, pod.metadata.labels));
+  return all.filter((pod) => matchesSelector(service, pod));
 }
+
+const matchesSelector = ({ spec: { selector } }: Service, pod: Pod): boolean =>
+  selector !== undefined && matchesLabels(selector, pod.metadata.labels);

@@ -81,7 +81,7 @@ test("a service's ready and unready pods become Endpoints and a slice, which fol
   c.stop.abort();
 });
 
-test("Endpoints say who manages them, and go with their service even if nobody saw its deletion", async () => {
+test("Endpoints have a managed-by label, and are deleted with their service even if that event was missed", async () => {
   const c = setup();
   c.api.seed(Services, service());
   await c.run();
@@ -287,12 +287,12 @@ test("the slices of a service with an address don't inherit the label of headles
   c.stop.abort();
 });
 
-test("Endpoints say whether they were cut, even if their addresses stay the same", () => {
+test("Endpoints report whether they were truncated, even if their addresses stay the same", () => {
   const pods = Array.from({ length: 1_000 }, (_, i) => pod(`p${i}`, `10.0.${i >> 8}.${i & 255}`, true));
   const full = planEndpoints(service(), pods, undefined);
-  const cut = planEndpoints(service(), [...pods, pod("last", "10.9.0.1", true)], full);
-  assert.deepEqual(cut?.metadata.annotations, { "endpoints.kubernetes.io/over-capacity": "truncated" });
-  assert.deepEqual(planEndpoints(service(), pods, cut)?.metadata.annotations, {});
+  const truncate = planEndpoints(service(), [...pods, pod("last", "10.9.0.1", true)], full);
+  assert.deepEqual(truncate?.metadata.annotations, { "endpoints.kubernetes.io/over-capacity": "truncated" });
+  assert.deepEqual(planEndpoints(service(), pods, truncate)?.metadata.annotations, {});
 });
 
 test("at most a thousand addresses with the same ports are mirrored, the ready ones first", async () => {

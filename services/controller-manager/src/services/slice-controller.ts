@@ -7,7 +7,7 @@ import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, watchServices } from "./service-triggers.ts";
 import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
 import { planSlices, type SliceWrite } from "./slice-plan.ts";
-import { TriggerTimes, withLastChange } from "./trigger-times.ts";
+import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 const FAILED = "FailedToUpdateEndpointSlices";
 
@@ -19,7 +19,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
   const nodes = informers.informer(Nodes);
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
   const expectations = new ControllerExpectations(clock);
-  const triggers = new TriggerTimes();
+  const triggers = new TriggerTimeTracker();
   const recorder = context.recorder("endpoint-slice-controller");
   const nodeOf = (name: string) => nodes.lister.get(name);
   /** Services with a pod whose node is missing. It may only be late in the cache, or register again. */
@@ -54,7 +54,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });
       await writeSlices(client, allowedFor(service, writes), key, expectations, (write, error) => {
-        if (!isPassing(error)) recorder.event(service, "Warning", FAILED, refusalMessage(key, write, error));
+        if (!isTransient(error)) recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
       });
       triggers.written(key, service, selected);
     },
@@ -67,7 +67,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
     },
   });
   controller.watch(slices, sliceOwner);
-  // As upstream, the deletion of a node alone changes no slice. Its pods may still answer, and its kubelet may register it again.
+  // As upstream, the deletion of a node alone changes no slice. Its pods may still be serving, and its kubelet may register it again.
   controller.watch(nodes, () => awaitingNodes, { on: ["add"] });
 }
 
@@ -78,15 +78,15 @@ function strandedMessage(service: string, pods: Pod[]): string {
   return failureMessage(service, hasLength(all, 1) ? all[0] : `[${all.join(", ")}]`);
 }
 
-function refusalMessage(service: string, { kind, slice }: SliceWrite, { message }: Error): string {
+function rejectionMessage(service: string, { kind, slice }: SliceWrite, { message }: Error): string {
   const what = kind === "create" ? kind : `${kind} ${slice.metadata.name}`;
   return failureMessage(service, `failed to ${what} EndpointSlice for Service ${service}: ${message}`);
 }
 
 const failureMessage = (service: string, why: string): string => `Error updating Endpoint Slices for Service ${service}: ${why}`;
 
-/** Whether a write has only failed because the cache is behind or the namespace is being deleted. Users needn't hear of that. */
-const isPassing = (error: unknown): boolean => isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
+/** Whether a write has only failed because the cache is stale or the namespace is terminating. This needs no event. */
+const isTransient = (error: unknown): boolean => isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
 
 export function sliceOwner(slice: { metadata: { labels?: Record<string, string>; namespace?: string } }): string[] {
   const name = slice.metadata.labels?.[SERVICE_NAME];
@@ -98,7 +98,7 @@ export function allowedFor(owner: { metadata: { deletionTimestamp?: string } } |
   return owner?.metadata.deletionTimestamp === undefined ? writes : writes.filter(({ kind }) => kind !== "create");
 }
 
-/** Writes slices one after the other, until a write fails. @param failed is told of that write before its error is thrown */
+/** Writes slices sequentially, until a write fails. @param failed called with that write before its error is thrown */
 export async function writeSlices(
   client: ApiClient,
   writes: SliceWrite[],

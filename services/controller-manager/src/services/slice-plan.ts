@@ -47,7 +47,7 @@ function reuse(writes: SliceWrite[]): SliceWrite[] {
     const old = spare.find((each) => !used.has(each) && each.slice.addressType === write.slice.addressType);
     if (!old) return write;
     used.add(old);
-    return { kind: "update", slice: { ...write.slice, metadata: withMarks(old.slice, write.slice.metadata) } };
+    return { kind: "update", slice: { ...write.slice, metadata: withLabelsAndAnnotations(old.slice, write.slice.metadata) } };
   });
   return kept.filter((write) => !used.has(write));
 }
@@ -61,13 +61,13 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
       if (next) endpoints.push(next);
       wanted.delete(identity(old));
     }
-    return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameMarks(slice, base) };
+    return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabelsAndAnnotations(slice, base) };
   });
   const rest = [...wanted.values()];
   for (const candidate of [...kept].sort((a, b) => Number(b.changed) - Number(a.changed))) {
-    const room = ENDPOINTS_PER_SLICE - candidate.endpoints.length;
-    if (rest.length === 0 || room <= 0) continue;
-    candidate.endpoints.push(...rest.splice(0, room));
+    const capacity = ENDPOINTS_PER_SLICE - candidate.endpoints.length;
+    if (rest.length === 0 || capacity <= 0) continue;
+    candidate.endpoints.push(...rest.splice(0, capacity));
     candidate.changed = true;
   }
   const writes: SliceWrite[] = [];
@@ -77,7 +77,7 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
     else {
       // One empty slice is kept, which tells clients that the service has no endpoints.
       nonEmpty = true;
-      if (changed) writes.push({ kind: "update", slice: { ...slice, metadata: withMarks(slice, base), endpoints } });
+      if (changed) writes.push({ kind: "update", slice: { ...slice, metadata: withLabelsAndAnnotations(slice, base), endpoints } });
     }
   }
   do {
@@ -94,9 +94,12 @@ function planGroup(group: EndpointGroup, present: EndpointSlice[], base: Endpoin
 
 const identity = (e: SliceEndpoint): string => `${e.addresses.join(",")} ${e.targetRef?.uid ?? ""}`;
 
-const sameMarks = ({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): boolean =>
+const sameLabelsAndAnnotations = ({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): boolean =>
   sameStrings(metadata.labels, labels) && (!annotations || sameStrings(metadata.annotations, annotations));
 
-function withMarks({ metadata }: EndpointSlice, { labels, annotations }: EndpointSlice["metadata"]): EndpointSlice["metadata"] {
+function withLabelsAndAnnotations(
+  { metadata }: EndpointSlice,
+  { labels, annotations }: EndpointSlice["metadata"],
+): EndpointSlice["metadata"] {
   return { ...metadata, labels, ...(annotations ? { annotations } : {}) };
 }

@@ -13,14 +13,14 @@ interface Seen {
 }
 
 /** Remembers the state from which each service's endpoints were last written, and finds the earliest change since then. */
-export class TriggerTimes {
+export class TriggerTimeTracker {
   private readonly seen = new Map<string, Seen>();
 
   /**
    * Returns the time of the earliest change, or undefined if the only changes have no time, such as a deleted pod or a changed
    * label.
    */
-  since(key: string, service: Service, pods: readonly Pod[]): string | undefined {
+  since(key: string, service: Service, pods: readonly Stored<Pod>[]): string | undefined {
     const before = this.seen.get(key);
     const now = timesOf(service, pods);
     if (!before) return now.created || undefined;
@@ -30,7 +30,7 @@ export class TriggerTimes {
   }
 
   /** Must be called after the endpoints have been written. If the write fails, the next attempt still reports the same change. */
-  written(key: string, service: Service, pods: readonly Pod[]): void {
+  written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
     this.seen.set(key, timesOf(service, pods));
   }
 
@@ -39,9 +39,9 @@ export class TriggerTimes {
   }
 }
 
-function timesOf(service: Service, pods: readonly Pod[]): Seen {
+function timesOf(service: Service, pods: readonly Stored<Pod>[]): Seen {
   const readyAt = (pod: Pod) => findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
-  return { created: service.metadata.creationTimestamp ?? "", pods: new Map(pods.map((pod) => [pod.metadata.name!, readyAt(pod)])) };
+  return { created: service.metadata.creationTimestamp ?? "", pods: new Map(pods.map((pod) => [pod.metadata.name, readyAt(pod)])) };
 }
 
 /** Returns the annotations with the time of the last change replaced. */

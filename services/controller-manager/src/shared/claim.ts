@@ -11,8 +11,8 @@ const withFinalizer = (patch: object, finalizers: object): object => {
 };
 
 /**
- * Adopts and releases objects as `planClaims` decides, and returns those that are owned afterwards. Before it adopts any, it asks
- * the server whether the owner still exists, since the cache may be behind.
+ * Adopts and releases objects as `planClaims` decides, and returns those that are owned afterwards. Before it adopts any, it checks with
+ * the API server that the owner still exists, since the cache may be stale.
  */
 export async function claim<O extends Meta, T extends Meta>(
   ports: { client: ApiClient },

@@ -3,20 +3,17 @@ import { type Needs, startReconciler } from "../context.ts";
 import { discoverExtensionTypes } from "./extension-types.ts";
 import { PassingTypes } from "./passing-types.ts";
 
-/**
- * No event tells when a running extension server adds a kind, so the servers are asked at this interval, as by upstream's
- * controllers.
- */
+/** There is no event when a running extension server adds a kind, so discovery is polled at this interval, as by upstream's controllers. */
 const SYNC_MS = 30_000;
-/** The only key in the queue, because all servers are asked together. */
+/** The only key in the queue, because all servers are discovered together. */
 const ALL = "all";
 
 /**
- * Knows the kinds of extension servers whose objects can be watched and deleted, as these are added and removed. If a server
- * stops answering, its kinds stay, since its objects still exist and may own others.
+ * Tracks the kinds of extension servers whose objects can be watched and deleted, as these are added and removed. If a server becomes
+ * unavailable, its kinds are kept, since its objects still exist and may own others.
  */
 export class ExtensionKinds extends PassingTypes {
-  /** Resolves when the servers have been asked for the first time. */
+  /** Resolves after the first discovery. */
   readonly discovered: Promise<void>;
 
   /** @param controller the name of the controller that uses these kinds, for metrics */
@@ -31,7 +28,7 @@ export class ExtensionKinds extends PassingTypes {
       reconcile: async () => {
         const known = services.lister.list();
         const { types, stale } = await discoverExtensionTypes(context.readPath, known, ["delete", "list", "watch"]);
-        this.follow(types, new Set(stale));
+        this.update(types, new Set(stale));
         resolve();
         return known.some(({ spec }) => spec?.service) ? { requeueAfter_ms: SYNC_MS } : undefined;
       },
@@ -40,7 +37,7 @@ export class ExtensionKinds extends PassingTypes {
     reconciler.queue.add(ALL);
   }
 
-  private follow(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
+  private update(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
     const found = new Map(types.map((type) => [keyOf(type), type]));
     for (const type of this.all()) {
       if (!found.has(keyOf(type)) && !stale.has(apiVersionOf(type))) this.set(keyOf(type), undefined);

@@ -4,7 +4,7 @@ import type { PathReader } from "@flotilla/client";
 export interface ExtensionTypes {
   /** Each resource once, in the preferred version of its group. */
   types: ResourceType<KubeObject>[];
-  /** API versions whose server does not answer, such as "custom.metrics.k8s.io/v1beta1". Their objects are unknown. */
+  /** API versions whose discovery failed, such as "custom.metrics.k8s.io/v1beta1". Their objects are unknown. */
   stale: string[];
 }
 
@@ -12,33 +12,33 @@ interface ApiResourceList {
   resources?: { name: string; kind: string; namespaced: boolean; verbs: string[] }[];
 }
 
-/** Asks all extension servers, which the APIServices name, for the kinds that support all of `verbs`. */
+/** Discovers the kinds that support all of `verbs`, from the extension servers that the APIServices name. */
 export async function discoverExtensionTypes(
   readPath: PathReader,
   services: readonly Stored<APIService>[],
   verbs: readonly string[],
 ): Promise<ExtensionTypes> {
   const remote = services
-    .filter(({ spec }) => spec?.service)
-    .sort((a, b) => b.spec!.versionPriority - a.spec!.versionPriority || (a.metadata.name < b.metadata.name ? -1 : 1));
-  const answers = await Promise.all(remote.map((service) => typesOf(readPath, service, verbs)));
+    .flatMap((service) => (service.spec?.service ? [{ ...service, spec: service.spec }] : []))
+    .sort((a, b) => b.spec.versionPriority - a.spec.versionPriority || (a.metadata.name < b.metadata.name ? -1 : 1));
+  const results = await Promise.all(remote.map((service) => typesOf(readPath, service, verbs)));
   const types = new Map<string, ResourceType<KubeObject>>();
-  for (const type of answers.flatMap((answer) => answer ?? [])) {
+  for (const type of results.flatMap((result) => result ?? [])) {
     const key = `${type.resource}.${type.group}`;
     if (!types.has(key)) types.set(key, type);
   }
-  const stale = remote.filter((_, index) => !answers[index]).map(({ spec }) => `${spec?.group}/${spec?.version}`);
+  const stale = remote.filter((_, index) => !results[index]).map(({ spec }) => `${spec?.group}/${spec?.version}`);
   return { types: [...types.values()], stale: stale.sort() };
 }
 
-/** Returns the kinds of one extension server, or undefined if it does not answer. */
+/** Returns the kinds of one extension server, or undefined if it is unavailable. */
 async function typesOf(
   readPath: PathReader,
   { spec, status }: APIService,
   verbs: readonly string[],
 ): Promise<ResourceType<KubeObject>[] | undefined> {
-  if (!isConditionTrue(status?.conditions, "Available")) return undefined;
-  const { group = "", version = "" } = spec!;
+  if (!spec || !isConditionTrue(status?.conditions, "Available")) return undefined;
+  const { group = "", version = "" } = spec;
   try {
     const { resources = [] } = await readPath<ApiResourceList>(`/apis/${group}/${version}`);
     return resources

@@ -1,11 +1,11 @@
-import type { Component, PodPlace } from "@flotilla/rpc/control";
+import type { Component, PodRef } from "@flotilla/rpc/control";
 import { idOf, type PodTarget, placeOf } from "../components.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 
 /** One end of a connection. */
 export type End =
-  | { kind: "pod"; id: string; name: string; place: PodPlace; addresses: readonly string[] }
+  | { kind: "pod"; id: string; name: string; place: PodRef; addresses: readonly string[] }
   | { kind: "component"; id: string; name: string; component: Component; addresses: readonly string[]; ports: readonly number[] }
   | { kind: "outside"; name: string; addresses: readonly string[]; ports: readonly number[] };
 

@@ -16,17 +16,17 @@ export interface AgentTask {
     | { $case: "http"; value: HttpTask }
     | { $case: "dns"; value: DnsTask }
     | { $case: "stress"; value: StressTask }
-    | { $case: "storeWatch"; value: StoreWatchTask }
+    | { $case: "etcdWatch"; value: EtcdWatchTask }
     | { $case: "clock"; value: ClockTask }
     | undefined;
 }
 
 export interface LinkTask {
-  cards: NetworkCard[];
+  interfaces: NetworkInterface[];
   fault: NetworkFault | undefined;
 }
 
-export interface NetworkCard {
+export interface NetworkInterface {
   network: string;
   device: string;
   matches: string[];
@@ -45,20 +45,20 @@ export interface TlsFiles {
 }
 
 export interface DnsTask {
-  questions: NetworkCard | undefined;
-  answers: NetworkCard | undefined;
+  queries: NetworkInterface | undefined;
+  responses: NetworkInterface | undefined;
   fault: DnsFault | undefined;
 }
 
-export interface StoreWatchTask {
+export interface EtcdWatchTask {
   network: string;
   address: string;
   client: KeyFiles | undefined;
   ca: string;
-  members: StoreEnd[];
+  members: EtcdEndpoint[];
 }
 
-export interface StoreEnd {
+export interface EtcdEndpoint {
   address: string;
   port: number;
   server: KeyFiles | undefined;
@@ -93,7 +93,7 @@ export interface TargetProcess {
 
 export interface AgentReport {
   id: string;
-  struck: number;
+  hits: number;
   text: string;
   problem: string;
   ended: boolean;
@@ -121,8 +121,8 @@ export const AgentTask: MessageFns<AgentTask> = {
       case "stress":
         StressTask.encode(message.kind.value, writer.uint32(42).fork()).join();
         break;
-      case "storeWatch":
-        StoreWatchTask.encode(message.kind.value, writer.uint32(50).fork()).join();
+      case "etcdWatch":
+        EtcdWatchTask.encode(message.kind.value, writer.uint32(50).fork()).join();
         break;
       case "clock":
         ClockTask.encode(message.kind.value, writer.uint32(58).fork()).join();
@@ -189,7 +189,7 @@ export const AgentTask: MessageFns<AgentTask> = {
               break;
             }
 
-            message.kind = { $case: "storeWatch", value: StoreWatchTask.decode(reader, reader.uint32()) };
+            message.kind = { $case: "etcdWatch", value: EtcdWatchTask.decode(reader, reader.uint32()) };
             continue;
           }
           case 7: {
@@ -243,9 +243,9 @@ export const AgentTask: MessageFns<AgentTask> = {
         }
         break;
       }
-      case "storeWatch": {
+      case "etcdWatch": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "storeWatch", value: StoreWatchTask.fromPartial(object.kind.value) };
+          message.kind = { $case: "etcdWatch", value: EtcdWatchTask.fromPartial(object.kind.value) };
         }
         break;
       }
@@ -261,13 +261,13 @@ export const AgentTask: MessageFns<AgentTask> = {
 };
 
 function createBaseLinkTask(): LinkTask {
-  return { cards: [], fault: undefined };
+  return { interfaces: [], fault: undefined };
 }
 
 export const LinkTask: MessageFns<LinkTask> = {
   encode(message: LinkTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    for (const v of message.cards) {
-      NetworkCard.encode(v!, writer.uint32(10).fork()).join();
+    for (const v of message.interfaces) {
+      NetworkInterface.encode(v!, writer.uint32(10).fork()).join();
     }
     if (message.fault !== undefined) {
       NetworkFault.encode(message.fault, writer.uint32(18).fork()).join();
@@ -293,7 +293,7 @@ export const LinkTask: MessageFns<LinkTask> = {
               break;
             }
 
-            message.cards.push(NetworkCard.decode(reader, reader.uint32()));
+            message.interfaces.push(NetworkInterface.decode(reader, reader.uint32()));
             continue;
           }
           case 2: {
@@ -321,7 +321,7 @@ export const LinkTask: MessageFns<LinkTask> = {
   },
   fromPartial(object: DeepPartial<LinkTask>): LinkTask {
     const message = createBaseLinkTask();
-    message.cards = object.cards?.map((e) => NetworkCard.fromPartial(e)) || [];
+    message.interfaces = object.interfaces?.map((e) => NetworkInterface.fromPartial(e)) || [];
     message.fault = (object.fault !== undefined && object.fault !== null)
       ? NetworkFault.fromPartial(object.fault)
       : undefined;
@@ -329,12 +329,12 @@ export const LinkTask: MessageFns<LinkTask> = {
   },
 };
 
-function createBaseNetworkCard(): NetworkCard {
+function createBaseNetworkInterface(): NetworkInterface {
   return { network: "", device: "", matches: [] };
 }
 
-export const NetworkCard: MessageFns<NetworkCard> = {
-  encode(message: NetworkCard, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const NetworkInterface: MessageFns<NetworkInterface> = {
+  encode(message: NetworkInterface, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.network !== "") {
       writer.uint32(10).string(message.network);
     }
@@ -347,7 +347,7 @@ export const NetworkCard: MessageFns<NetworkCard> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): NetworkCard {
+  decode(input: BinaryReader | Uint8Array, length?: number): NetworkInterface {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -356,7 +356,7 @@ export const NetworkCard: MessageFns<NetworkCard> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNetworkCard();
+      const message = createBaseNetworkInterface();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -396,11 +396,11 @@ export const NetworkCard: MessageFns<NetworkCard> = {
     }
   },
 
-  create(base?: DeepPartial<NetworkCard>): NetworkCard {
-    return NetworkCard.fromPartial(base ?? {});
+  create(base?: DeepPartial<NetworkInterface>): NetworkInterface {
+    return NetworkInterface.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<NetworkCard>): NetworkCard {
-    const message = createBaseNetworkCard();
+  fromPartial(object: DeepPartial<NetworkInterface>): NetworkInterface {
+    const message = createBaseNetworkInterface();
     message.network = object.network ?? "";
     message.device = object.device ?? "";
     message.matches = object.matches?.map((e) => e) || [];
@@ -569,16 +569,16 @@ export const TlsFiles: MessageFns<TlsFiles> = {
 };
 
 function createBaseDnsTask(): DnsTask {
-  return { questions: undefined, answers: undefined, fault: undefined };
+  return { queries: undefined, responses: undefined, fault: undefined };
 }
 
 export const DnsTask: MessageFns<DnsTask> = {
   encode(message: DnsTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.questions !== undefined) {
-      NetworkCard.encode(message.questions, writer.uint32(10).fork()).join();
+    if (message.queries !== undefined) {
+      NetworkInterface.encode(message.queries, writer.uint32(10).fork()).join();
     }
-    if (message.answers !== undefined) {
-      NetworkCard.encode(message.answers, writer.uint32(18).fork()).join();
+    if (message.responses !== undefined) {
+      NetworkInterface.encode(message.responses, writer.uint32(18).fork()).join();
     }
     if (message.fault !== undefined) {
       DnsFault.encode(message.fault, writer.uint32(26).fork()).join();
@@ -604,7 +604,7 @@ export const DnsTask: MessageFns<DnsTask> = {
               break;
             }
 
-            message.questions = NetworkCard.decode(reader, reader.uint32());
+            message.queries = NetworkInterface.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -612,7 +612,7 @@ export const DnsTask: MessageFns<DnsTask> = {
               break;
             }
 
-            message.answers = NetworkCard.decode(reader, reader.uint32());
+            message.responses = NetworkInterface.decode(reader, reader.uint32());
             continue;
           }
           case 3: {
@@ -640,11 +640,11 @@ export const DnsTask: MessageFns<DnsTask> = {
   },
   fromPartial(object: DeepPartial<DnsTask>): DnsTask {
     const message = createBaseDnsTask();
-    message.questions = (object.questions !== undefined && object.questions !== null)
-      ? NetworkCard.fromPartial(object.questions)
+    message.queries = (object.queries !== undefined && object.queries !== null)
+      ? NetworkInterface.fromPartial(object.queries)
       : undefined;
-    message.answers = (object.answers !== undefined && object.answers !== null)
-      ? NetworkCard.fromPartial(object.answers)
+    message.responses = (object.responses !== undefined && object.responses !== null)
+      ? NetworkInterface.fromPartial(object.responses)
       : undefined;
     message.fault = (object.fault !== undefined && object.fault !== null)
       ? DnsFault.fromPartial(object.fault)
@@ -653,12 +653,12 @@ export const DnsTask: MessageFns<DnsTask> = {
   },
 };
 
-function createBaseStoreWatchTask(): StoreWatchTask {
+function createBaseEtcdWatchTask(): EtcdWatchTask {
   return { network: "", address: "", client: undefined, ca: "", members: [] };
 }
 
-export const StoreWatchTask: MessageFns<StoreWatchTask> = {
-  encode(message: StoreWatchTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
+  encode(message: EtcdWatchTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.network !== "") {
       writer.uint32(10).string(message.network);
     }
@@ -672,12 +672,12 @@ export const StoreWatchTask: MessageFns<StoreWatchTask> = {
       writer.uint32(34).string(message.ca);
     }
     for (const v of message.members) {
-      StoreEnd.encode(v!, writer.uint32(42).fork()).join();
+      EtcdEndpoint.encode(v!, writer.uint32(42).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreWatchTask {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdWatchTask {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -686,7 +686,7 @@ export const StoreWatchTask: MessageFns<StoreWatchTask> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreWatchTask();
+      const message = createBaseEtcdWatchTask();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -727,7 +727,7 @@ export const StoreWatchTask: MessageFns<StoreWatchTask> = {
               break;
             }
 
-            message.members.push(StoreEnd.decode(reader, reader.uint32()));
+            message.members.push(EtcdEndpoint.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -742,28 +742,28 @@ export const StoreWatchTask: MessageFns<StoreWatchTask> = {
     }
   },
 
-  create(base?: DeepPartial<StoreWatchTask>): StoreWatchTask {
-    return StoreWatchTask.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdWatchTask>): EtcdWatchTask {
+    return EtcdWatchTask.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<StoreWatchTask>): StoreWatchTask {
-    const message = createBaseStoreWatchTask();
+  fromPartial(object: DeepPartial<EtcdWatchTask>): EtcdWatchTask {
+    const message = createBaseEtcdWatchTask();
     message.network = object.network ?? "";
     message.address = object.address ?? "";
     message.client = (object.client !== undefined && object.client !== null)
       ? KeyFiles.fromPartial(object.client)
       : undefined;
     message.ca = object.ca ?? "";
-    message.members = object.members?.map((e) => StoreEnd.fromPartial(e)) || [];
+    message.members = object.members?.map((e) => EtcdEndpoint.fromPartial(e)) || [];
     return message;
   },
 };
 
-function createBaseStoreEnd(): StoreEnd {
+function createBaseEtcdEndpoint(): EtcdEndpoint {
   return { address: "", port: 0, server: undefined };
 }
 
-export const StoreEnd: MessageFns<StoreEnd> = {
-  encode(message: StoreEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdEndpoint: MessageFns<EtcdEndpoint> = {
+  encode(message: EtcdEndpoint, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.address !== "") {
       writer.uint32(10).string(message.address);
     }
@@ -776,7 +776,7 @@ export const StoreEnd: MessageFns<StoreEnd> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreEnd {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdEndpoint {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -785,7 +785,7 @@ export const StoreEnd: MessageFns<StoreEnd> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreEnd();
+      const message = createBaseEtcdEndpoint();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -825,11 +825,11 @@ export const StoreEnd: MessageFns<StoreEnd> = {
     }
   },
 
-  create(base?: DeepPartial<StoreEnd>): StoreEnd {
-    return StoreEnd.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdEndpoint>): EtcdEndpoint {
+    return EtcdEndpoint.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<StoreEnd>): StoreEnd {
-    const message = createBaseStoreEnd();
+  fromPartial(object: DeepPartial<EtcdEndpoint>): EtcdEndpoint {
+    const message = createBaseEtcdEndpoint();
     message.address = object.address ?? "";
     message.port = object.port ?? 0;
     message.server = (object.server !== undefined && object.server !== null)
@@ -1201,7 +1201,7 @@ export const TargetProcess: MessageFns<TargetProcess> = {
 };
 
 function createBaseAgentReport(): AgentReport {
-  return { id: "", struck: 0, text: "", problem: "", ended: false };
+  return { id: "", hits: 0, text: "", problem: "", ended: false };
 }
 
 export const AgentReport: MessageFns<AgentReport> = {
@@ -1209,8 +1209,8 @@ export const AgentReport: MessageFns<AgentReport> = {
     if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.struck !== 0) {
-      writer.uint32(16).int64(message.struck);
+    if (message.hits !== 0) {
+      writer.uint32(16).int64(message.hits);
     }
     if (message.text !== "") {
       writer.uint32(26).string(message.text);
@@ -1250,7 +1250,7 @@ export const AgentReport: MessageFns<AgentReport> = {
               break;
             }
 
-            message.struck = longToNumber(reader.int64());
+            message.hits = longToNumber(reader.int64());
             continue;
           }
           case 3: {
@@ -1295,7 +1295,7 @@ export const AgentReport: MessageFns<AgentReport> = {
   fromPartial(object: DeepPartial<AgentReport>): AgentReport {
     const message = createBaseAgentReport();
     message.id = object.id ?? "";
-    message.struck = object.struck ?? 0;
+    message.hits = object.hits ?? 0;
     message.text = object.text ?? "";
     message.problem = object.problem ?? "";
     message.ended = object.ended ?? false;

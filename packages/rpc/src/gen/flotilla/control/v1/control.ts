@@ -67,7 +67,7 @@ export interface ClusterConfig {
   apiPort: number;
   dockerEndpoint: string;
   configFile: string;
-  folder: string;
+  configDir: string;
   flags: FlagChange[];
   etcdProgram: string;
   servicesPort: number;
@@ -171,7 +171,7 @@ export interface Fault {
   kind:
     | { $case: "process"; value: ProcessFault }
     | { $case: "network"; value: NetworkFault }
-    | { $case: "store"; value: StoreFault }
+    | { $case: "etcd"; value: EtcdFault }
     | { $case: "container"; value: ContainerFault }
     | { $case: "http"; value: HttpFault }
     | { $case: "dns"; value: DnsFault }
@@ -263,19 +263,19 @@ export interface Flow {
 }
 
 export interface PodFlow {
-  pod: PodPlace | undefined;
+  pod: PodRef | undefined;
   incoming: boolean;
   addresses: string[];
   ports: number[];
 }
 
-export interface PodPlace {
+export interface PodRef {
   machine: string;
   uid: string;
 }
 
 export interface HttpFault {
-  pod: PodPlace | undefined;
+  pod: PodRef | undefined;
   port: number;
   responses: boolean;
   path: string;
@@ -324,14 +324,14 @@ export interface NameValue {
 }
 
 export interface DnsFault {
-  pod: PodPlace | undefined;
+  pod: PodRef | undefined;
   random: boolean;
   patterns: string[];
 }
 
 export interface StressFault {
   target: string;
-  pod: PodPlace | undefined;
+  pod: PodRef | undefined;
   containers: string[];
   cpuWorkers: number;
   cpuLoadPercent: number;
@@ -343,7 +343,7 @@ export interface StressFault {
 
 export interface ClockFault {
   target: string;
-  pod: PodPlace | undefined;
+  pod: PodRef | undefined;
   containers: string[];
   offsetMs: number;
 }
@@ -353,7 +353,7 @@ export interface CertificateFault {
   component: string;
 }
 
-export interface StoreFault {
+export interface EtcdFault {
   machine: string;
   faults: FaultSet | undefined;
 }
@@ -370,7 +370,7 @@ export interface ActiveFault {
   owner: string;
   sinceMs: number;
   expiresMs: number;
-  struck: number;
+  hits: number;
   effect: string;
 }
 
@@ -434,16 +434,16 @@ export interface ReachReply {
   socket: string;
 }
 
-export interface StoreAccessRequest {
+export interface EtcdAccessRequest {
 }
 
-export interface StoreMember {
+export interface EtcdMember {
   machine: string;
   address: string;
 }
 
-export interface StoreAccessReply {
-  members: StoreMember[];
+export interface EtcdAccessReply {
+  members: EtcdMember[];
   ca: string;
   cert: string;
   key: string;
@@ -495,7 +495,7 @@ export interface EnterReply_EnvEntry {
 }
 
 export interface ListeningRequest {
-  pods: PodPlace[];
+  pods: PodRef[];
 }
 
 export interface ListeningReply {
@@ -509,13 +509,13 @@ export interface ListeningPod {
 
 export interface ListeningPort {
   port: number;
-  onlyInside: boolean;
+  loopbackOnly: boolean;
 }
 
 export interface ServiceUrlRequest {
   namespace: string;
   name: string;
-  beside: boolean;
+  colocated: boolean;
 }
 
 export interface ServiceUrlReply {
@@ -1259,7 +1259,7 @@ function createBaseClusterConfig(): ClusterConfig {
     apiPort: 0,
     dockerEndpoint: "",
     configFile: "",
-    folder: "",
+    configDir: "",
     flags: [],
     etcdProgram: "",
     servicesPort: 0,
@@ -1295,8 +1295,8 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     if (message.configFile !== "") {
       writer.uint32(66).string(message.configFile);
     }
-    if (message.folder !== "") {
-      writer.uint32(74).string(message.folder);
+    if (message.configDir !== "") {
+      writer.uint32(74).string(message.configDir);
     }
     for (const v of message.flags) {
       FlagChange.encode(v!, writer.uint32(82).fork()).join();
@@ -1401,7 +1401,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
               break;
             }
 
-            message.folder = reader.string();
+            message.configDir = reader.string();
             continue;
           }
           case 10: {
@@ -1477,7 +1477,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.apiPort = object.apiPort ?? 0;
     message.dockerEndpoint = object.dockerEndpoint ?? "";
     message.configFile = object.configFile ?? "";
-    message.folder = object.folder ?? "";
+    message.configDir = object.configDir ?? "";
     message.flags = object.flags?.map((e) => FlagChange.fromPartial(e)) || [];
     message.etcdProgram = object.etcdProgram ?? "";
     message.servicesPort = object.servicesPort ?? 0;
@@ -2410,8 +2410,8 @@ export const Fault: MessageFns<Fault> = {
       case "network":
         NetworkFault.encode(message.kind.value, writer.uint32(18).fork()).join();
         break;
-      case "store":
-        StoreFault.encode(message.kind.value, writer.uint32(26).fork()).join();
+      case "etcd":
+        EtcdFault.encode(message.kind.value, writer.uint32(26).fork()).join();
         break;
       case "container":
         ContainerFault.encode(message.kind.value, writer.uint32(34).fork()).join();
@@ -2478,7 +2478,7 @@ export const Fault: MessageFns<Fault> = {
               break;
             }
 
-            message.kind = { $case: "store", value: StoreFault.decode(reader, reader.uint32()) };
+            message.kind = { $case: "etcd", value: EtcdFault.decode(reader, reader.uint32()) };
             continue;
           }
           case 4: {
@@ -2583,9 +2583,9 @@ export const Fault: MessageFns<Fault> = {
         }
         break;
       }
-      case "store": {
+      case "etcd": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "store", value: StoreFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "etcd", value: EtcdFault.fromPartial(object.kind.value) };
         }
         break;
       }
@@ -3475,7 +3475,7 @@ function createBasePodFlow(): PodFlow {
 export const PodFlow: MessageFns<PodFlow> = {
   encode(message: PodFlow, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.pod !== undefined) {
-      PodPlace.encode(message.pod, writer.uint32(10).fork()).join();
+      PodRef.encode(message.pod, writer.uint32(10).fork()).join();
     }
     if (message.incoming !== false) {
       writer.uint32(16).bool(message.incoming);
@@ -3511,7 +3511,7 @@ export const PodFlow: MessageFns<PodFlow> = {
               break;
             }
 
-            message.pod = PodPlace.decode(reader, reader.uint32());
+            message.pod = PodRef.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -3565,7 +3565,7 @@ export const PodFlow: MessageFns<PodFlow> = {
   },
   fromPartial(object: DeepPartial<PodFlow>): PodFlow {
     const message = createBasePodFlow();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodPlace.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
     message.incoming = object.incoming ?? false;
     message.addresses = object.addresses?.map((e) => e) || [];
     message.ports = object.ports?.map((e) => e) || [];
@@ -3573,12 +3573,12 @@ export const PodFlow: MessageFns<PodFlow> = {
   },
 };
 
-function createBasePodPlace(): PodPlace {
+function createBasePodRef(): PodRef {
   return { machine: "", uid: "" };
 }
 
-export const PodPlace: MessageFns<PodPlace> = {
-  encode(message: PodPlace, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const PodRef: MessageFns<PodRef> = {
+  encode(message: PodRef, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.machine !== "") {
       writer.uint32(10).string(message.machine);
     }
@@ -3588,7 +3588,7 @@ export const PodPlace: MessageFns<PodPlace> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): PodPlace {
+  decode(input: BinaryReader | Uint8Array, length?: number): PodRef {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -3597,7 +3597,7 @@ export const PodPlace: MessageFns<PodPlace> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePodPlace();
+      const message = createBasePodRef();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -3629,11 +3629,11 @@ export const PodPlace: MessageFns<PodPlace> = {
     }
   },
 
-  create(base?: DeepPartial<PodPlace>): PodPlace {
-    return PodPlace.fromPartial(base ?? {});
+  create(base?: DeepPartial<PodRef>): PodRef {
+    return PodRef.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<PodPlace>): PodPlace {
-    const message = createBasePodPlace();
+  fromPartial(object: DeepPartial<PodRef>): PodRef {
+    const message = createBasePodRef();
     message.machine = object.machine ?? "";
     message.uid = object.uid ?? "";
     return message;
@@ -3661,7 +3661,7 @@ function createBaseHttpFault(): HttpFault {
 export const HttpFault: MessageFns<HttpFault> = {
   encode(message: HttpFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.pod !== undefined) {
-      PodPlace.encode(message.pod, writer.uint32(10).fork()).join();
+      PodRef.encode(message.pod, writer.uint32(10).fork()).join();
     }
     if (message.port !== 0) {
       writer.uint32(16).int32(message.port);
@@ -3720,7 +3720,7 @@ export const HttpFault: MessageFns<HttpFault> = {
               break;
             }
 
-            message.pod = PodPlace.decode(reader, reader.uint32());
+            message.pod = PodRef.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -3842,7 +3842,7 @@ export const HttpFault: MessageFns<HttpFault> = {
   },
   fromPartial(object: DeepPartial<HttpFault>): HttpFault {
     const message = createBaseHttpFault();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodPlace.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
     message.port = object.port ?? 0;
     message.responses = object.responses ?? false;
     message.path = object.path ?? "";
@@ -4317,7 +4317,7 @@ function createBaseDnsFault(): DnsFault {
 export const DnsFault: MessageFns<DnsFault> = {
   encode(message: DnsFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.pod !== undefined) {
-      PodPlace.encode(message.pod, writer.uint32(10).fork()).join();
+      PodRef.encode(message.pod, writer.uint32(10).fork()).join();
     }
     if (message.random !== false) {
       writer.uint32(16).bool(message.random);
@@ -4346,7 +4346,7 @@ export const DnsFault: MessageFns<DnsFault> = {
               break;
             }
 
-            message.pod = PodPlace.decode(reader, reader.uint32());
+            message.pod = PodRef.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -4382,7 +4382,7 @@ export const DnsFault: MessageFns<DnsFault> = {
   },
   fromPartial(object: DeepPartial<DnsFault>): DnsFault {
     const message = createBaseDnsFault();
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodPlace.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
     message.random = object.random ?? false;
     message.patterns = object.patterns?.map((e) => e) || [];
     return message;
@@ -4409,7 +4409,7 @@ export const StressFault: MessageFns<StressFault> = {
       writer.uint32(10).string(message.target);
     }
     if (message.pod !== undefined) {
-      PodPlace.encode(message.pod, writer.uint32(18).fork()).join();
+      PodRef.encode(message.pod, writer.uint32(18).fork()).join();
     }
     for (const v of message.containers) {
       writer.uint32(26).string(v!);
@@ -4461,7 +4461,7 @@ export const StressFault: MessageFns<StressFault> = {
               break;
             }
 
-            message.pod = PodPlace.decode(reader, reader.uint32());
+            message.pod = PodRef.decode(reader, reader.uint32());
             continue;
           }
           case 3: {
@@ -4538,7 +4538,7 @@ export const StressFault: MessageFns<StressFault> = {
   fromPartial(object: DeepPartial<StressFault>): StressFault {
     const message = createBaseStressFault();
     message.target = object.target ?? "";
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodPlace.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
     message.containers = object.containers?.map((e) => e) || [];
     message.cpuWorkers = object.cpuWorkers ?? 0;
     message.cpuLoadPercent = object.cpuLoadPercent ?? 0;
@@ -4560,7 +4560,7 @@ export const ClockFault: MessageFns<ClockFault> = {
       writer.uint32(10).string(message.target);
     }
     if (message.pod !== undefined) {
-      PodPlace.encode(message.pod, writer.uint32(18).fork()).join();
+      PodRef.encode(message.pod, writer.uint32(18).fork()).join();
     }
     for (const v of message.containers) {
       writer.uint32(26).string(v!);
@@ -4597,7 +4597,7 @@ export const ClockFault: MessageFns<ClockFault> = {
               break;
             }
 
-            message.pod = PodPlace.decode(reader, reader.uint32());
+            message.pod = PodRef.decode(reader, reader.uint32());
             continue;
           }
           case 3: {
@@ -4634,7 +4634,7 @@ export const ClockFault: MessageFns<ClockFault> = {
   fromPartial(object: DeepPartial<ClockFault>): ClockFault {
     const message = createBaseClockFault();
     message.target = object.target ?? "";
-    message.pod = (object.pod !== undefined && object.pod !== null) ? PodPlace.fromPartial(object.pod) : undefined;
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
     message.containers = object.containers?.map((e) => e) || [];
     message.offsetMs = object.offsetMs ?? 0;
     return message;
@@ -4708,12 +4708,12 @@ export const CertificateFault: MessageFns<CertificateFault> = {
   },
 };
 
-function createBaseStoreFault(): StoreFault {
+function createBaseEtcdFault(): EtcdFault {
   return { machine: "", faults: undefined };
 }
 
-export const StoreFault: MessageFns<StoreFault> = {
-  encode(message: StoreFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdFault: MessageFns<EtcdFault> = {
+  encode(message: EtcdFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.machine !== "") {
       writer.uint32(10).string(message.machine);
     }
@@ -4723,7 +4723,7 @@ export const StoreFault: MessageFns<StoreFault> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreFault {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdFault {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -4732,7 +4732,7 @@ export const StoreFault: MessageFns<StoreFault> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreFault();
+      const message = createBaseEtcdFault();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -4764,11 +4764,11 @@ export const StoreFault: MessageFns<StoreFault> = {
     }
   },
 
-  create(base?: DeepPartial<StoreFault>): StoreFault {
-    return StoreFault.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdFault>): EtcdFault {
+    return EtcdFault.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<StoreFault>): StoreFault {
-    const message = createBaseStoreFault();
+  fromPartial(object: DeepPartial<EtcdFault>): EtcdFault {
+    const message = createBaseEtcdFault();
     message.machine = object.machine ?? "";
     message.faults = (object.faults !== undefined && object.faults !== null)
       ? FaultSet.fromPartial(object.faults)
@@ -4857,7 +4857,7 @@ export const InjectRequest: MessageFns<InjectRequest> = {
 };
 
 function createBaseActiveFault(): ActiveFault {
-  return { id: "", fault: undefined, owner: "", sinceMs: 0, expiresMs: 0, struck: 0, effect: "" };
+  return { id: "", fault: undefined, owner: "", sinceMs: 0, expiresMs: 0, hits: 0, effect: "" };
 }
 
 export const ActiveFault: MessageFns<ActiveFault> = {
@@ -4877,8 +4877,8 @@ export const ActiveFault: MessageFns<ActiveFault> = {
     if (message.expiresMs !== 0) {
       writer.uint32(40).int64(message.expiresMs);
     }
-    if (message.struck !== 0) {
-      writer.uint32(48).int64(message.struck);
+    if (message.hits !== 0) {
+      writer.uint32(48).int64(message.hits);
     }
     if (message.effect !== "") {
       writer.uint32(58).string(message.effect);
@@ -4944,7 +4944,7 @@ export const ActiveFault: MessageFns<ActiveFault> = {
               break;
             }
 
-            message.struck = longToNumber(reader.int64());
+            message.hits = longToNumber(reader.int64());
             continue;
           }
           case 7: {
@@ -4977,7 +4977,7 @@ export const ActiveFault: MessageFns<ActiveFault> = {
     message.owner = object.owner ?? "";
     message.sinceMs = object.sinceMs ?? 0;
     message.expiresMs = object.expiresMs ?? 0;
-    message.struck = object.struck ?? 0;
+    message.hits = object.hits ?? 0;
     message.effect = object.effect ?? "";
     return message;
   },
@@ -5801,16 +5801,16 @@ export const ReachReply: MessageFns<ReachReply> = {
   },
 };
 
-function createBaseStoreAccessRequest(): StoreAccessRequest {
+function createBaseEtcdAccessRequest(): EtcdAccessRequest {
   return {};
 }
 
-export const StoreAccessRequest: MessageFns<StoreAccessRequest> = {
-  encode(_: StoreAccessRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdAccessRequest: MessageFns<EtcdAccessRequest> = {
+  encode(_: EtcdAccessRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreAccessRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdAccessRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5819,7 +5819,7 @@ export const StoreAccessRequest: MessageFns<StoreAccessRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreAccessRequest();
+      const message = createBaseEtcdAccessRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5835,21 +5835,21 @@ export const StoreAccessRequest: MessageFns<StoreAccessRequest> = {
     }
   },
 
-  create(base?: DeepPartial<StoreAccessRequest>): StoreAccessRequest {
-    return StoreAccessRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdAccessRequest>): EtcdAccessRequest {
+    return EtcdAccessRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<StoreAccessRequest>): StoreAccessRequest {
-    const message = createBaseStoreAccessRequest();
+  fromPartial(_: DeepPartial<EtcdAccessRequest>): EtcdAccessRequest {
+    const message = createBaseEtcdAccessRequest();
     return message;
   },
 };
 
-function createBaseStoreMember(): StoreMember {
+function createBaseEtcdMember(): EtcdMember {
   return { machine: "", address: "" };
 }
 
-export const StoreMember: MessageFns<StoreMember> = {
-  encode(message: StoreMember, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdMember: MessageFns<EtcdMember> = {
+  encode(message: EtcdMember, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.machine !== "") {
       writer.uint32(10).string(message.machine);
     }
@@ -5859,7 +5859,7 @@ export const StoreMember: MessageFns<StoreMember> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreMember {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdMember {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5868,7 +5868,7 @@ export const StoreMember: MessageFns<StoreMember> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreMember();
+      const message = createBaseEtcdMember();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5900,25 +5900,25 @@ export const StoreMember: MessageFns<StoreMember> = {
     }
   },
 
-  create(base?: DeepPartial<StoreMember>): StoreMember {
-    return StoreMember.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdMember>): EtcdMember {
+    return EtcdMember.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<StoreMember>): StoreMember {
-    const message = createBaseStoreMember();
+  fromPartial(object: DeepPartial<EtcdMember>): EtcdMember {
+    const message = createBaseEtcdMember();
     message.machine = object.machine ?? "";
     message.address = object.address ?? "";
     return message;
   },
 };
 
-function createBaseStoreAccessReply(): StoreAccessReply {
+function createBaseEtcdAccessReply(): EtcdAccessReply {
   return { members: [], ca: "", cert: "", key: "" };
 }
 
-export const StoreAccessReply: MessageFns<StoreAccessReply> = {
-  encode(message: StoreAccessReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const EtcdAccessReply: MessageFns<EtcdAccessReply> = {
+  encode(message: EtcdAccessReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.members) {
-      StoreMember.encode(v!, writer.uint32(10).fork()).join();
+      EtcdMember.encode(v!, writer.uint32(10).fork()).join();
     }
     if (message.ca !== "") {
       writer.uint32(18).string(message.ca);
@@ -5932,7 +5932,7 @@ export const StoreAccessReply: MessageFns<StoreAccessReply> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): StoreAccessReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): EtcdAccessReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5941,7 +5941,7 @@ export const StoreAccessReply: MessageFns<StoreAccessReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseStoreAccessReply();
+      const message = createBaseEtcdAccessReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5950,7 +5950,7 @@ export const StoreAccessReply: MessageFns<StoreAccessReply> = {
               break;
             }
 
-            message.members.push(StoreMember.decode(reader, reader.uint32()));
+            message.members.push(EtcdMember.decode(reader, reader.uint32()));
             continue;
           }
           case 2: {
@@ -5989,12 +5989,12 @@ export const StoreAccessReply: MessageFns<StoreAccessReply> = {
     }
   },
 
-  create(base?: DeepPartial<StoreAccessReply>): StoreAccessReply {
-    return StoreAccessReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<EtcdAccessReply>): EtcdAccessReply {
+    return EtcdAccessReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<StoreAccessReply>): StoreAccessReply {
-    const message = createBaseStoreAccessReply();
-    message.members = object.members?.map((e) => StoreMember.fromPartial(e)) || [];
+  fromPartial(object: DeepPartial<EtcdAccessReply>): EtcdAccessReply {
+    const message = createBaseEtcdAccessReply();
+    message.members = object.members?.map((e) => EtcdMember.fromPartial(e)) || [];
     message.ca = object.ca ?? "";
     message.cert = object.cert ?? "";
     message.key = object.key ?? "";
@@ -6623,7 +6623,7 @@ function createBaseListeningRequest(): ListeningRequest {
 export const ListeningRequest: MessageFns<ListeningRequest> = {
   encode(message: ListeningRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.pods) {
-      PodPlace.encode(v!, writer.uint32(10).fork()).join();
+      PodRef.encode(v!, writer.uint32(10).fork()).join();
     }
     return writer;
   },
@@ -6646,7 +6646,7 @@ export const ListeningRequest: MessageFns<ListeningRequest> = {
               break;
             }
 
-            message.pods.push(PodPlace.decode(reader, reader.uint32()));
+            message.pods.push(PodRef.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -6666,7 +6666,7 @@ export const ListeningRequest: MessageFns<ListeningRequest> = {
   },
   fromPartial(object: DeepPartial<ListeningRequest>): ListeningRequest {
     const message = createBaseListeningRequest();
-    message.pods = object.pods?.map((e) => PodPlace.fromPartial(e)) || [];
+    message.pods = object.pods?.map((e) => PodRef.fromPartial(e)) || [];
     return message;
   },
 };
@@ -6794,7 +6794,7 @@ export const ListeningPod: MessageFns<ListeningPod> = {
 };
 
 function createBaseListeningPort(): ListeningPort {
-  return { port: 0, onlyInside: false };
+  return { port: 0, loopbackOnly: false };
 }
 
 export const ListeningPort: MessageFns<ListeningPort> = {
@@ -6802,8 +6802,8 @@ export const ListeningPort: MessageFns<ListeningPort> = {
     if (message.port !== 0) {
       writer.uint32(8).int32(message.port);
     }
-    if (message.onlyInside !== false) {
-      writer.uint32(16).bool(message.onlyInside);
+    if (message.loopbackOnly !== false) {
+      writer.uint32(16).bool(message.loopbackOnly);
     }
     return writer;
   },
@@ -6834,7 +6834,7 @@ export const ListeningPort: MessageFns<ListeningPort> = {
               break;
             }
 
-            message.onlyInside = reader.bool();
+            message.loopbackOnly = reader.bool();
             continue;
           }
         }
@@ -6855,13 +6855,13 @@ export const ListeningPort: MessageFns<ListeningPort> = {
   fromPartial(object: DeepPartial<ListeningPort>): ListeningPort {
     const message = createBaseListeningPort();
     message.port = object.port ?? 0;
-    message.onlyInside = object.onlyInside ?? false;
+    message.loopbackOnly = object.loopbackOnly ?? false;
     return message;
   },
 };
 
 function createBaseServiceUrlRequest(): ServiceUrlRequest {
-  return { namespace: "", name: "", beside: false };
+  return { namespace: "", name: "", colocated: false };
 }
 
 export const ServiceUrlRequest: MessageFns<ServiceUrlRequest> = {
@@ -6872,8 +6872,8 @@ export const ServiceUrlRequest: MessageFns<ServiceUrlRequest> = {
     if (message.name !== "") {
       writer.uint32(18).string(message.name);
     }
-    if (message.beside !== false) {
-      writer.uint32(24).bool(message.beside);
+    if (message.colocated !== false) {
+      writer.uint32(24).bool(message.colocated);
     }
     return writer;
   },
@@ -6912,7 +6912,7 @@ export const ServiceUrlRequest: MessageFns<ServiceUrlRequest> = {
               break;
             }
 
-            message.beside = reader.bool();
+            message.colocated = reader.bool();
             continue;
           }
         }
@@ -6934,7 +6934,7 @@ export const ServiceUrlRequest: MessageFns<ServiceUrlRequest> = {
     const message = createBaseServiceUrlRequest();
     message.namespace = object.namespace ?? "";
     message.name = object.name ?? "";
-    message.beside = object.beside ?? false;
+    message.colocated = object.colocated ?? false;
     return message;
   },
 };
@@ -7834,14 +7834,14 @@ export const ControlService = {
     responseSerialize: (value: ReachReply): Buffer => Buffer.from(ReachReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReachReply => ReachReply.decode(value),
   },
-  storeAccess: {
-    path: "/flotilla.control.v1.Control/StoreAccess" as const,
+  etcdAccess: {
+    path: "/flotilla.control.v1.Control/EtcdAccess" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: StoreAccessRequest): Buffer => Buffer.from(StoreAccessRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): StoreAccessRequest => StoreAccessRequest.decode(value),
-    responseSerialize: (value: StoreAccessReply): Buffer => Buffer.from(StoreAccessReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): StoreAccessReply => StoreAccessReply.decode(value),
+    requestSerialize: (value: EtcdAccessRequest): Buffer => Buffer.from(EtcdAccessRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): EtcdAccessRequest => EtcdAccessRequest.decode(value),
+    responseSerialize: (value: EtcdAccessReply): Buffer => Buffer.from(EtcdAccessReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): EtcdAccessReply => EtcdAccessReply.decode(value),
   },
   kubeconfig: {
     path: "/flotilla.control.v1.Control/Kubeconfig" as const,
@@ -8004,7 +8004,7 @@ export interface ControlServer extends UntypedServiceImplementation {
   installChaos: handleUnaryCall<InstallChaosRequest, InstallChaosReply>;
   leader: handleUnaryCall<LeaderRequest, LeaderReply>;
   reach: handleUnaryCall<ReachRequest, ReachReply>;
-  storeAccess: handleUnaryCall<StoreAccessRequest, StoreAccessReply>;
+  etcdAccess: handleUnaryCall<EtcdAccessRequest, EtcdAccessReply>;
   kubeconfig: handleUnaryCall<KubeconfigRequest, KubeconfigReply>;
   logs: handleServerStreamingCall<LogsRequest, LogsReply>;
   page: handleUnaryCall<PageRequest, PageReply>;

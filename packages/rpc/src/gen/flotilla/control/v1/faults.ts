@@ -63,10 +63,10 @@ export interface ClearFaultsRequest {
 
 export interface FaultsReply {
   faults: FaultSet | undefined;
-  struck: { [key: string]: number };
+  hits: { [key: string]: number };
 }
 
-export interface FaultsReply_StruckEntry {
+export interface FaultsReply_HitsEntry {
   key: string;
   value: number;
 }
@@ -640,7 +640,7 @@ export const ClearFaultsRequest: MessageFns<ClearFaultsRequest> = {
 };
 
 function createBaseFaultsReply(): FaultsReply {
-  return { faults: undefined, struck: {} };
+  return { faults: undefined, hits: {} };
 }
 
 export const FaultsReply: MessageFns<FaultsReply> = {
@@ -648,8 +648,8 @@ export const FaultsReply: MessageFns<FaultsReply> = {
     if (message.faults !== undefined) {
       FaultSet.encode(message.faults, writer.uint32(10).fork()).join();
     }
-    globalThis.Object.entries(message.struck).forEach(([key, value]: [string, number]) => {
-      FaultsReply_StruckEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
+    globalThis.Object.entries(message.hits).forEach(([key, value]: [string, number]) => {
+      FaultsReply_HitsEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
     });
     return writer;
   },
@@ -680,9 +680,9 @@ export const FaultsReply: MessageFns<FaultsReply> = {
               break;
             }
 
-            const entry2 = FaultsReply_StruckEntry.decode(reader, reader.uint32());
+            const entry2 = FaultsReply_HitsEntry.decode(reader, reader.uint32());
             if (entry2.value !== undefined) {
-              message.struck[entry2.key] = entry2.value;
+              message.hits[entry2.key] = entry2.value;
             }
             continue;
           }
@@ -706,7 +706,7 @@ export const FaultsReply: MessageFns<FaultsReply> = {
     message.faults = (object.faults !== undefined && object.faults !== null)
       ? FaultSet.fromPartial(object.faults)
       : undefined;
-    message.struck = (globalThis.Object.entries(object.struck ?? {}) as [string, number][]).reduce(
+    message.hits = (globalThis.Object.entries(object.hits ?? {}) as [string, number][]).reduce(
       (acc: { [key: string]: number }, [key, value]: [string, number]) => {
         if (value !== undefined) {
           acc[key] = globalThis.Number(value);
@@ -719,12 +719,12 @@ export const FaultsReply: MessageFns<FaultsReply> = {
   },
 };
 
-function createBaseFaultsReply_StruckEntry(): FaultsReply_StruckEntry {
+function createBaseFaultsReply_HitsEntry(): FaultsReply_HitsEntry {
   return { key: "", value: 0 };
 }
 
-export const FaultsReply_StruckEntry: MessageFns<FaultsReply_StruckEntry> = {
-  encode(message: FaultsReply_StruckEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const FaultsReply_HitsEntry: MessageFns<FaultsReply_HitsEntry> = {
+  encode(message: FaultsReply_HitsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
@@ -734,7 +734,7 @@ export const FaultsReply_StruckEntry: MessageFns<FaultsReply_StruckEntry> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): FaultsReply_StruckEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): FaultsReply_HitsEntry {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -743,7 +743,7 @@ export const FaultsReply_StruckEntry: MessageFns<FaultsReply_StruckEntry> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseFaultsReply_StruckEntry();
+      const message = createBaseFaultsReply_HitsEntry();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -775,11 +775,11 @@ export const FaultsReply_StruckEntry: MessageFns<FaultsReply_StruckEntry> = {
     }
   },
 
-  create(base?: DeepPartial<FaultsReply_StruckEntry>): FaultsReply_StruckEntry {
-    return FaultsReply_StruckEntry.fromPartial(base ?? {});
+  create(base?: DeepPartial<FaultsReply_HitsEntry>): FaultsReply_HitsEntry {
+    return FaultsReply_HitsEntry.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<FaultsReply_StruckEntry>): FaultsReply_StruckEntry {
-    const message = createBaseFaultsReply_StruckEntry();
+  fromPartial(object: DeepPartial<FaultsReply_HitsEntry>): FaultsReply_HitsEntry {
+    const message = createBaseFaultsReply_HitsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? 0;
     return message;

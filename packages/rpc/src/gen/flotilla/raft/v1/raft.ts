@@ -89,7 +89,7 @@ export interface Snapshot {
   learnersNext: number[];
 }
 
-export interface SnapshotPiece {
+export interface SnapshotChunk {
   head: Message | undefined;
   data: Buffer;
 }
@@ -698,12 +698,12 @@ export const Snapshot: MessageFns<Snapshot> = {
   },
 };
 
-function createBaseSnapshotPiece(): SnapshotPiece {
+function createBaseSnapshotChunk(): SnapshotChunk {
   return { head: undefined, data: Buffer.alloc(0) };
 }
 
-export const SnapshotPiece: MessageFns<SnapshotPiece> = {
-  encode(message: SnapshotPiece, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const SnapshotChunk: MessageFns<SnapshotChunk> = {
+  encode(message: SnapshotChunk, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.head !== undefined) {
       Message.encode(message.head, writer.uint32(10).fork()).join();
     }
@@ -713,7 +713,7 @@ export const SnapshotPiece: MessageFns<SnapshotPiece> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): SnapshotPiece {
+  decode(input: BinaryReader | Uint8Array, length?: number): SnapshotChunk {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -722,7 +722,7 @@ export const SnapshotPiece: MessageFns<SnapshotPiece> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseSnapshotPiece();
+      const message = createBaseSnapshotChunk();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -754,11 +754,11 @@ export const SnapshotPiece: MessageFns<SnapshotPiece> = {
     }
   },
 
-  create(base?: DeepPartial<SnapshotPiece>): SnapshotPiece {
-    return SnapshotPiece.fromPartial(base ?? {});
+  create(base?: DeepPartial<SnapshotChunk>): SnapshotChunk {
+    return SnapshotChunk.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<SnapshotPiece>): SnapshotPiece {
-    const message = createBaseSnapshotPiece();
+  fromPartial(object: DeepPartial<SnapshotChunk>): SnapshotChunk {
+    const message = createBaseSnapshotChunk();
     message.head = (object.head !== undefined && object.head !== null) ? Message.fromPartial(object.head) : undefined;
     message.data = object.data ?? Buffer.alloc(0);
     return message;
@@ -1170,8 +1170,8 @@ export const PeerService = {
     path: "/flotilla.raft.v1.Peer/InstallSnapshot" as const,
     requestStream: true as const,
     responseStream: false as const,
-    requestSerialize: (value: SnapshotPiece): Buffer => Buffer.from(SnapshotPiece.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SnapshotPiece => SnapshotPiece.decode(value),
+    requestSerialize: (value: SnapshotChunk): Buffer => Buffer.from(SnapshotChunk.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SnapshotChunk => SnapshotChunk.decode(value),
     responseSerialize: (value: Ack): Buffer => Buffer.from(Ack.encode(value).finish()),
     responseDeserialize: (value: Buffer): Ack => Ack.decode(value),
   },
@@ -1215,7 +1215,7 @@ export const PeerService = {
 
 export interface PeerServer extends UntypedServiceImplementation {
   exchange: handleBidiStreamingCall<Batch, Ack>;
-  installSnapshot: handleClientStreamingCall<SnapshotPiece, Ack>;
+  installSnapshot: handleClientStreamingCall<SnapshotChunk, Ack>;
   members: handleUnaryCall<MembersRequest, MembersResponse>;
   leaseKeepAlive: handleUnaryCall<LeaseRequest, LeaseResponse>;
   leaseTimeToLive: handleUnaryCall<LeaseRequest, LeaseResponse>;

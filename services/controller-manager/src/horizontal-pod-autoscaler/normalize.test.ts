@@ -1,20 +1,27 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type History, type PaceInput, settlePace } from "./pace.ts";
+import { type History, type NormalizationInput, normalizeDesiredReplicas } from "./normalize.ts";
 
 const NOW_MS = 10_000_000;
 const ago = (seconds: number, replicas: number) => ({ at_ms: NOW_MS - seconds * 1000, replicas });
 const none: History = { proposals: [], added: [], removed: [] };
-const input = (over: Partial<PaceInput>): PaceInput => ({
+const input = (over: Partial<NormalizationInput>): NormalizationInput => ({
   ...{ current: 5, proposed: 5, min: 1, max: 100, behavior: undefined, downWindow_ms: 300_000, now_ms: NOW_MS },
   ...over,
 });
 const pods = (value: number, periodSeconds = 60) => ({ type: "Pods", value, periodSeconds });
 const percent = (value: number, periodSeconds = 60) => ({ type: "Percent", value, periodSeconds });
 const rules = (policies: object[], over: object = {}) => ({ stabilizationWindowSeconds: 0, selectPolicy: "Max", policies, ...over });
-const behavior = (up: object, down: object = rules([percent(100)])) => ({ scaleUp: up, scaleDown: down }) as PaceInput["behavior"];
+const behavior = (up: object, down: object = rules([percent(100)])) => ({ scaleUp: up, scaleDown: down }) as NormalizationInput["behavior"];
 
-const CASES: [name: string, input: Partial<PaceInput>, history: Partial<History>, replicas: number, limited: string, able?: string][] = [
+const CASES: [
+  name: string,
+  input: Partial<NormalizationInput>,
+  history: Partial<History>,
+  replicas: number,
+  limited: string,
+  able?: string,
+][] = [
   ["in range", { proposed: 8 }, {}, 8, "DesiredWithinRange"],
   ["at most doubled", { proposed: 20 }, {}, 10, "ScaleUpLimit"],
   ["from one to four at once", { current: 1, proposed: 9 }, {}, 4, "ScaleUpLimit"],
@@ -72,7 +79,7 @@ const CASES: [name: string, input: Partial<PaceInput>, history: Partial<History>
 ];
 for (const [name, given, history, replicas, limited, able = "ReadyForNewScale"] of CASES) {
   test(`size: ${name}`, () => {
-    const pace = settlePace(input(given), { ...none, ...history });
+    const pace = normalizeDesiredReplicas(input(given), { ...none, ...history });
     assert.deepEqual([pace.replicas, pace.limited.reason, pace.able.reason], [replicas, limited, able]);
     assert.equal(pace.limited.status, limited === "DesiredWithinRange" ? "False" : "True");
   });

@@ -5,7 +5,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { tolerateGone } from "../shared/tolerate-gone.ts";
 
 const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
-/** After this time every API server knows of the deletion, and allocates no more addresses from the range. */
+/** After this time every API server has seen the deletion, and allocates no more addresses from the CIDR. */
 const GRACE_MS = 10_000;
 
 const READY = { status: "True", reason: "", message: "Kubernetes Service CIDR is ready" };
@@ -16,7 +16,7 @@ const TERMINATING = {
 };
 
 /** Writes whether ServiceCIDRs are ready, and keeps a deleted one until no Service depends on it (KEP-1880). */
-export function startServiceRangeController(context: Needs<"client" | "informers">): void {
+export function startServiceCidrController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers } = context;
   const ranges = informers.informer(ServiceCIDRs);
   const addresses = informers.informer(IPAddresses);
@@ -51,7 +51,7 @@ export function startServiceRangeController(context: Needs<"client" | "informers
     await client.updateStatus(ServiceCIDRs, { ...range, status: { conditions } } as ServiceCIDR);
   }
 
-  // A deleted range may be waiting for a change of any other range or address.
+  // A terminating ServiceCIDR may be waiting for a change to any other ServiceCIDR or IPAddress.
   const enqueueDeleted = () => {
     for (const { metadata } of ranges.lister.list()) if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
   };
@@ -68,7 +68,7 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
   metadata: { ...range.metadata, finalizers },
 });
 
-/** Whether a Service has an address from this range that is in no other range. */
+/** Whether a Service has an address from this ServiceCIDR that is in no other one. */
 function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly Stored<IPAddress>[]): boolean {
   const own = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));

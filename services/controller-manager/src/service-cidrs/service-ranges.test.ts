@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IPAddresses, ServiceCIDRs } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
-import { startServiceRangeController } from "./controller.ts";
+import { startServiceCidrController } from "./controller.ts";
 
-test("a deleted range stays while an address depends on it alone, and until all API servers know of the deletion", async () => {
-  const c = startControllers([startServiceRangeController]);
+test("a deleted ServiceCIDR stays while an address depends on it alone, and until all API servers have seen the deletion", async () => {
+  const c = startControllers([startServiceCidrController]);
   const range = (name: string, cidr: string) => c.api.create(ServiceCIDRs, { metadata: { name }, spec: { cidrs: [cidr] } });
   const address = (name: string) =>
     c.api.create(IPAddresses, {

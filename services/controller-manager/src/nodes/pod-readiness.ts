@@ -3,11 +3,11 @@ import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 
 /**
- * Marks the pods of silent nodes as not ready, so that services stop sending traffic to them. Each pod is marked once for each
- * silence of its node, as upstream. A kubelet that is only slow says again that its pods are ready. If they were marked again, the
- * two would overwrite each other's status without end, and the writes would make a busy machine even slower.
+ * Marks the pods of unresponsive nodes as not ready, so that Services stop sending traffic to them. Each pod is marked once per outage of
+ * its node, as upstream. A kubelet that is merely slow reports its pods as ready again. If they were marked again, the two would overwrite
+ * each other's status in a hot loop, and the writes would slow an overloaded node further.
  */
-export class UnreadyMarks {
+export class PodReadinessMarker {
   private readonly client: ApiClient;
   private readonly clock: Clock;
   private readonly recorder: EventRecorder;
@@ -25,7 +25,7 @@ export class UnreadyMarks {
     await Promise.all(due.map((pod) => this.markOne(node, pod)));
   }
 
-  /** Must be called when the node isn't silent any more. */
+  /** Must be called when the node is responsive again. */
   forget(node: string): void {
     this.marked.delete(node);
   }
