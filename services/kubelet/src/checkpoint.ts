@@ -5,8 +5,8 @@ import { readJson, unlessErrorCode } from "@flotilla/base";
 import { replaceFile } from "@flotilla/process";
 
 /**
- * A small file that keeps a kubelet's decisions over a restart. It is replaced by renaming, so a crash leaves either the old
- * state or the new one. Writing is synchronous, so that a decision is on disk before the kubelet acts on it.
+ * A small file that persists kubelet state across restarts. It is replaced by an atomic rename, so a crash leaves either the old state or
+ * the new one. Writes are synchronous, so that a decision is on disk before the kubelet acts on it.
  */
 export class Checkpoint<T> {
   private readonly path: string;

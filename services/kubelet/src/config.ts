@@ -9,14 +9,14 @@ import type { StartSettings } from "./starts/start-queue.ts";
 /** The complete configuration of a kubelet. */
 export interface KubeletConfig {
   nodeName: string;
-  /** The machine's addresses: one, or one of each IP family, the most important one first. */
+  /** The node's IPs: one, or one per IP family, primary first. */
   nodeIPs: readonly string[];
-  /** Whether others reach the node at the first address of its pod range, because a router with NAT hides `nodeIPs`. */
+  /** Whether the node is reached at the first address of its pod CIDR, because `nodeIPs` are behind NAT. */
   reachedByPodNetwork: boolean;
   rootDirectory: string;
   podLogsDirectory: string;
   cniConfDirectory: string;
-  /** Maps paths of this machine to the paths where they are on its host. */
+  /** Maps paths on this node to paths on its host. */
   hostPathMounts: Record<string, string>;
   /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
   secretsInMemory: boolean;
@@ -29,10 +29,10 @@ export interface KubeletConfig {
   nodeLabels: Record<string, string>;
   registerTaints: Taint[];
   registerNode: boolean;
-  /** Whether the kubelet begins with the newest list of its pods, or with one that may be old (the feature gate WatchListClient). */
+  /** Whether the initial pod list is a consistent read instead of a possibly stale one (the WatchListClient feature gate). */
   newestPods: boolean;
   providerID?: string;
-  /** The pods' address ranges if there is no API server. */
+  /** The pod CIDRs in standalone mode. */
   podCIDRs: readonly string[];
   /** Whether this kubelet maintains the routes to the pods of other nodes. */
   podRoutes: boolean;
@@ -53,16 +53,16 @@ export interface KubeletConfig {
   imageVerification: VerificationSettings;
   imageCollection: ImageGCPolicy;
   logRotation: LogRotationSettings;
-  /** How pods end when the machine is switched off, with rising priorities. */
+  /** The stages of graceful node shutdown, in ascending priority. */
   shutdownSteps: readonly ShutdownStep[];
-  /** The cgroup in which the runtime creates those of containers. "" means the runtime's default. */
+  /** The parent cgroup for containers. "" means the runtime's default. */
   cgroupRoot: string;
   defaultRuntimeHandler: string;
   staticPodRuntimeHandler: string;
   server: ServerConfig;
 }
 
-/** Pods with at least this priority have `period_s` to end when the machine is switched off, unless a later step has them. */
+/** Pods with at least this priority get `period_s` to terminate on node shutdown, unless a later step covers them. */
 export interface ShutdownStep {
   priority: number;
   period_s: number;

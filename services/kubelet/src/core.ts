@@ -1,4 +1,4 @@
-// The kubelet without its servers and without Linux. Whoever embeds it provides the `Host` and the container `Runtime`.
+// The kubelet without its servers and without Linux. The embedder provides the `Host` and the container `Runtime`.
 export type { KubeletConfig } from "./config.ts";
 export { parseLogLine } from "./containers/log-format.ts";
 export { type LogFile, type LogSource, streamFrom } from "./containers/log-stream.ts";

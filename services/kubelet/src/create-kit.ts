@@ -29,7 +29,7 @@ export interface WorkerComponents {
   plugins: NodePlugins | undefined;
 }
 
-/** Creates what the workers of all pods share. */
+/** Creates the dependencies that all pod workers share. */
 export function createWorkerDeps(ports: KubeletPorts, config: KubeletConfig, parts: WorkerComponents): WorkerDeps {
   const { clock, random, log, host, runtime, api, metrics } = ports;
   const { notices, node, runtimeWatch, plugins } = parts;

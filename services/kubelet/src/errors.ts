@@ -15,7 +15,7 @@ export type StartReason =
   | "RunContainerError"
   | "PostStartHookError";
 
-/** A container could not be started. The pod's other containers aren't affected, and it is tried again after a back-off. */
+/** A container could not be started. The pod's other containers aren't affected, and it is retried with backoff. */
 export class StartError extends Error {
   override name = "StartError";
   readonly reason: StartReason;
@@ -27,7 +27,7 @@ export class StartError extends Error {
   }
 }
 
-/** A whole pod can't be started or stopped at the moment. `reason` is that of the event. It is tried again after a back-off. */
+/** A pod can't be started or stopped right now. `reason` is the event's reason. The sync is retried with backoff. */
 export class SyncError extends Error {
   override name = "SyncError";
   readonly reason:
@@ -44,7 +44,7 @@ export class SyncError extends Error {
   }
 }
 
-/** A pod can never run on this node. It fails with this reason, so that its controller makes another one. */
+/** A pod can never run on this node. It fails with this reason, so that its controller creates a replacement. */
 export class PodRejectionError extends Error {
   override name = "PodRejection";
   readonly reason: "VolumeAttachmentLimitExceeded";

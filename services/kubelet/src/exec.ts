@@ -1,6 +1,6 @@
 import { type CommandError, run } from "@flotilla/process/command.ts";
 
-/** Runs a program and resolves to its standard output. @throws Error with the program's error output if it fails */
+/** Runs a command and resolves to its stdout. @throws Error with its stderr if it fails */
 export type Exec = (command: string, args: string[]) => Promise<string>;
 
 /** This is enough for any `ip`, `mount` or `umount`. */

@@ -35,7 +35,7 @@ test("the node registers, gets a network and becomes Ready, and its lease is ren
   assert.equal((await eventually("the lease", () => h.api.all(Leases)[0])).spec?.holderIdentity, NODE);
 });
 
-test("an event tells when the node is cordoned, and when pods may come again", async () => {
+test("events are recorded when the node is cordoned and uncordoned", async () => {
   for (const [unschedulable, reason] of [
     [true, "NodeNotSchedulable"],
     [false, "NodeSchedulable"],
@@ -46,7 +46,7 @@ test("an event tells when the node is cordoned, and when pods may come again", a
   }
 });
 
-test("a node behind NAT is reached at the first address of its pod range, and so are its pods with hostNetwork", async (t) => {
+test("a node behind NAT is reached at the first address of its pod CIDR, and so are its hostNetwork pods", async (t) => {
   const hidden = await startHarness({ config: { reachedByPodNetwork: true } });
   t.after(() => hidden.stop());
   await eventually("the node", () => hidden.node());
@@ -183,7 +183,7 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
   await eventually("the event", () => h.events("Killing").some((e) => e.message === message));
 });
 
-test("a job's pod ends as Succeeded and isn't restarted", async () => {
+test("a Job's pod becomes Succeeded and isn't restarted", async () => {
   h.runtime.exits.set("job", 0);
   await start(makePod("job", { restartPolicy: "Never", containers: [{ name: "job", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
   await eventually("Succeeded", () => h.pod("job")?.status?.phase === "Succeeded");
@@ -225,7 +225,7 @@ test("a pod waits for a missing ConfigMap until it exists", async () => {
   await eventually("Ready", () => isReady("patient"));
 });
 
-test("a static pod runs at once, has a mirror pod, and ends when its manifest is removed", async () => {
+test("a static pod starts immediately, has a mirror pod, and terminates when its manifest is removed", async () => {
   const manifest = {
     kind: "Pod",
     metadata: { name: "etcd", namespace: "kube-system" },
@@ -253,7 +253,7 @@ test("a static pod runs at once, has a mirror pod, and ends when its manifest is
   await again.stop(true);
 });
 
-test("a new kubelet takes over running pods, and stops those that were deleted", async () => {
+test("a restarted kubelet adopts running pods, and stops those that were deleted", async () => {
   const first = await startHarness();
   await eventually("the node", () => first.node());
   await first.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.4.0/24" } } });
@@ -276,7 +276,7 @@ test("a new kubelet takes over running pods, and stops those that were deleted",
   await second.stop();
 });
 
-test("the tokens of a pod are forgotten when it is gone", async () => {
+test("a pod's tokens are dropped when it is removed", async () => {
   let asked = 0;
   const createSubresource = h.api.createSubresource.bind(h.api);
   h.api.createSubresource = (async (...call: Parameters<typeof createSubresource>) => {

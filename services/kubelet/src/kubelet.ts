@@ -7,7 +7,7 @@ import type { KubeletPorts } from "./ports.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
 import { startNode } from "./start-node.ts";
 
-/** The agent of one node. `createComponents` makes its parts, and this class starts and stops what they do. */
+/** The node agent. `createComponents` wires its components, and this class starts and stops their loops. */
 export class Kubelet {
   readonly components: KubeletComponents;
   private readonly ports: KubeletPorts;
@@ -22,8 +22,8 @@ export class Kubelet {
   }
 
   /**
-   * Starts all activities of the kubelet.
-   * @param port the port of the node server, which is published in the node's status
+   * Starts all of the kubelet's loops.
+   * @param port the kubelet server's port, which is published in the node's status
    */
   start(port: number): void {
     const { clock, log, host, api } = this.ports;
@@ -55,7 +55,7 @@ export class Kubelet {
     return this.runtimeHealthy;
   }
 
-  /** Ends the pods, because the machine is being switched off. Resolves when their last status is written. */
+  /** Terminates the pods for a graceful node shutdown. Resolves when their final status is written. */
   async shutdownNode(): Promise<void> {
     if (this.config.shutdownSteps.length === 0) return;
     const { switchingOff, workers, status } = this.components;

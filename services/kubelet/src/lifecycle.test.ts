@@ -54,7 +54,7 @@ test("a pod that is being stopped becomes unready if its probe fails", async (t)
   await eventually("the end", () => !h.pod("leaving"));
 });
 
-test("a container ends if its postStart hook fails", async () => {
+test("a container is killed if its postStart hook fails", async () => {
   h.runtime.execCode = () => 1;
   await start("hooked", [container("hooked", { lifecycle: { postStart: { exec: { command: ["warm-up"] } } } })]);
   await eventually("the event", () => h.events("FailedPostStartHook")[0]);
@@ -85,7 +85,7 @@ test("a pod fails after its deadline", async () => {
   assert.equal(h.pod("late")!.status!.reason, "DeadlineExceeded");
 });
 
-test("a sandbox that has ended is replaced, and its containers start again in the new one", async () => {
+test("a dead sandbox is replaced, and its containers restart in the new one", async () => {
   await start("shaken", [container("shaken")]);
   await eventually("Ready", () => isReady("shaken"));
   const first = h.runtime.byName("shaken")!;
@@ -145,7 +145,7 @@ test("a pod that is deleted without a grace period is stopped too", async () => 
   await eventually("the end", () => !h.runtime.byName("forced"));
 });
 
-test("a sidecar starts before the main container and ends after it, and the pod succeeds only then", async () => {
+test("a sidecar starts before the main container and terminates after it, and the pod succeeds only then", async () => {
   const sidecar = container("sidecar", { restartPolicy: "Always", lifecycle: { preStop: { sleep: { seconds: 1 } } } });
   await start("paired", [container("paired")], { initContainers: [sidecar], restartPolicy: "Never" });
   await eventually("Ready", () => isReady("paired"));
@@ -167,7 +167,7 @@ test("if another client marks a pod as unready, the kubelet corrects this, but k
   assert.ok(h.pod("doubted")!.status!.conditions!.some((c) => c.type === "example.com/fit"));
 });
 
-test("when a pod is deleted, preStop hooks of sidecars run at once, and the sidecars end in reverse order after the main container", async () => {
+test("on pod deletion, sidecars' preStop hooks run immediately, and the sidecars terminate in reverse order after the main container", async () => {
   const hook = { preStop: { exec: { command: ["say"] } } };
   const sidecars = ["first", "second"].map((name) => container(name, { restartPolicy: "Always", lifecycle: hook }));
   await start("ordered", [container("ordered")], { initContainers: sidecars });
@@ -220,7 +220,7 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
   );
 });
 
-test("if a container can't be started, users see the runtime's own words", async () => {
+test("if a container can't be started, the status shows the runtime's error message", async () => {
   await start("typo", [container("typo", { command: ["/missing"] })]);
   const words = 'exec: "/missing": no such file or directory';
   assert.equal((await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message, words);

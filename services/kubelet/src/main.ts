@@ -38,12 +38,12 @@ async function start(flags: KubeletFlags, ports: MainPorts): Promise<Component> 
   const api = client && { client, informers: createInformerFactory({ ...ports, client }) };
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
   const kubelet = await createKubelet({ ...ports, runtime, exec: systemExec, bindMount, api }, config);
-  // Init systems use this signal to announce that the machine is being switched off.
+  // Init systems send this signal when the node is shutting down.
   process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const own = { directory: flags["cert-dir"], nodeName: config.nodeName };
-    // Whoever has started the kubelet starts it again. Pods go on meanwhile.
+    // The supervisor restarts the kubelet. Pods keep running in the meantime.
     void renewCertificate(ports, client, own, stopped.signal).then((renewed) => renewed && process.kill(process.pid, "SIGTERM"));
   }
   return {

@@ -1,4 +1,4 @@
-/** Lets a part tell others that something has happened. The part doesn't know them, and they may be made after it. */
+/** A minimal event emitter. It decouples a component from its listeners, which may be created later. */
 export class Emitter<T = void> {
   private readonly listeners: ((value: T) => void)[] = [];
 
@@ -11,11 +11,11 @@ export class Emitter<T = void> {
   }
 }
 
-/** What the parts of a kubelet tell each other. */
+/** The events that the kubelet's components exchange. */
 export interface Emitters {
-  /** The pod with this uid must be checked again. */
+  /** The pod with this UID needs a sync. */
   pod: Emitter<string>;
-  /** The node's network or devices have changed. All pods must be checked, since some may have waited for this. */
+  /** The node's network or devices have changed. All pods need a sync, since some may be waiting for this. */
   node: Emitter;
   /** Something else in the node's status has changed. */
   nodeStatus: Emitter;

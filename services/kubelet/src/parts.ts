@@ -20,17 +20,14 @@ import { PodWorkers } from "./worker/workers.ts";
 
 export type KubeletComponents = ReturnType<typeof createComponents>;
 
-/**
- * Creates the parts of a kubelet. Each gets only parts that exist already, so the order below is the only one that works. What
- * a part has to tell a later one goes through a notice.
- */
+/** Creates the kubelet's components in dependency order. A component notifies one that is created later through an emitter. */
 export function createComponents(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
   const known = createSources(ports, config, shutdown);
   const pods = createPodComponents(ports, config, known, shutdown);
   return { ...known, ...pods };
 }
 
-/** What the kubelet knows: about its machine, its runtime, and the pods that should run here. */
+/** The sources of state: the node, its runtime, and the desired pods. */
 function createSources(ports: KubeletPorts, config: KubeletConfig, shutdown: AbortSignal) {
   const { clock, random, log, runtime, host, api } = ports;
   const { nodeName } = config;
@@ -48,7 +45,7 @@ function createSources(ports: KubeletPorts, config: KubeletConfig, shutdown: Abo
   return { notices, node, network, runtimeWatch, known, status, recorder, nodeEvents, plugins };
 }
 
-/** What runs the pods, and what decides which of them may start and which must end. */
+/** The components that run, admit and evict pods. */
 function createPodComponents(ports: KubeletPorts, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
   const { clock, log, api, metrics } = ports;
   const { notices, node, network, known, status, nodeEvents } = from;

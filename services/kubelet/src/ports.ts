@@ -4,7 +4,7 @@ import type { Runtime } from "./cri/runtime.ts";
 import type { Host } from "./host/host.ts";
 import type { KubeletMetricsRecorder } from "./worker/work-counter.ts";
 
-/** The services that a kubelet uses. */
+/** The kubelet's injected dependencies. */
 export interface KubeletPorts extends BasePorts {
   runtime: Runtime;
   host: Host;

@@ -13,7 +13,7 @@ before(async () => {
 });
 after(() => h.stop());
 
-test("when the machine is switched off, ordinary pods end before critical ones, and new pods are refused", async () => {
+test("on node shutdown, regular pods terminate before critical ones, and new pods are rejected", async () => {
   const names = ["critical", "ordinary"];
   for (const [name, priority] of [
     ["critical", 2_000_000_000],

@@ -9,8 +9,8 @@ import type { KubeletComponents } from "./parts.ts";
 import type { KubeletPorts } from "./ports.ts";
 
 /**
- * Starts what connects this node with the API server: its pods and nodes are watched, and the node is registered and reported.
- * @param port the port of the node server, which is published in the node's status
+ * Starts everything that talks to the API server: the pod and node informers, node registration, status updates and the lease.
+ * @param port the kubelet server's port, which is published in the node's status
  */
 export function startNode(
   ports: KubeletPorts & Required<Pick<KubeletPorts, "api">>,

@@ -21,7 +21,7 @@ test("the first restart has no delay, later ones wait 10 s, doubling up to 5 min
   assert.deepEqual(delays, [0, 10, 20, 40, 80, 160, 300, 300]);
 });
 
-test("the delay starts again from the beginning after a container has run long enough", () => {
+test("the backoff resets after a container has run long enough", () => {
   const backoff = new KeyedBackoff();
   backoff.next("k", 0);
   backoff.next("k", 1_000);

@@ -1,4 +1,4 @@
-/** The delays of CrashLoopBackOff: 10 s at first, doubling up to 5 minutes. A delay is forgotten after twice the maximum. */
+/** CrashLoopBackOff delays: 10 s at first, doubling up to 5 minutes. The backoff resets after twice the maximum. */
 export const BACKOFF_INITIAL_MS = 10_000;
 export const BACKOFF_MAX_MS = 300_000;
 

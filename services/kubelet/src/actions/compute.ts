@@ -4,7 +4,7 @@ import { latest, type ObservedContainer, type ObservedPod } from "../cri/observe
 import { ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import { restartPolicyOf, restartSources, restartsAfter } from "../pods/restart.ts";
 
-/** The results of probes by container id. undefined means that there is no result yet. */
+/** Probe results by container ID. undefined means no result yet. */
 export interface ProbeResults {
   startup(containerId: string): boolean | undefined;
   liveness(containerId: string): boolean | undefined;
@@ -13,19 +13,19 @@ export interface ProbeResults {
 export interface Kill {
   container: ObservedContainer;
   message: string;
-  /** Replaces the pod's own grace period in seconds. A probe may set one for the container that it ends. */
+  /** Overrides the pod's grace period, in seconds. A probe may set one for the container that it kills. */
   grace_s?: number;
 }
 
 export type PodActions =
-  /** The sandbox has ended or has to be replaced. Everything left of it is stopped. If `create` is set, a new one is created. */
+  /** The sandbox is dead or must be replaced. Whatever remains of it is stopped. If `create` is set, a new one is created. */
   | { kind: "recreate"; create: boolean; attempt: number; kill: boolean; init?: Container; containers: Container[] }
-  /** All containers start again in the same sandbox. These containers are killed and removed, in this order. */
+  /** All containers restart in the same sandbox. These containers are killed and removed, in this order. */
   | { kind: "reset"; containers: ObservedContainer[] }
   /** The sandbox stays, and only single containers are stopped or started. */
   | { kind: "adjust"; sandboxId: string; kills: Kill[]; init: Container[]; containers: Container[] };
 
-/** Compares what should run of a pod with what does run, and returns the actions that are needed. */
+/** Compares a pod's desired state with its runtime state, and returns the actions needed to reconcile them. */
 export function computePodActions(pod: Pod, observed: ObservedPod, probes: ProbeResults): PodActions {
   const ready = observed.sandboxes.filter((s) => s.ready);
   const newest = observed.sandboxes[0];
@@ -53,12 +53,12 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
   const [newest] = observed.sandboxes;
   const attempt = newest ? newest.attempt + 1 : 0;
   const wanted = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
-  // An init container that may run only once is stopped first. Its exit code then decides whether the pod goes on.
+  // An init container that may run only once is stopped first. Its exit code then decides whether the pod continues.
   const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && restartPolicyOf(pod, c) === "Never");
-  // No new sandbox is needed if all containers have ended for good.
+  // No new sandbox is needed if all containers have exited and won't be restarted.
   const create = attempt === 0 || (wanted.length > 0 && !runsOnce);
   const alive = observed.sandboxes.some((s) => s.ready) || observed.containers.some((c) => c.state === "running");
-  // Before a new sandbox is created, the old one is stopped even if it has ended, so that its address is freed.
+  // The old sandbox is stopped even if it is dead, to release its IP before a new one is created.
   const kill = alive || (create && observed.sandboxes.length > 0);
   if (create && init.length > 0) return { kind: "recreate", create, attempt, kill, init: init[0], containers: [] };
   return { kind: "recreate", create, attempt, kill, containers: create ? wanted : [] };
@@ -66,14 +66,14 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
 
 function shouldStart(pod: Pod, container: Container, last: ObservedContainer | undefined): boolean {
   if (!last || last.state === "created" || last.state === "unknown") return true;
-  // This container belongs to a sandbox that has ended. It is stopped, and must not run twice if its policy forbids that.
+  // This container belongs to a dead sandbox. It is stopped, and must not run twice if its restart policy forbids that.
   if (last.state === "running") return restartPolicyOf(pod, container) !== "Never";
   return restartsAfter(pod, container, last.exitCode);
 }
 
 function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: string, probes: ProbeResults): PodActions {
   const actions = { kind: "adjust" as const, sandboxId, kills: [] as Kill[], init: [] as Container[], containers: [] as Container[] };
-  // Ephemeral containers don't wait for the init containers, because they may be needed to find out why these don't end.
+  // Ephemeral containers don't wait for init containers, because they may be needed to debug one that hangs.
   actions.containers.push(...ephemeralContainers(pod).filter((c) => !latest(all, c.name)));
   const initialized = planInit(pod, inSandbox, all, probes, actions);
   if (!initialized) return actions;
@@ -94,11 +94,11 @@ function adjust(pod: Pod, inSandbox: ObservedPod, all: ObservedPod, sandboxId: s
   }
   const done = keep === 0 && actions.containers.length === 0 && actions.kills.length === 0;
   const hasSidecar = initContainers(pod).some((c) => isSidecar(c) && latest(inSandbox, c.name)?.state === "running");
-  // All main containers have ended for good. The sidecars are stopped in their order, as when a pod is deleted.
+  // All main containers have finished. The sidecars are stopped in order, as on pod deletion.
   return done && hasSidecar ? { kind: "recreate", create: false, attempt: all.sandboxes[0]!.attempt, kill: true, containers: [] } : actions;
 }
 
-/** How a running container has to end, and whether it starts again afterwards. */
+/** How to kill a running container, and whether to restart it afterwards. */
 interface KillDecision {
   kill: Kill;
   restarts: boolean;

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { KeyedBackoff } from "./backoff.ts";
 
-/** What injected faults and experiments tell the kubelet about restarting containers. */
+/** Overrides of the restart behavior, set by injected faults and experiments. */
 export interface RestartFaults {
   /** Whether containers restart without backoff at this Unix time. */
   suspendsBackoff(now_ms: number): boolean;
@@ -12,8 +12,8 @@ export interface RestartFaults {
 }
 
 /**
- * The delays before containers are started again. Experiments kill the same component many times, and five minutes of back-off
- * would follow. So they can suspend the delays for a while. Restarts during that time don't count.
+ * The container restart backoff. Experiments kill the same component many times, which would lead to five minutes of backoff, so they can
+ * suspend it temporarily. Restarts during that time don't count.
  */
 export class RestartDelays extends KeyedBackoff {
   private readonly clock: Clock;

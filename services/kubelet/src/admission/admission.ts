@@ -22,13 +22,13 @@ export interface AdmissionContext {
   pressures: readonly string[];
   allowedUnsafeSysctls: readonly string[];
   appArmor: boolean;
-  /** Whether the machine is being switched off. */
+  /** Whether the node is shutting down. */
   switchingOff: boolean;
 }
 
 type AdmitHandler = (pod: Pod, others: readonly Pod[], host: AdmissionContext) => PodFailure | undefined;
 
-/** All checks in upstream's order. The first one that refuses a pod gives the reason. */
+/** All admit handlers, in upstream's order. The first one that rejects a pod provides the reason. */
 const ADMIT_HANDLERS: readonly AdmitHandler[] = [
   shutdown,
   pressure,
@@ -44,8 +44,8 @@ const ADMIT_HANDLERS: readonly AdmitHandler[] = [
 ];
 
 /**
- * Returns why a pod may not run beside the others on this node, or undefined if it may.
- * @param amounts "unlimited" skips the check for sufficient resources
+ * Returns why the pod can't be admitted alongside the other pods on this node, or undefined if it can.
+ * @param amounts "unlimited" skips the resource fit check
  */
 export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, amounts?: "unlimited"): PodFailure | undefined {
   const active = otherActivePods(pod, others);
@@ -57,7 +57,7 @@ export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, 
   return undefined;
 }
 
-/** Returns the other pods that use resources, which are those that haven't ended. */
+/** Returns the other pods that hold resources, that is, those not in a terminal phase. */
 export const otherActivePods = (pod: Pod, others: readonly Pod[]): Pod[] =>
   others.filter((p) => !isTerminalPhase(p.status?.phase) && p.metadata.uid !== pod.metadata.uid);
 
@@ -120,10 +120,10 @@ export interface Shortage {
   capacity: number;
 }
 
-/** Returns the amount of a resource in thousandths of a CPU, in bytes, or as a number of pieces. */
+/** Returns the amount of a resource in millicores, bytes, or as a count. */
 export const amountOf = (name: string, list: ResourceList): number => (name === "cpu" ? quantityMilliValue : quantityValue)(list[name]);
 
-/** Returns the reason if the node can't satisfy the pod's requests beside the others. Resizing a pod uses this check too. */
+/** Returns a failure if the pod's requests don't fit alongside the other pods. In-place resize uses this check too. */
 export function resources(pod: Pod, others: readonly Pod[], host: Pick<AdmissionContext, "allocatable">): PodFailure | undefined {
   const [first] = shortagesOf(pod, others, host);
   if (!first) return undefined;

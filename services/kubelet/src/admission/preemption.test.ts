@@ -45,7 +45,7 @@ before(async () => {
 });
 after(() => h.stop());
 
-test("a critical pod starts after the pods that used its resources have ended", async () => {
+test("a critical pod starts after the pods that it preempted have terminated", async () => {
   const asking = (cpu: string) => [{ name: "app", image: "app:v1", imagePullPolicy: "IfNotPresent", resources: { requests: { cpu } } }];
   await h.api.create(Pods, makePod("plain", { containers: asking("1500m") } as never));
   await eventually("plain runs", () => h.pod("plain")?.status?.phase === "Running");

@@ -1,4 +1,4 @@
-/** Chooses the pods that have to end so that a critical pod can run, as upstream does (pkg/kubelet/preemption). */
+/** Selects the pods to preempt so that a critical pod can run, as upstream does (pkg/kubelet/preemption). */
 import { podQosClass, podRequests } from "@flotilla/api";
 import { isCritical, type Pod } from "../pods/pod.ts";
 import { amountOf, type Shortage } from "./admission.ts";
@@ -6,7 +6,7 @@ import { amountOf, type Shortage } from "./admission.ts";
 /** The amounts that still have to be freed, by the name of the resource. */
 type Missing = ReadonlyMap<string, number>;
 
-/** Whether `pod` may be ended for `by`. Critical pods win over others, and otherwise the higher priority wins. */
+/** Whether `by` may preempt `pod`. Critical pods preempt non-critical ones; otherwise the higher priority wins. */
 export function isPreemptable(by: Pod, pod: Pod): boolean {
   if (isCritical(by) && !isCritical(pod)) return true;
   const [higher, lower] = [by.spec?.priority, pod.spec?.priority];
@@ -30,7 +30,7 @@ export function getPodsToPreempt(by: Pod, others: readonly Pod[], shortages: rea
   return [...fromBestEffort, ...fromBurstable, ...guaranteed];
 }
 
-/** Chooses pods one after another, always the one after which the least is missing. Among equal ones it is the smaller one. */
+/** Greedily picks the pod with the smallest distance to the remaining shortage. Ties go to the smaller pod. */
 function getPodsToPreemptByDistance(pods: readonly Pod[], missing: Missing): Pod[] {
   const chosen: Pod[] = [];
   for (let left = missing; left.size > 0; left = without(left, [chosen.at(-1)!])) {

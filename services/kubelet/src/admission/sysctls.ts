@@ -1,6 +1,6 @@
 import { type Pod, usesHostNetwork } from "../pods/pod.ts";
 
-/** Kernel settings that can't harm other pods (upstream's list of safe sysctls). */
+/** Sysctls that can't affect other pods (upstream's safe set). */
 const SAFE = new Set([
   "kernel.shm_rmid_forced",
   "net.ipv4.ip_local_port_range",
@@ -16,7 +16,7 @@ const SAFE = new Set([
   "net.ipv4.tcp_wmem",
 ]);
 
-/** Settings that each pod has for itself, by the namespace that they belong to. */
+/** Namespaced sysctls, by kernel namespace. */
 const NAMESPACED = { ipc: /^(kernel\.shm|kernel\.msg|kernel\.sem$|fs\.mqueue\.)/, net: /^net\./ };
 
 /**

@@ -18,9 +18,8 @@ export interface BootstrapPorts {
 }
 
 /**
- * Gets the kubelet's own client certificate (TLS bootstrap). It creates a signing request with the rights of a bootstrap token,
- * waits until the certificate is signed, and writes the kubeconfig that uses it. It does nothing if the kubeconfig exists, and
- * tries again until the API server answers.
+ * Obtains the kubelet's client certificate (TLS bootstrapping). Creates a CSR using the bootstrap token, waits until it is signed, and
+ * writes a kubeconfig that uses the certificate. Does nothing if the kubeconfig exists, and retries until the API server responds.
  */
 export async function bootstrap(
   ports: BootstrapPorts,
@@ -47,7 +46,7 @@ export async function bootstrap(
   }
 }
 
-/** Where the kubelet's own certificate and its key are. */
+/** The path of the kubelet's client certificate and key. */
 export const certificateFile = (directory: string): string => join(directory, "kubelet-client-current.pem");
 
 export const createNodeCsr = (nodeName: string): Pending =>
@@ -72,7 +71,7 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
   return fresh;
 }
 
-/** Asks for a certificate and waits until it is signed. Resolves to undefined if the signal aborts. @throws Error if it is refused */
+/** Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts. @throws Error if it is denied or fails */
 export async function requestCertificate(
   ports: Omit<BootstrapPorts, "connect">,
   client: ApiClient,

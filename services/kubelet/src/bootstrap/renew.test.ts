@@ -14,7 +14,7 @@ import { renewCertificate } from "./renew.ts";
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-test("the certificate is renewed in the last third of its life, after failures as well", async (t) => {
+test("the certificate is rotated in the last third of its lifetime, with retries after failures", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "kubelet-renew-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
@@ -34,7 +34,7 @@ test("the certificate is renewed in the last third of its life, after failures a
   await clock.advanceAsync(0);
   assert.deepEqual(api.all(CertificateSigningRequests), []);
 
-  /** Waits for the next request, which the kubelet then looks at twice a second, and answers it. */
+  /** Waits for the next CSR, which the kubelet then polls twice a second, and sets its status. */
   const answer = async (count: number, status: (csr: string) => object) => {
     while (api.all(CertificateSigningRequests).length < count) {
       clock.advance(HOUR_MS / 2);
@@ -71,7 +71,7 @@ test("a renewal that became due while the host slept begins within a minute", as
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const done = renewCertificate({ clock, random: env.random, log: silentLogger }, api, { directory, nodeName: "w1" }, stop.signal);
-  // Timers stand still while the host sleeps, but the wall clock goes on.
+  // Timers are suspended while the host sleeps, but the wall clock advances.
   t.mock.method(clock, "now", () => env.now_ms + 9.5 * HOUR_MS + clock.monotonic());
   await clock.advanceAsync(60_000);
   assert.equal(api.all(CertificateSigningRequests).length, 1);

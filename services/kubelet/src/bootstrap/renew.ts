@@ -5,15 +5,14 @@ import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
-/** How long to wait before another attempt. */
 const RETRY_INTERVAL_MS = 60 * 60_000;
 /** How often the wall clock is read. One long timer would be late, because timers stop while the host sleeps. */
 const POLL_INTERVAL_MS = 60_000;
 
 /**
- * Renews the kubelet's client certificate when 70 to 90 % of its life are over, as upstream's kubelet does. The range spreads the requests
- * of nodes that have joined together. Resolves to true when the new certificate is written. The kubelet has to start again to use it.
- * Resolves to false at once if the kubelet has no certificate that it can renew.
+ * Rotates the kubelet's client certificate after 70 to 90% of its lifetime, as upstream does. The jitter spreads the CSRs of nodes that
+ * joined together. Resolves to true once the new certificate is written; the kubelet must restart to use it. Resolves to false immediately
+ * if there is no certificate to rotate.
  */
 export async function renewCertificate(
   ports: { clock: Clock; random: Random; log: Logger },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, hasErrorCode, type Random } from "@flotilla/base";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 
-/** Returns the certificate of the node's server from the folder. If there is none, it is signed by a new authority and saved. */
+/** Loads the kubelet's serving certificate from the directory. If there is none, issues one from a new CA and saves it. */
 export async function servingCertificate(
   ports: { clock: Clock; random: Random },
   directory: string,

@@ -3,10 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type PressureStalls, readPressures } from "./pressure.ts";
 
-/**
- * Values that the kernel counts for a container in addition to those of the CRI runtime. A value is undefined if it isn't counted
- * on this machine.
- */
+/** cgroup statistics for a container, beyond those from CRI. A value is undefined if the kernel doesn't account for it on this node. */
 export interface CgroupUsage {
   /** The path below the root of the hierarchy, which cAdvisor uses as the container's id. */
   path: string;
@@ -29,10 +26,7 @@ export interface DeviceIo {
   written_bytes: number;
 }
 
-/**
- * Places where the cgroup file systems may be. `ip netns exec` mounts a new /sys that hides them, but they can still be reached
- * through process 1.
- */
+/** Possible cgroupfs mount points. `ip netns exec` mounts a new /sys that hides them, but they are still reachable through PID 1. */
 const ROOTS = ["/sys/fs/cgroup", "/proc/1/root/sys/fs/cgroup"];
 const USER_HZ = 100;
 /** Cgroups v1 report a limit above this value if there is none. */

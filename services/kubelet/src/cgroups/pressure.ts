@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 
-/** How long processes have waited for a resource (the kernel's Pressure Stall Information, KEP-4205). */
+/** How long tasks were stalled on a resource (Pressure Stall Information, KEP-4205). */
 export interface PressureStall {
   /** While at least one process waited, and while all of them did. */
   some: StallStats;

@@ -58,7 +58,7 @@ export const FLAG_OF: Readonly<Record<string, string>> = {
   preloadedImagesVerificationAllowlist: "preloaded-images-verification-allowlist",
 };
 
-/** The values of further fields for which this kubelet does what they say. All other values are refused. */
+/** The supported values of the remaining fields. All other values are rejected. */
 export const ONLY: Readonly<Record<string, readonly unknown[]>> = {
   apiVersion: ["kubelet.config.k8s.io/v1beta1"],
   kind: ["KubeletConfiguration"],

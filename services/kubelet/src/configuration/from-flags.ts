@@ -16,7 +16,7 @@ export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-/** Returns the configuration that the flags ask for. Creates a certificate if they name none. @throws FlagError */
+/** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
 export async function configOf(flags: KubeletFlags, ports: BasePorts): Promise<KubeletConfig> {
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];

@@ -22,8 +22,8 @@ function thresholds(map: Record<string, string>): string {
 }
 
 /**
- * Returns the flags that a file with a KubeletConfiguration stands for. Missing and empty fields have the flags' defaults, as in
- * upstream. @throws FlagError that names each field which doesn't exist, or whose value this kubelet can't fulfil
+ * Converts a KubeletConfiguration file to flags. Missing and empty fields get the flags' defaults, as upstream. @throws FlagError listing
+ * each unknown field and unsupported value
  */
 export function flagsOfFile(text: string, path: string): Map<string, string> {
   const flags = new Map<string, string>();

@@ -24,7 +24,7 @@ export interface ContainerSetting extends SecuritySetting {
  * satisfied
  */
 export function containerConfig(pod: Pod, container: Container, setting: ContainerSetting): cri.ContainerConfig {
-  // The files of the volumes belong to the pod's own users.
+  // Volume files are ID-mapped into the pod's user namespace.
   const { users } = setting;
   const expanded = (list: readonly string[] | undefined) => (list ?? []).map((text) => expand(text, setting.env));
   return cri.ContainerConfig.create({

@@ -50,7 +50,7 @@ test("the runtime sets no host name for a pod in the node's network", () => {
   assert.equal(nameOf({ hostNetwork: true }), "");
 });
 
-test("a pod's sandbox takes the host ports of sidecars into account, and the rights of init containers", () => {
+test("a pod's sandbox includes the host ports of sidecars and the privileges of init containers", () => {
   const sidecar = { name: "s", restartPolicy: "Always", ports: [{ containerPort: 80, hostPort: 8080 }] };
   const privileged = { name: "i", securityContext: { privileged: true } };
   const setting = { logRoot: "", hostname: "web", dns: {} as never, cgroupRoot: "", users: undefined };

@@ -40,9 +40,8 @@ export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): {
 const KERNEL_HOSTNAME_MAX = 64;
 
 /**
- * Returns the name that the runtime gives to the pod, and that `hostname` prints there. It is the short name, unless the pod asks for
- * the full one. A pod in the node's network keeps the node's name: it gets none, since runc refuses to set one there. @throws Error
- * if the full name is too long
+ * Returns the hostname that the runtime sets in the pod: the short name, unless the pod sets setHostnameAsFQDN. A hostNetwork pod gets none
+ * and keeps the node's, since runc refuses to set one there. @throws Error if the FQDN is too long
  */
 export function kernelHostname(pod: Pod, { hostname, domain }: ReturnType<typeof hostnameOf>): string {
   if (pod.spec?.hostNetwork) return "";

@@ -35,7 +35,7 @@ test("a large log is renamed and opened again; older ones are compressed, and th
   assert.equal(readdirSync(dir).length, 3, "the new log is small");
 });
 
-test("the log keeps its name if the runtime can't open a new one, and Docker's are left alone", async () => {
+test("the log keeps its name if the runtime can't reopen it, and Docker's logs are skipped", async () => {
   const clock = new FakeClock();
   const refuse = async () => {
     throw new Error("no");
@@ -47,7 +47,7 @@ test("the log keeps its name if the runtime can't open a new one, and Docker's a
   assert.deepEqual(readdirSync(dir).sort(), ["0.log", "link"]);
 });
 
-test("a reader that follows the log misses nothing, even if the container ends right after a rotation", async () => {
+test("a reader that follows the log misses nothing, even if the container exits right after a rotation", async () => {
   const clock = new FakeClock();
   writeFileSync(path, line("one"));
   let shown = "";

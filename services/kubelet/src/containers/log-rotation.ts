@@ -23,13 +23,12 @@ interface Ports {
 }
 
 /**
- * Looks after the size of containers' logs, as upstream's ContainerLogManager. A log that has grown too large is renamed, and the
- * runtime opens a new one:
+ * Rotates container logs, like upstream's ContainerLogManager. A log that exceeds the limit is renamed, and the runtime reopens it:
  *
- *   0.log   0.log.20260102-150405   0.log.20260102-140000.gz   …
+ * 0.log, 0.log.20260102-150405, 0.log.20260102-140000.gz, …
  *
- * The newest of the older files isn't compressed yet, because somebody may still be reading it. Logs of Docker's containers are left
- * alone: `0.log` is only a link then, and Docker itself rotates them.
+ * The newest rotated file isn't compressed yet, because a client may still be reading it. Logs of Docker containers are skipped: `0.log` is
+ * only a symlink there, and Docker rotates them itself.
  */
 export async function runLogRotation(ports: Ports, settings: LogRotationSettings, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
@@ -58,7 +57,7 @@ export async function rotateIfLarge(
   try {
     await runtime.reopenContainerLog(id);
   } catch (error) {
-    // The container goes on writing to the renamed file, which therefore has to be found under its name.
+    // The container keeps writing to the renamed file, so restore its name.
     await rename(rotated, path);
     throw error;
   }

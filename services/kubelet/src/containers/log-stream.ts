@@ -14,11 +14,11 @@ export interface LogOptions {
 
 export interface LogPorts {
   clock: Clock;
-  /** Resolves to false if the container has ended, so that it can't write any more. */
+  /** Resolves to false once the container has exited and can't write any more. */
   running(): Promise<boolean>;
-  /** Called when the log exists, so that the HTTP answer can begin. */
+  /** Called once the log is open, so that the HTTP response can start. */
   start?(): void;
-  /** Resolves when the reader can take more. */
+  /** Resolves when the reader can accept more data (backpressure). */
   write(data: Buffer): Promise<void>;
 }
 
@@ -26,7 +26,7 @@ const CHUNK_BYTES = 64 * 1024;
 const LINE_BYTES_MAX = 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/** A part of what node:fs says about open files. */
+/** The subset of node:fs's FileHandle that is needed here. */
 export interface LogFile {
   read(options: { buffer: Buffer; position: number }): Promise<{ bytesRead: number; buffer: Buffer }>;
   stat(): Promise<{ size: number }>;

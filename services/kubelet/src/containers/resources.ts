@@ -36,8 +36,8 @@ export function linuxResources(
 }
 
 /**
- * Returns the resource settings of the pod as a whole, for which our runtimes make a cgroup around its containers. Static pods only
- * get one if they name such resources (KEP-2837), since nobody can resize them. The result is undefined otherwise.
+ * Returns the settings of the pod-level cgroup that our runtimes create. Static pods can't be resized, so they only get one if they specify
+ * pod-level resources (KEP-2837); otherwise the result is undefined.
  */
 export function podResources(pod: Pod): cri.LinuxContainerResources | undefined {
   if (isStaticPod(pod) && !hasPodLevelResources(pod.spec)) return undefined;

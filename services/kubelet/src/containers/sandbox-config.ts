@@ -9,7 +9,7 @@ export interface SandboxSetting {
   hostname: string;
   dns: cri.DNSConfig;
   cgroupRoot: string;
-  /** The pod's own users, if it has some. */
+  /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
   /** The groups that the pod gets from its PersistentVolumes. */
   volumeGroups?: readonly number[];

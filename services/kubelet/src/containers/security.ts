@@ -28,7 +28,7 @@ export interface SecuritySetting {
   targetId: string;
   /** The folder with seccomp profiles of the type Localhost. */
   seccompRoot: string;
-  /** The pod's own users, if it has some. */
+  /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
   /** The groups that the pod gets from its PersistentVolumes. */
   volumeGroups?: readonly number[];
@@ -45,7 +45,7 @@ export function containerSecurity(
   const uid = own.runAsUser ?? forPod.runAsUser ?? image?.uid?.value;
   const gid = own.runAsGroup ?? forPod.runAsGroup;
   if (own.runAsNonRoot ?? forPod.runAsNonRoot) requireNonRoot(pod, container, uid, image);
-  // An image without a user runs as root. Containerd must be told so before it can give that user other groups.
+  // An image without a user runs as root. containerd needs that set explicitly before it can assign other groups.
   const needsUser = !image?.username && (gid !== undefined || forPod.supplementalGroupsPolicy === "Strict");
   const user = uid ?? (needsUser ? 0 : undefined);
   const privileged = own.privileged === true;

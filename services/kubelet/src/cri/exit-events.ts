@@ -8,10 +8,7 @@ const MIN_STREAM_AGE_MS = 1_000;
 
 type State = { kind: "open"; since_ms: number } | { kind: "closed" } | { kind: "unsupported" };
 
-/**
- * Receives the runtime's events about containers that have ended (CRI's GetContainerEvents, KEP-3386). The kubelet causes all
- * other events itself.
- */
+/** Receives container exit events from the runtime (CRI's GetContainerEvents, KEP-3386). The kubelet causes all other events itself. */
 export class ExitEvents {
   private readonly ports: { clock: Clock; log: Logger; runtime: Pick<Runtime, "watchContainers"> };
   private readonly signal: AbortSignal;
@@ -29,7 +26,7 @@ export class ExitEvents {
     return this.waiting.signal;
   }
 
-  /** Whether all events have arrived for a while. If not, this tries to open the stream again. */
+  /** Whether the stream has been open long enough to be relied on. Reopens it if it is closed. */
   reliable(): boolean {
     if (this.state.kind === "closed") void this.open();
     return this.isEstablished();

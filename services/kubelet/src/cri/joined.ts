@@ -3,15 +3,15 @@ import { Owners } from "./owners.ts";
 import type { Runtime } from "./runtime.ts";
 
 /**
- * Uses several runtimes as one. Each runs the pods of its own runtime handlers, and `main` those of all others. Pods and containers
- * are found again by their ids. Since every listing teaches their owners, this also works after a restart of the kubelet.
+ * Multiplexes several runtimes behind one interface. Each runs the pods of its runtime handlers, and `main` runs all others. Calls are
+ * routed by sandbox or container ID. Every list call refreshes the owners, so routing survives a kubelet restart.
  */
 export function multiplexRuntimes(main: Runtime, byHandler: ReadonlyMap<string, Runtime>): Runtime {
   const group = new RuntimeGroup(main, byHandler);
   return { ...runtimeCalls(group), ...sandboxCalls(group), ...containerCalls(group), ...streamCalls(group), ...imageCalls(group) };
 }
 
-/** Knows which runtime has each sandbox and each container. */
+/** Tracks which runtime owns each sandbox and container. */
 class RuntimeGroup {
   readonly main: Runtime;
   readonly all: readonly Runtime[];
@@ -35,7 +35,7 @@ class RuntimeGroup {
   readonly listContainers: Runtime["listContainers"] = (labels) =>
     this.containers.learn(this.all, (runtime) => runtime.listContainers(labels), labels === undefined);
 
-  /** Returns the runtime that has a sandbox or container. If none has it, `main` answers that it wasn't found. */
+  /** Returns the runtime that owns a sandbox or container. Falls back to `main`, which responds with NotFound. */
   async owner(id: string): Promise<Runtime> {
     if (!this.known(id)) await Promise.all([this.listPodSandboxes(), this.listContainers()]);
     return this.known(id) ?? this.main;
@@ -55,7 +55,7 @@ const runtimeCalls = ({ main, all }: RuntimeGroup): Pick<Runtime, "version" | "s
     return { ...replies[0]!, status: { ...replies[0]!.status, conditions } };
   },
   watchContainers: (onEvent, signal) => {
-    const end = new AbortController(); // the other streams are of no use if one has ended
+    const end = new AbortController(); // the other streams are useless once one has closed
     const watches = all.map((runtime) => runtime.watchContainers(onEvent, AbortSignal.any([signal, end.signal])));
     return Promise.race(watches).finally(() => end.abort());
   },
@@ -140,7 +140,7 @@ const imageCalls = (group: RuntimeGroup): Pick<Runtime, "imageFolder" | "imageSt
   removeImage: (id) => group.main.removeImage(id),
 });
 
-/** Returns each condition once. It is only true if all runtimes that report it say so. */
+/** Merges conditions by type. A condition is true only if it is true in every runtime that reports it. */
 function worst(conditions: readonly RuntimeCondition[]): RuntimeCondition[] {
   const found = new Map<string, RuntimeCondition>();
   for (const condition of conditions) if (found.get(condition.type)?.status !== false) found.set(condition.type, condition);

@@ -16,7 +16,7 @@ export const ANNOTATION = {
   terminationMessagePolicy: "io.kubernetes.container.terminationMessagePolicy",
   /** The path of the termination log on the host, so that it is found after a restart. Upstream doesn't have this annotation. */
   terminationLog: "flotilla.dev/termination-log",
-  /** A JSON list of the paths of subPaths, for our own runtime. It then refuses links that a container has put there since. */
+  /** A JSON list of subPath paths, for our own runtime. It rejects symlinks that a container has put there since the check. */
   checkedPaths: "flotilla.dev/checked-paths",
   terminationGrace: "io.kubernetes.pod.terminationGracePeriod",
   deletionGrace: "io.kubernetes.pod.deletionGracePeriod",

@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import { withOomKillDetection } from "./late-causes.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** A runtime that tells only 200 ms after a container's end that it had no memory left. */
+/** A runtime that reports an OOM kill only 200 ms after the container's exit. */
 function lateRuntime(exitCode = 137) {
   const clock = new FakeClock();
   const ended_ms = clock.now();
@@ -24,7 +24,7 @@ function lateRuntime(exitCode = 137) {
   return { runtime, clock, asked: () => asked };
 }
 
-test("a killed container's status waits for the news that there was no memory left", async () => {
+test("a killed container's status waits for a late OOM event", async () => {
   const { runtime, clock } = lateRuntime();
   const status = runtime.containerStatus("c");
   await new Promise(setImmediate);
@@ -32,7 +32,7 @@ test("a killed container's status waits for the news that there was no memory le
   assert.equal((await status).reason, "OOMKilled");
 });
 
-test("nothing waits for containers that the kubelet has stopped, or that have ended by themselves", async () => {
+test("there is no wait for containers that the kubelet stopped or that exited on their own", async () => {
   const { runtime, asked } = lateRuntime();
   await runtime.stopContainer("c", 0);
   assert.deepEqual([(await runtime.containerStatus("c")).reason, asked()], ["Error", 1]);

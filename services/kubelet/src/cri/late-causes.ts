@@ -5,15 +5,15 @@ import type { Runtime } from "./runtime.ts";
 
 /** 128 plus the number of SIGKILL. */
 const KILLED = 137;
-/** For this time after a container's end, the runtime may not know its cause yet. */
+/** For this long after a container's exit, the runtime may not know the reason yet. */
 const RECENT_MS = 1_000;
 const OOM_EVENT_DELAY_MS = 300;
-/** How many containers are remembered that the kubelet has stopped. Their end is only looked at within a second. */
+/** How many containers stopped by the kubelet are remembered. Their exit only matters for one second. */
 const STOPPED_MAX = 1_000;
 
 /**
- * Waits for the cause of a container's end. Containerd learns from two events that a container has ended and that it had no memory
- * left, and these come in any order. The kubelet asks only once, so it would report "Error" instead of "OOMKilled".
+ * Waits for a late OOM event. containerd receives a container's exit event and OOM event in any order. The kubelet reads the status only
+ * once, so it would report "Error" instead of "OOMKilled".
  */
 export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
   const stopped = new Set<string>();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Owners } from "./owners.ts";
 
-test("what was removed during a list is forgotten with the next one", async () => {
+test("an ID that was removed during a list call is dropped by the next one", async () => {
   const owners = new Owners<string>();
   const answer = Promise.withResolvers<{ id: string }[]>();
   const late = owners.learn(["main"], () => answer.promise, true);

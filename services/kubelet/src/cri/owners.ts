@@ -1,6 +1,6 @@
 /**
- * Remembers which runtime has each sandbox, or each container. A complete list removes what isn't in it any more, because an older
- * list that arrives late can bring back something that was removed meanwhile.
+ * Tracks which runtime owns each sandbox or container. An unfiltered list prunes missing IDs, because a stale list that arrives late can
+ * bring back one that was removed in the meantime.
  */
 export class Owners<R> {
   private readonly byId = new Map<string, R>();
@@ -22,11 +22,11 @@ export class Owners<R> {
   }
 
   /**
-   * Asks all runtimes for what they have, and remembers the answers.
-   * @param isComplete whether they list everything, and not only what has certain labels
+   * Lists all runtimes and records the owners.
+   * @param isComplete whether the list is unfiltered, as opposed to selected by labels
    */
   async learn<T extends { id: string }>(runtimes: readonly R[], list: (runtime: R) => Promise<T[]>, isComplete: boolean): Promise<T[]> {
-    // What is created during the call may be missing in the answers.
+    // IDs created during the call may be missing from the responses.
     const before = isComplete ? [...this.byId.keys()] : [];
     const lists = await Promise.all(runtimes.map(list));
     const present = new Set<string>();

@@ -46,7 +46,7 @@ async function setUp(hasEvents: boolean) {
   return { runtime, changes, id, pass, stop };
 }
 
-test("while the runtime reports events, pods are listed rarely, but at once when a container ends", async () => {
+test("with runtime events, relists are rare, but immediate when a container exits", async () => {
   const { runtime, changes, id, pass, stop } = await setUp(true);
   assert.ok((await pass(30)) <= 3);
   runtime.exit(id, 1);
@@ -67,7 +67,7 @@ test("without events the pods are listed once a second", async () => {
 test("when the stream of events breaks, the pods are listed at once and every second until it is reliable again", async () => {
   const { runtime, changes, id, pass, stop } = await setUp(true);
   runtime.breakEvents();
-  runtime.exit(id, 1); // nobody is told
+  runtime.exit(id, 1); // no event is delivered
   await settled();
   assert.deepEqual(changes, ["u"]);
   const lists = await pass(20);

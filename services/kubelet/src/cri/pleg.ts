@@ -5,7 +5,7 @@ import type { Runtime } from "./runtime.ts";
 
 /** The period without events, as in upstream. */
 const RELIST_PERIOD_MS = 1_000;
-/** The period while the runtime reports events. It finds what no event tells, for instance that the runtime hangs. */
+/** The relist period while the runtime delivers events. It catches what no event reports, such as a hung runtime. */
 const EVENTED_PERIOD_MS = 10_000;
 const UNHEALTHY_PERIOD_MS = 200;
 
@@ -17,9 +17,9 @@ export interface PlegPorts {
 }
 
 /**
- * Finds changes of pods by listing them (upstream's pod lifecycle event generator). This happens when the runtime reports the end
- * of a container, and otherwise rarely. If the runtime doesn't report events, the pods are listed once a second. `changed` is
- * called for each pod that has changed without an action of the kubelet.
+ * The pod lifecycle event generator (PLEG): detects pod changes by relisting. It relists when the runtime reports a container exit, and
+ * rarely otherwise. Without runtime events it relists once a second. `changed` is called for each pod whose change the kubelet didn't
+ * cause.
  */
 export async function runPleg(
   ports: PlegPorts,

@@ -6,7 +6,7 @@ import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { LABEL } from "./labels.ts";
 import { PodCache } from "./pod-cache.ts";
 
-test("the end of a container is reported to the pod's worker even if a client has looked at the pod just before", async () => {
+test("a container's exit is reported to the pod worker even if a client has just fetched the pod", async () => {
   const clock = new FakeClock();
   const runtime = new FakeRuntime();
   const podCache = new PodCache(runtime as never, clock);

@@ -21,8 +21,8 @@ interface Cached {
 }
 
 /**
- * Keeps the state of all pods in the runtime. Two list calls return the whole picture. Details such as exit codes and addresses
- * are read only once per container and state, because they don't change after that. Invariants:
+ * Caches the runtime state of all pods. Two list calls cover everything. Details such as exit codes and IPs are fetched only once per
+ * container and state, because they don't change after that. Invariants:
  * 1. `pods` contains no pod without containers and sandboxes.
  * 2. An observation never replaces one that began later.
  */

@@ -10,8 +10,8 @@ export interface Runtime {
   /** Returns the runtime's own process. Only Flotilla's runtimes report it. */
   ownProcess(): Promise<ProcessId | undefined>;
   /**
-   * This call and the next two that create or start something have no time limit. The runtime would go on with them, so they must not be
-   * repeated before they have ended.
+   * RunPodSandbox, CreateContainer and StartContainer have no timeout. The runtime would continue working on them, so they must not be
+   * retried while in flight.
    */
   runPodSandbox(config: cri.PodSandboxConfig, runtimeHandler: string, signal?: AbortSignal): Promise<string>;
   stopPodSandbox(id: string): Promise<void>;
@@ -20,10 +20,10 @@ export interface Runtime {
   listPodSandboxes(labels?: Record<string, string>): Promise<cri.PodSandbox[]>;
   createContainer(sandboxId: string, config: cri.ContainerConfig, sandboxConfig: cri.PodSandboxConfig): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /** Stops a container and resolves when it has ended. It gets SIGKILL after `timeout_s` seconds. */
+  /** Stops a container and resolves when it has exited. It gets SIGKILL after `timeout_s` seconds. */
   stopContainer(id: string, timeout_s: number): Promise<void>;
   removeContainer(id: string): Promise<void>;
-  /** Changes the limits of a pod as a whole. */
+  /** Updates the pod-level cgroup limits. */
   updatePodSandboxResources(id: string, resources: cri.LinuxContainerResources): Promise<void>;
   /** Changes the limits of a running container in place. */
   updateContainerResources(id: string, linux: cri.LinuxContainerResources): Promise<void>;
@@ -31,17 +31,14 @@ export interface Runtime {
   reopenContainerLog(id: string): Promise<void>;
   listContainers(labels?: Record<string, string>): Promise<cri.Container[]>;
   containerStatus(id: string): Promise<cri.ContainerStatus>;
-  /**
-   * Returns the number of the container's first process in the runtime's pid namespace, or undefined if the runtime doesn't
-   * report it.
-   */
+  /** Returns the PID of the container's init process in the runtime's PID namespace, or undefined if the runtime doesn't report it. */
   mainProcess(id: string): Promise<number | undefined>;
   /**
    * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be missed, and at once with
    * UNIMPLEMENTED if the runtime has no events.
    */
   watchContainers(onEvent: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
-  /** Runs a command in a container and waits for its end. A timeout of 0 means that it may take any time. */
+  /** Runs a command in a container and waits for it to exit. A timeout of 0 means no timeout. */
   execSync(id: string, command: string[], timeout_s: number): Promise<cri.ExecSyncResponse>;
   /** These three calls return a URL of the runtime's streaming server. */
   exec(request: cri.ExecRequest): Promise<string>;
@@ -61,15 +58,15 @@ export interface Runtime {
 }
 
 /**
- * Connects to a runtime at a gRPC address such as "unix:///run/cri.sock". A lost connection is made again automatically.
- * @param limit_ms the time for most calls; pulling images, starting and stopping containers have their own limits
+ * Connects to a runtime at a gRPC address such as "unix:///run/cri.sock", and reconnects automatically.
+ * @param limit_ms the default timeout; image pulls and container starts and stops have their own
  */
 export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number): Runtime {
   const channel = new Channel(endpoint, { clock });
   const runtime = cri.RuntimeServiceService;
   const images = cri.ImageServiceService;
   const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = limit_ms) => channel.call(method, request, { timeout_ms });
-  /** Makes a call that has no time limit. */
+  /** Makes a call without a timeout. */
   const start = <Q, R>(method: UnaryMethod<Q, R>, request: Q, signal?: AbortSignal) => channel.call(method, request, { signal });
   const labelled = (labelSelector: Record<string, string>) => ({ id: "", state: undefined, labelSelector, podSandboxId: "" });
   return {

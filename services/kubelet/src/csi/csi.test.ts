@@ -89,7 +89,7 @@ describe("storage drivers", { concurrency: true }, () => {
     await eventually("the volume", () => k.node()?.status?.volumesInUse?.includes(`kubernetes.io/csi/${NAME}^disk-1`));
   });
 
-  test("a volume that certainly wasn't staged is not unstaged, but one that may have been is", async (t) => {
+  test("a volume that definitely wasn't staged is not unstaged, but one that may have been is", async (t) => {
     const k = await world(t, false);
     let code: Code = Code.INVALID_ARGUMENT;
     const asked: string[] = [];
@@ -113,7 +113,7 @@ describe("storage drivers", { concurrency: true }, () => {
     }
   });
 
-  test("a pod can go although its volume can't be unstaged, which is then done later", async (t) => {
+  test("a pod is removed even if its volume can't be unstaged, which is retried later", async (t) => {
     const k = await world(t, false);
     let broken = true;
     const before = (call: string) => {
@@ -146,7 +146,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.equal(readFileSync(join(k.kubeletRoot, volume, "name"), "utf8"), "disk-1");
   });
 
-  test("a driver that asks for tokens of the pod's service account gets them as secrets", async (t) => {
+  test("a driver with tokenRequests receives service account tokens as secrets", async (t) => {
     const k = await world(t, false);
     const spec = { attachRequired: false, tokenRequests: [{ audience: "vault" }], serviceAccountTokenInSecrets: true };
     await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec } });
@@ -178,7 +178,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.deepEqual(driver.requests[0].publishContext, { device: "/dev/x" });
   });
 
-  test("the resources of a pod that has ended are free, even if its volume can't be unmounted yet", async (t) => {
+  test("a terminated pod's resources are released even if its volume can't be unmounted yet", async (t) => {
     const k = await world(t, false, { nodeCapacity: { cpu: "1", memory: "1Gi" } });
     const before = (call: string) => {
       if (call === "unpublish") throw { code: 13, message: "busy" };
@@ -262,7 +262,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.match(expansions().at(-1).volumePath, /globalmount$/);
   });
 
-  test("a claim tells that the driver can't expand its volume to this size", async (t) => {
+  test("a claim reports that the driver can't expand its volume to this size", async (t) => {
     const k = await world(t, false, { syncFrequency_ms: 100 });
     const before = (call: string) => {
       if (call === "expand") throw { code: 11, message: "too large" };

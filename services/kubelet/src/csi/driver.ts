@@ -11,13 +11,13 @@ import {
   type NodeUnstageVolumeRequest,
 } from "@flotilla/rpc/csi";
 
-/** Upstream's limit for one call. A driver that needs more time is called again, and continues its work. */
+/** Upstream's timeout for one call. A driver that needs longer is called again and resumes its work. */
 const CALL_LIMIT_MS = 120_000;
 
 /** The fields of requests that contain paths. */
 const PATHS = new Set(["stagingTargetPath", "targetPath", "volumePath"]);
 
-/** After these errors, a driver may still be at work, or may have finished it without being heard. */
+/** After these errors, the operation may still be in progress, or may have completed with its response lost. */
 const UNCERTAIN: readonly number[] = [Code.CANCELLED, Code.DEADLINE_EXCEEDED, Code.RESOURCE_EXHAUSTED, Code.ABORTED, Code.UNAVAILABLE];
 
 /** Whether a failed call has certainly changed nothing (see "Error Scheme" in the CSI specification). */
@@ -29,7 +29,7 @@ export class CsiDriver {
   private readonly nameFor: (path: string) => string;
   private known: Promise<ReadonlySet<number>> | undefined;
 
-  /** @param nameFor returns the name that the driver has for a path of the kubelet */
+  /** @param nameFor translates a kubelet path to the path that the driver sees */
   constructor(clock: Clock, socket: string, nameFor: (path: string) => string) {
     this.channel = new Channel(`unix://${socket}`, { clock });
     this.nameFor = nameFor;
@@ -42,13 +42,13 @@ export class CsiDriver {
   unpublish = (request: NodeUnpublishVolumeRequest) => this.call(NodeService.nodeUnpublishVolume, request);
   expand = (request: NodeExpandVolumeRequest) => this.call(NodeService.nodeExpandVolume, request);
 
-  /** Whether a volume has to be prepared once for the node before pods can use it. */
+  /** Whether a volume must be staged once per node before it is published to pods. */
   stages = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
   /** Whether the node has to call the driver after a volume has grown. */
   expands = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
   /** Whether the driver itself sets the group of the files to that of the pod. */
   setsGroup = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
-  /** Whether the driver knows the access modes that tell one writer on a node from several. */
+  /** Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access modes. */
   countsWriters = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
 
   close(): void {
@@ -57,7 +57,7 @@ export class CsiDriver {
 
   private async can(capability: number): Promise<boolean> {
     this.known ??= this.capabilities().catch((error) => {
-      this.known = undefined; // the next call asks again
+      this.known = undefined; // the next call retries
       throw error;
     });
     return (await this.known).has(capability);

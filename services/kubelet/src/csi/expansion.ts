@@ -16,15 +16,15 @@ export interface ExpansionPorts {
   event(object: Pod | PersistentVolumeClaim, type: "Normal" | "Warning", reason: string, message: string): void;
 }
 
-/** What an expansion needs to know about a volume. `driver` and `handle` together tell it from all others. */
+/** What an expansion needs to know about a volume. `driver` and `handle` identify it. */
 type Use = Pick<CsiUse, "name" | "driver" | "handle" | "size" | "readOnly">;
 
 /** Enlarges the file system of one volume. */
 export interface Expander {
-  /** Whether the node has a part in the volume's expansions. */
+  /** Whether the volume needs node-side expansion. */
   expands(): Promise<boolean>;
   expand(size_bytes: number): Promise<unknown>;
-  /** Whether this error of `expand` says for sure that the expansion has failed. */
+  /** Whether this error from `expand` is final, so the expansion has definitely failed. */
   isFinal(error: unknown): boolean;
 }
 
@@ -36,12 +36,12 @@ export interface Expansion {
   mounted: boolean;
 }
 
-/** With these codes, a driver says that another attempt with the same size is useless. The user may then ask for a smaller one. */
+/** With these codes, retrying with the same size is infeasible. The user may then request a smaller one. */
 const INFEASIBLE: readonly unknown[] = [Code.INVALID_ARGUMENT, Code.OUT_OF_RANGE, Code.NOT_FOUND];
-/** In these steps it is the node's turn. A controller that is older than KEP-1790 names no step. */
+/** The resize statuses in which the node must act. A controller that predates KEP-1790 sets none. */
 const NODE_RESIZE_STATUSES = [undefined, "NodeResizePending", "NodeResizeInProgress"];
 
-/** Does the node's part of an expansion: after a volume has grown, the file system on it is enlarged, and its claim shows this. */
+/** Performs node-side volume expansion: after a volume has grown, resizes its file system and updates the claim's status. */
 export class VolumeExpansion {
   private readonly ports: ExpansionPorts;
   /**
@@ -90,9 +90,9 @@ export class VolumeExpansion {
     for (const object of [pod, claim]) this.ports.event(object, "Normal", "FileSystemResizeSuccessful", message);
   }
 
-  /** Tells the claim's controller and its user that an expansion was refused. */
+  /** Records a failed expansion in the claim's status, for its controller and the user. */
   private async recordRefusal(use: Use, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
-    // If the user has asked for another size since the last refusal, the controller must get its turn again.
+    // If the user has requested another size since the last failure, hand control back to the controller.
     const wanted = claim.spec?.resources?.requests?.["storage"] ?? use.size;
     const isGivenUp = this.refused.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
     this.refused.add(keyOf(use));

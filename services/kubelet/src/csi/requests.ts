@@ -89,9 +89,9 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
 };
 
 /**
- * A request has room for one access mode. Like upstream, we name the volume's first.
- * @param group the pod's fsGroup if the driver sets the group of the files itself
- * @param countsWriters whether the driver tells one writer on a node from several
+ * A request carries one access mode. Like upstream, we send the volume's first.
+ * @param group the pod's fsGroup, if the driver applies it itself
+ * @param countsWriters whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */
 export function capabilityOf(use: CsiUse, group: number | undefined, countsWriters: boolean): VolumeCapability {
   const accessMode = { mode: (countsWriters ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
@@ -100,7 +100,7 @@ export function capabilityOf(use: CsiUse, group: number | undefined, countsWrite
   return { accessType: { $case: "mount", value: mount }, accessMode };
 }
 
-/** Returns the facts about the pod that drivers with podInfoOnMount get. */
+/** Returns the volume context for drivers with podInfoOnMount. */
 export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
   return {
     "csi.storage.k8s.io/pod.name": pod.metadata.name,

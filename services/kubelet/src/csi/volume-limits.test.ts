@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import type { CsiDriver } from "./driver.ts";
 import { syncVolumeLimits } from "./volume-limits.ts";
 
-test("a driver is asked for its limit as often as its CSIDriver says, even after a failure", async () => {
+test("a driver's volume limit is polled at its CSIDriver's period, even after a failure", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
   const csiDriver: string[] = [];

@@ -11,13 +11,13 @@ interface Ports {
   log: Logger;
   drivers(): ReadonlyMap<string, CsiDriver>;
   csiDriver(name: string): Promise<CSIDriver | undefined>;
-  /** Asks the driver for the node's limit, and writes it to CSINode. */
+  /** Fetches the node's volume limit from the driver and writes it to CSINode. */
   updateLimit(name: string, driver: CsiDriver): Promise<void>;
 }
 
 /**
- * Updates the number of volumes that the node can hold (KEP-4876). It changes if other devices are attached to the node. A driver
- * is asked again after nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets this.
+ * Keeps the node's volume limits up to date (KEP-4876). They change when other devices are attached to the node. A driver is polled every
+ * nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets that.
  */
 export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: tell }: Ports, signal: AbortSignal): Promise<void> {
   const queried_ms = new Map<string, number>();

@@ -10,7 +10,7 @@ import type { Pod } from "../pods/pod.ts";
 import { stagingDirName, useOf } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
-/** A node whose driver and API server are only pretended. Each pod has the volume of its own name. */
+/** A node with a fake driver and API server. Each pod has a volume with its own name. */
 function world(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
@@ -99,7 +99,7 @@ test("a volume that is being detached isn't mounted for a new pod", async (t) =>
   await assert.rejects(w.mount("a"), /volume attachment is being deleted/);
 });
 
-test("a driver learns the first access mode, and whether several pods may write if it can tell this apart", async (t) => {
+test("a driver gets the first access mode, and single- or multi-writer if it supports that", async (t) => {
   const w = world(t);
   await w.mount("a", ["ReadWriteOnce", "ReadOnlyMany"]);
   w.state.countsWriters = true;

@@ -32,7 +32,7 @@ export interface CsiPorts {
   driver(name: string): CsiDriver | undefined;
   /** Publishes which volumes are in use on this node, so that they aren't detached. */
   inUse(volumes: readonly string[]): Promise<void>;
-  /** Asks a driver how many volumes the node can hold, and publishes the answer. */
+  /** Fetches the node's volume limit from a driver and publishes it. */
   updateLimit(name: string, driver: CsiDriver): Promise<void>;
   expansion: Omit<ExpansionPorts, "nodeName">;
 }
@@ -67,7 +67,7 @@ export class CsiVolumes {
   private readonly volumeLocks = new KeyedMutex();
   private readonly ready = new Set<string>();
   private readonly expansion: VolumeExpansion;
-  /** The volumes that the node's status lists, or undefined if we can't be sure of them. */
+  /** The volumesInUse in the node's status, or undefined if unknown. */
   private reported: string | undefined;
   /** Whether the node's status may list other volumes than those in use. */
   private mustReport: boolean;
@@ -78,7 +78,7 @@ export class CsiVolumes {
     this.root = root;
     this.nodeName = nodeName;
     this.expansion = new VolumeExpansion({ ...ports.expansion, nodeName });
-    // The previous kubelet may have ended between unstaging a volume and saying so.
+    // The previous kubelet may have exited between unstaging a volume and reporting it.
     this.mustReport = existsSync(join(root, PLUGINS));
   }
 
@@ -124,7 +124,7 @@ export class CsiVolumes {
         try {
           await driver.stage({ ...common, secrets, volumeContext: use.attributes });
         } catch (error) {
-          // The driver must not be asked to undo what it hasn't done, unless another pod has the volume staged already.
+          // Don't unstage a volume that was never staged, unless another pod has staged it already.
           if (isFinal(error) && (await this.othersWith(pod.metadata.uid, data)).length === 0)
             this.record(pod.metadata.uid, use.name).save({ ...data, staged: false });
           throw error;
@@ -156,7 +156,7 @@ export class CsiVolumes {
       if (!data) continue;
       await this.withVolumeLock({ driver: data.driverName, handle: data.volumeHandle }, () => this.release(uid, name, data));
     }
-    // If the folder is empty, an earlier attempt has unmounted everything, but may have failed to say so.
+    // If the directory is empty, an earlier attempt has unmounted everything, but may have failed to report it.
     await this.reportVolumesInUse();
   }
 
@@ -260,18 +260,18 @@ export class CsiVolumes {
 
   /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` repeats it. */
   resyncVolumesInUse(): Promise<void> {
-    // A report that is on its way may still go to the old Node object, so it is forgotten only after its end.
+    // An in-flight report may still go to the old Node object, so the cache is cleared only after it completes.
     void this.statusUpdates.runExclusive(() => {
       this.reported = undefined;
     });
     return this.reportVolumesInUse().catch(() => {});
   }
 
-  /** Reports take turns, because an older list that arrived last would stay in the node's status. */
+  /** Reports are serialized, because an older list that arrived last would remain in the node's status. */
   private reportVolumesInUse(): Promise<void> {
     return this.statusUpdates.runExclusive(() =>
       this.report().catch((error) => {
-        this.reported = undefined; // the request may have had its effect all the same
+        this.reported = undefined; // the request may still have taken effect
         this.mustReport = true;
         throw error;
       }),

@@ -15,7 +15,7 @@ export interface DeviceState {
   resources: string[];
 }
 
-/** Keeps which container has which devices, also over a restart of the kubelet. */
+/** Tracks which devices are allocated to which container, across kubelet restarts. */
 export class Allocations {
   readonly resources: Set<string>;
   private entries: Allocation[];

@@ -53,7 +53,7 @@ test("a container gets its device, and everything that the plug-in adds to it", 
   assert.deepEqual(health(), [{ name: TOY, resources: [{ resourceID: "b", health: "Healthy" }] }]);
 });
 
-test("monitoring tools on the machine learn which pod has which devices", async () => {
+test("the pod resources API reports which pod has which devices", async () => {
   const channel = new Channel(`unix://${join(h.root, "kubelet/pod-resources/kubelet.sock")}`, { clock: systemClock });
   const { podResources } = await channel.call(PodResourcesListerService.get, { podName: "player", podNamespace: "default" });
   const device = { resourceName: TOY, deviceIds: ["b"], topology: undefined };

@@ -14,16 +14,16 @@ import { DevicePlugin } from "./plugin.ts";
 const VERSION = "v1beta1";
 const HEALTHY = "Healthy";
 const CHECKPOINT = "kubelet_internal_checkpoint";
-/** How long the node still counts the devices of a plug-in that has ended. They are unhealthy during this time. */
+/** How long the devices of a stopped plugin still count toward capacity. They are unhealthy during this time. */
 const ENDPOINT_STOP_GRACE_MS = 300_000;
 
 interface Resource {
   plugin?: DevicePlugin;
   healthy: Set<string>;
   unhealthy: Set<string>;
-  /** To which part of the machine each device is connected, as far as the plug-in says it. */
+  /** The NUMA topology of each device, if the plugin reports it. */
   topology?: ReadonlyMap<string, TopologyInfo | undefined>;
-  /** When the plug-in has ended (monotonic). */
+  /** When the plugin disconnected (monotonic). */
   gone_ms?: number;
 }
 
@@ -143,8 +143,8 @@ export class DeviceManager {
   }
 
   /**
-   * Gives a pod all devices that its containers ask for. @throws Error if there are too few
-   * @param active uids of the pods that keep their devices; all others lose them
+   * Allocates all devices that a pod's containers request. @throws Error if there are too few
+   * @param active UIDs of the pods that keep their devices; those of all others are freed
    */
   allocate(pod: Pod, active: ReadonlySet<string> | undefined): Promise<void> {
     const run = async () => {

@@ -15,12 +15,12 @@ export class DevicePlugin {
     this.channel = new Channel(`unix://${socket}`, { clock });
   }
 
-  /** Calls `changed` with each new list of devices. Resolves when the connection ends. */
+  /** Calls `changed` with each new device list. Resolves when the connection closes. */
   async watch(changed: (devices: Device[]) => void): Promise<void> {
     try {
       for await (const { devices } of this.channel.replies(DevicePluginService.listAndWatch, {})) changed(devices);
     } catch {
-      // The plug-in has ended or the kubelet has closed the connection. The caller treats both in the same way.
+      // The plugin has exited or the kubelet has closed the connection. The caller treats both alike.
     }
   }
 

@@ -69,7 +69,7 @@ export function resourceValue(
   const resources = container.resources ?? {};
   const name = match[2];
   const own = resources.limits?.[name];
-  // A limit of 0 is no limit. Huge pages are different, because a container gets none unless it asks for them.
+  // A limit of 0 means unlimited. Huge pages are different, because a container gets none unless it requests them.
   const limit = name.startsWith("hugepages-") || (own !== undefined && quantity(own) > 0) ? own : allocatable[name];
   const given = match[1] === "limits" ? limit : (resources.requests?.[name] ?? own);
   const divisor = ref.divisor && ref.divisor !== "0" ? ref.divisor : "1";

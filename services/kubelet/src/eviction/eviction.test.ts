@@ -31,7 +31,7 @@ test("the flags' texts are parsed to thresholds", () => {
   assert.deepEqual(reserve, { memory: "104857600", "ephemeral-storage": "100" });
 });
 
-test("a soft threshold has a grace period, pressure stays for a while, and evictions go on until the minimum reclaim is free", () => {
+test("a soft threshold has a grace period, pressure persists for the transition period, and evictions continue until the minimum reclaim is met", () => {
   const thresholds = flags({
     soft: ["memory.available<200"],
     softGracePeriod: { "memory.available": "30s" },
@@ -106,7 +106,7 @@ test("the message of an eviction also names sidecars, and the request of the pod
   assert.match(message, /Pod p was using 2Mi, request is 1Mi, .* Container s was using 2Mi, request is 0, /);
 });
 
-test("a soft threshold gives a pod no more time than it asks for, and at least a second", () => {
+test("a soft eviction's grace period is at most the pod's own, and at least one second", () => {
   const pod = { metadata: {}, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
   assert.deepEqual([softGraceOf(pod, 60), softGraceOf(pod, 5), softGraceOf(pod, 0)], [10, 5, 1]);
 });

@@ -14,7 +14,7 @@ import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processU
 
 /** How often the resources are checked, as in upstream. */
 const PERIOD_MS = 10_000;
-/** How long an evicted pod may take to end before another one is chosen. */
+/** How long to wait for an evicted pod to terminate before evicting another. */
 const CLEAN_UP_MS = 30_000;
 const CLEAN_UP_POLL_MS = 500;
 /** The grace period of pods that are evicted because of a hard threshold or because of their own limits. */
@@ -38,8 +38,8 @@ export interface EvictionPorts {
 }
 
 /**
- * Watches the machine's memory, disk and processes. It evicts pods that exceed their limits, and others if too little is left. If
- * there is too little disk space, it first removes unused images.
+ * Monitors the node's memory, disk and PIDs. Evicts pods that exceed their limits, and others when a threshold is crossed. Under disk
+ * pressure it first removes unused images.
  */
 export class EvictionManager {
   pressures: readonly Pressure[] = [];
@@ -62,7 +62,7 @@ export class EvictionManager {
     let images: string | undefined;
     while (!signal.aborted) {
       try {
-        // The other signals must be watched even while the runtime is down. The next round asks again.
+        // The other signals must be monitored even while the runtime is down. The next iteration retries.
         images ??= await runtime.imageDirectory().catch(() => undefined);
         const evicted = await this.synchronize(await stats.observe({ node: rootDirectory, images }));
         if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);

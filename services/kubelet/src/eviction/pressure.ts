@@ -15,17 +15,15 @@ export const NO_PRESSURE: PressureState = { crossed: new Map(), acted: new Set()
 
 export interface ThresholdEvaluation {
   state: PressureState;
-  /**
-   * The node's current conditions. Each one stays for a while after its cause has gone, so that it doesn't change all the time.
-   */
+  /** The node's current pressure conditions. Each persists for the transition period after its cause has cleared, to prevent flapping. */
   pressures: Pressure[];
   /** Thresholds because of which a pod has to be evicted, memory first. */
   due: Threshold[];
 }
 
 /**
- * Returns the new state after another check of the machine.
- * @param transition_ms how long a condition stays after its cause has gone
+ * Evaluates the thresholds against new observations.
+ * @param transition_ms how long a condition persists after its cause has cleared
  */
 export function evaluateThresholds(
   before: PressureState,

@@ -14,7 +14,7 @@ export const SIGNALS = {
 export type Signal = keyof typeof SIGNALS;
 export type Pressure = (typeof SIGNALS)[Signal]["condition"];
 
-/** An absolute number (bytes or pieces), or a share of the capacity between 0 and 1. */
+/** An absolute quantity (bytes or a count), or a fraction of the capacity between 0 and 1. */
 export type Amount = { value: number } | { share: number };
 
 export interface Threshold {

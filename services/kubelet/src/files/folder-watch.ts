@@ -1,6 +1,6 @@
 import { type FSWatcher, watch } from "node:fs";
 
-/** Reports changes in a folder or of a file, as long as it exists. The caller also has to look by itself from time to time. */
+/** Reports changes to a directory or file while it exists. The caller must also poll periodically. */
 export class DirectoryWatcher {
   private readonly path: string;
   private watcher: FSWatcher | undefined;
@@ -28,7 +28,7 @@ export class DirectoryWatcher {
       this.watcher = watch(this.path, () => this.waiting.abort());
       this.watcher.on("error", () => this.close());
     } catch {
-      // The folder doesn't exist yet, or the kernel has no watch left. The next call tries again.
+      // The directory doesn't exist yet, or the inotify watch limit is reached. The next call retries.
     }
   }
 }

@@ -24,7 +24,7 @@ function collector(settings: { maxAge_ms?: number } = {}) {
   return { clock, images, used, events, collector: new ImageGCManager({ clock, log, runtime, event }, limits) };
 }
 
-test("images are removed from 85 % down to 80 %, the longest unused first, and never those of a container", async () => {
+test("images are removed from 85% down to 80%, least recently used first, and never while a container uses them", async () => {
   const t = collector();
   t.used.add("i60").add("i50:1");
   await t.collector.collect(disk(500));
@@ -44,7 +44,7 @@ test("new images are kept, and an event says that this isn't enough", async () =
   assert.match(t.events[0]!, /^FreeDiskSpaceFailed: .*Attempted to free 200 bytes, but only found 0 bytes eligible to free\.$/);
 });
 
-test("images that were unused for too long are removed although there is room", async () => {
+test("images unused for longer than the maximum age are removed regardless of disk usage", async () => {
   const t = collector({ maxAge_ms: 600_000 });
   t.used.add("i50");
   await t.collector.collect(disk(900));

@@ -35,7 +35,7 @@ interface Ports {
   event(reason: string, message: string): void;
 }
 
-/** Removes unused images when the disk is nearly full, the longest unused first (upstream's image garbage collection). */
+/** Garbage-collects unused images when disk usage is high, least recently used first. */
 export class ImageGCManager {
   private readonly ports: Ports;
   private readonly settings: ImageGCPolicy;

@@ -1,4 +1,4 @@
-/** What upstream's kubelet says about images that it can't get. */
+/** Upstream's reasons for failed image pulls. */
 import type { StartReason } from "../errors.ts";
 
 export type PullReason = Extract<StartReason, "ErrImagePull" | "RegistryUnavailable" | "SignatureValidationFailed">;
@@ -18,7 +18,7 @@ export function pullFailure(image: string, runtimeMessage: string): { reason: Pu
   return { reason: "ErrImagePull", message: runtimeMessage };
 }
 
-/** Returns why this is no name of an image. */
+/** Returns why this is not a valid image reference. */
 export function whyInvalid(name: string): string {
   const [first = "", ...rest] = name.split("/");
   const isHost = rest.length > 0 && (/[.:A-Z]/.test(first) || first === "localhost");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SharedPulls } from "./shared-pulls.ts";
 
-test("pods share a pull, which is cancelled when none of them waits for it any more", async () => {
+test("pods share a pull, which is canceled when no pod waits for it anymore", async () => {
   const pulls = new SharedPulls<string>();
   const signals: AbortSignal[] = [];
   const start = (signal: AbortSignal) => {

@@ -9,7 +9,7 @@ import type { NodeReport } from "./status.ts";
 
 const readiness = (node: Node) => node.status?.conditions?.find(({ type }) => type === "Ready")?.status;
 
-test("a node that was declared dead reports at its next update that it is alive", async () => {
+test("a node that was marked unreachable reports Ready at its next status update", async () => {
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);
   const report = async (): Promise<NodeReport> => ({

@@ -52,8 +52,8 @@ export class NodeStatusUpdater {
   }
 
   /**
-   * Takes over the node's object after another client has changed it. For example, the node may have been declared dead while
-   * this kubelet couldn't reach the API server.
+   * Adopts the Node object after another client has changed it. For example, the node may have been marked unreachable while this kubelet
+   * couldn't reach the API server.
    */
   observed(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;

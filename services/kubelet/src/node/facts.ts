@@ -12,7 +12,7 @@ interface NodeInfoHost {
   readonly files: Pick<HostFiles, "read">;
 }
 
-/** Collects the facts about the node that the pod workers need. */
+/** Provides the node information that pod workers need. */
 export function createNodeInfo(config: KubeletConfig, from: { own: LocalNode; host: NodeInfoHost; runtimeWatch: RuntimeWatch }): NodeInfo {
   const cluster = { dns: config.clusterDNS, domain: config.clusterDomain };
   return {

@@ -15,7 +15,7 @@ export interface NodeUpdateDeps {
   plugins: NodePlugins | undefined;
 }
 
-/** Takes over a new version of this node's object. If it has another pod CIDR, the pod network is changed. */
+/** Handles an update of this node's Node object. Reconfigures the pod network if the pod CIDR has changed. */
 export function onNodeUpdate({ own, network, runtimeWatch, workers, notices, plugins }: NodeUpdateDeps, node: Node): void {
   const first = own.object === undefined;
   // A node that was deleted and registered again lists no volumes in use, so they could be detached while they are mounted.

@@ -20,8 +20,8 @@ import {
 export type NodeNetwork = Pick<PodNetwork, "problem" | "serves" | "update">;
 
 /**
- * Manages this machine's pod network, which consists of the CNI configuration and the routes to the pods of other nodes. Only one
- * change runs at a time. Changes that are requested meanwhile are made together after it.
+ * Manages this node's pod network: the CNI configuration and the routes to other nodes' pod CIDRs. Updates are serialized, and those
+ * requested in the meantime are coalesced.
  */
 export class PodNetwork {
   private readonly ports: { log: Logger; exec: Exec };
@@ -48,7 +48,7 @@ export class PodNetwork {
     return this.missing;
   }
 
-  /** Whether pods already get addresses from the ranges of this node, or the node has none yet. */
+  /** Whether the network is already configured for this node's pod CIDRs, or the node has none yet. */
   serves(own: Node): boolean {
     const podCIDRs = podCIDRsOf(own);
     return podCIDRs.length === 0 || !this.settings.cniDirectory || (this.missing === undefined && this.podCIDRs.join() === podCIDRs.join());

@@ -27,7 +27,7 @@ export interface NodeHardware {
   readonly resources: HostResources;
 }
 
-/** The node on which this kubelet runs: its machine, its resources, and its object in the API. */
+/** The node on which this kubelet runs: its machine info, its resources, and its Node object. */
 export class LocalNode {
   readonly machine;
   readonly memory_bytes: number;
@@ -35,7 +35,7 @@ export class LocalNode {
   readonly capacity: ResourceList;
   readonly reserved: readonly ResourceList[];
   private readonly settings: Settings;
-  /** The newest version of the Node object. Undefined until the API server has shown it. */
+  /** The latest Node object. Undefined until it has been read from the API server. */
   object: Node | undefined;
 
   constructor({ machine, resources }: NodeHardware, settings: Settings) {
@@ -60,7 +60,7 @@ export class LocalNode {
     return this.object ?? newNode(this.identity, {});
   }
 
-  /** Returns the addresses at which others reach this node. Those in the pod network are known as soon as the node has a range of it. */
+  /** Returns the addresses at which this node is reached. Those in the pod network are known once the node has a pod CIDR. */
   addresses(): readonly string[] {
     const { nodeIPs, reachedByPodNetwork } = this.settings;
     const ranges = reachedByPodNetwork && this.object ? podCIDRsOf(this.object) : [];

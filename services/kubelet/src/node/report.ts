@@ -13,12 +13,11 @@ type Fixed = Pick<NodeReport, "machine" | "nodeIPs" | "port" | "capacity" | "res
 };
 
 /**
- * How long a list of images is used. Listing them is work for the runtime, so it isn't repeated at each attempt to reach the API
- * server.
+ * How long the image list is cached. Listing is expensive for the runtime, so it isn't repeated on each attempt to reach the API server.
  */
 const IMAGES_FRESH_MS = 10_000;
 
-/** Returns a function that collects the current facts for the node's status. */
+/** Returns a function that collects the current inputs of the node's status. */
 export function createNodeReport(
   ports: { clock: Clock; runtime: Runtime; network: NodeNetwork; watch: RuntimeWatch },
   fixed: () => Fixed,

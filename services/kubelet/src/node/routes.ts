@@ -19,10 +19,10 @@ export function wantedRoutes(nodes: readonly Node[], self: string): PodRoute[] {
     });
 }
 
-/** Returns the ranges of the pods' addresses on a node: one, or one of each IP family. */
+/** Returns a node's pod CIDRs: one, or one per IP family. */
 export const podCIDRsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : []);
 
-/** The protocol number of the kubelet's routes, which tells them apart from others. */
+/** The routing protocol number that marks the kubelet's routes. */
 export const ROUTE_PROTOCOL = "213";
 
 /** Parses the output of `ip route show proto 213`. */

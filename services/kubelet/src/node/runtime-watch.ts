@@ -4,7 +4,7 @@ import type { Runtime } from "../cri/runtime.ts";
 
 const READY_PERIOD_MS = 5_000;
 const WAITING_PERIOD_MS = 200;
-/** After this time without an answer the runtime counts as down, as in upstream. */
+/** After this long without a response the runtime is considered down, as upstream. */
 const RUNTIME_DOWN_TIMEOUT_MS = 30_000;
 
 export interface RuntimeState {
@@ -14,7 +14,7 @@ export interface RuntimeState {
   version: string;
   /** Whether the runtime can start containers without the groups from the image's own files. */
   supplementalGroupsPolicy: boolean;
-  /** What each of its handlers can do. */
+  /** The features of each runtime handler. */
   handlers: readonly RuntimeHandler[];
 }
 
@@ -76,7 +76,7 @@ export class RuntimeWatch {
         handlers: runtimeHandlers,
       };
     } catch {
-      // A runtime that restarts answers again after a moment, so the node doesn't become NotReady at once.
+      // A restarting runtime is back within moments, so the node doesn't become NotReady immediately.
       if (this.ports.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }

@@ -9,8 +9,8 @@ const POLL_MS = 50;
 const MESSAGE = "Pod was terminated in response to imminent node shutdown.";
 
 /**
- * Returns the steps that the configuration asks for. There are none by default: pods end with the machine then.
- * @throws Error with upstream's message if the settings contradict each other
+ * Returns the configured shutdown steps. There are none by default, so pods die with the node.
+ * @throws Error with upstream's message if the settings conflict
  */
 export function shutdownSteps(total_ms: number, critical_ms: number, byPriority: Readonly<Record<string, string>>): ShutdownStep[] {
   const steps = Object.entries(byPriority).map(([priority, period]) => ({ priority: Number(priority), period_s: Number(period) }));
@@ -30,17 +30,17 @@ export function shutdownSteps(total_ms: number, critical_ms: number, byPriority:
   ];
 }
 
-/** Returns the step in which a pod ends. */
+/** Returns the step in which a pod is terminated. */
 export function stepOf(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep {
   return steps.findLast(({ priority }) => priority <= (pod.spec?.priority ?? 0)) ?? steps[0]!;
 }
 
 /**
- * Ends the pods of a machine that is being switched off, so that they have time to save their data (upstream's graceful node
- * shutdown). Pods with a low priority end first. Static pods aren't ended here, because they run again after the next start.
+ * Terminates pods when the node shuts down, so that they have time to save their data (graceful node shutdown). Low-priority pods go first.
+ * Static pods are skipped, because they run again after the next boot.
  */
 export class NodeShutdownManager {
-  /** Set as soon as the machine is being switched off. No new pods are accepted then, and the node isn't Ready. */
+  /** Set once the node is shutting down. New pods are rejected from then on, and the node is NotReady. */
   active = false;
   private readonly ports: { clock: Clock; log: Logger; workers: PodWorkers; event(reason: string, message: string): void; changed(): void };
   readonly steps: readonly ShutdownStep[];

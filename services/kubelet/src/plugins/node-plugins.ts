@@ -15,7 +15,7 @@ import { DraManager } from "../resource-claims/manager.ts";
 import { PluginManager } from "./registry.ts";
 
 const RETRY_MS = 2_000;
-/** How often volumes are unstaged again whose driver has failed to do so. */
+/** How often failed unstage operations are retried. */
 const UNSTAGE_MS = 5_000;
 
 export interface NodePlugins {
@@ -36,7 +36,7 @@ export interface NodePluginPorts {
   podChanged(uid: string): void;
 }
 
-/** Creates the part of the kubelet that manages the node's drivers: for storage with its volumes, and for devices with their claims. */
+/** Creates the components that manage the node's plugins: CSI drivers with their volumes, and DRA drivers with their claims. */
 export function createNodePlugins(
   ports: NodePluginPorts,
   { rootDirectory: root, nodeName, hostPathMounts }: Pick<KubeletConfig, "rootDirectory" | "nodeName" | "hostPathMounts">,

@@ -7,26 +7,26 @@ import { messageOf } from "../errors.ts";
 import { DirectoryWatcher } from "../files/folder-watch.ts";
 import { onHost, onMachine } from "../volumes/host-path.ts";
 
-/** How often to look while a driver can't be registered, or may create its socket in a subfolder. */
+/** The poll interval while a registration is failing, or a plugin may create its socket in a subdirectory. */
 const POLL_INTERVAL_MS = 1_000;
-/** How often to look otherwise. The kernel reports new sockets at once. */
+/** The resync interval otherwise. inotify reports new sockets immediately. */
 const RESYNC_INTERVAL_MS = 60_000;
 const CALL_LIMIT_MS = 10_000;
 const RETRY_MAX_MS = 60_000;
 
-/** What the kubelet does with plug-ins of one type. */
+/** Handles the registration of one type of plugin. */
 export interface PluginHandler {
   /**
-   * Begins to use a plug-in that has registered. Rejects with the reason if it can't be used.
-   * @param nameFor returns the name that the plug-in has for a path of the kubelet
+   * Called when a plugin has registered. Rejects with the reason if it can't be used.
+   * @param nameFor translates a kubelet path to the path that the plugin sees
    */
   joined(name: string, socket: string, versions: readonly string[], nameFor: (path: string) => string): Promise<void>;
   left(name: string): Promise<void>;
 }
 
 /**
- * Finds plug-ins, such as drivers for storage and for devices. They register by creating a socket in the folder plugins_registry.
- * Invariant: `joined` and `left` are called in turns for each plug-in, except that a new instance may join before the old one has left.
+ * Discovers plugins, such as CSI and DRA drivers. They register by creating a socket in plugins_registry. Invariant: `joined` and `left`
+ * alternate for each plugin, except that a new instance may register before the old one has deregistered.
  */
 export class PluginManager {
   private readonly ports: { clock: Clock; log: Logger };
@@ -88,8 +88,7 @@ export class PluginManager {
       this.failed.delete(socket);
       log.info("plug-in registered", { type: info.type, name: info.name });
     } catch (error) {
-      // A driver that has crashed may leave its socket behind. The wait gets longer each time, so that it isn't called every
-      // second for ever.
+      // A crashed driver may leave its socket behind, so retries use exponential backoff.
       const tries = (before?.tries ?? 0) + 1;
       this.failed.set(socket, { tries, again_ms: clock.monotonic() + Math.min(POLL_INTERVAL_MS * 2 ** tries, RETRY_MAX_MS) });
       log.warn("plug-in not registered", { socket, why: messageOf(error) });
@@ -101,7 +100,8 @@ export class PluginManager {
   private async register(socket: string, { type, name, endpoint, supportedVersions }: PluginInfo): Promise<void> {
     const handler = this.types[type];
     if (!handler) throw new Error(`no handler registered for plugin type: ${type} at socket ${socket}`);
-    // A plug-in sees the machine's folders as hostPath volumes. If it names its socket as on the machine, it knows all other paths so, too.
+    // A plugin sees the node's directories through hostPath volumes. If it reports its socket by the node's path, all other paths are
+    // translated too.
     const reachable = onHost(this.mounts, endpoint || socket);
     const nameFor = (path: string) => (reachable === (endpoint || socket) ? path : onMachine(this.mounts, path));
     await handler.joined(name, reachable, supportedVersions, nameFor);
@@ -133,6 +133,6 @@ function listSockets(dir: string): { sockets: Set<string>; hasFolders: boolean }
     return { sockets: new Set(sockets), hasFolders: entries.some((entry) => entry.isDirectory()) };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT") || existsSync(dir)) throw error; // a subdirectory may vanish during the listing
-    return { sockets: new Set(), hasFolders: false }; // somebody has removed the folder
+    return { sockets: new Set(), hasFolders: false }; // the directory was removed
   }
 }

@@ -24,7 +24,7 @@ export function isStaticPod(pod: Pod): boolean {
   return source !== undefined && source !== "api";
 }
 
-/** Whether a pod is the copy of a static pod in the API. */
+/** Whether a pod is the mirror pod of a static pod. */
 export const isMirrorPod = (pod: Pod): boolean => pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
 /** The lowest priority of system pods, as in upstream. */
@@ -63,7 +63,7 @@ export function fieldPathOf(pod: Pod, container: Container): string {
 export const claimedResources = ({ status }: Pod): ReadonlySet<string> =>
   new Set(status?.extendedResourceClaimStatus?.requestMappings.map(({ resourceName }) => resourceName));
 
-/** Returns how many seconds a pod gets to end by itself. The period of the deletion wins over that of the spec. */
+/** Returns the pod's termination grace period in seconds. The deletion's grace period overrides that of the spec. */
 export function gracePeriodOf(pod: Pod): number {
   const asked = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_S;
   return Math.max(Number(asked), 1);

@@ -26,7 +26,7 @@ function ruleFor({ restartPolicyRules = [] }: Container, exitCode: number): stri
   return restartPolicyRules.find(({ exitCodes }) => matches(exitCodes))?.action;
 }
 
-/** Whether a container that has ended with this code is started again. */
+/** Whether a container that exited with this code is restarted. */
 export function restartsAfter(pod: Pod, container: Container, exitCode: number): boolean {
   if (ruleFor(container, exitCode)) return true;
   const policy = restartPolicyOf(pod, container);
@@ -36,10 +36,10 @@ export function restartsAfter(pod: Pod, container: Container, exitCode: number):
 export const restartsAllAfter = (container: Container, exitCode: number): boolean =>
   ruleFor(container, exitCode) === "RestartAllContainers";
 
-/** Returns the containers whose exit codes make all containers of the pod start again in the same sandbox. */
+/** Returns the containers whose exit codes trigger RestartAllContainers. */
 export function restartSources(pod: Pod, observed: ObservedPod): ObservedContainer[] {
   const [sandbox] = observed.sandboxes;
-  if (!sandbox?.ready) return []; // a new sandbox is created, in which all containers start again anyway
+  if (!sandbox?.ready) return []; // a new sandbox is created, in which all containers restart anyway
   return [...initContainers(pod), ...mainContainers(pod)].flatMap((container) => {
     const last = latest(observed, container.name);
     return last?.sandboxId === sandbox.id && last.state === "exited" && restartsAllAfter(container, last.exitCode) ? [last] : [];

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import type { Pod } from "./pod.ts";
 import { userNamespaceOf } from "./user-ids.ts";
 
-test("each pod with its own users gets other ones, keeps them, and frees them with its folder", () => {
+test("each pod with a user namespace gets a distinct, stable ID range, which is freed with its directory", () => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-user-ids-"));
   const first = (uid: string, hostUsers = false) =>
     userNamespaceOf({ metadata: { uid }, spec: { containers: [], hostUsers } } as Pod, root)?.uids[0]?.hostId;

@@ -5,7 +5,7 @@ import { replaceFile } from "@flotilla/process";
 import * as cri from "@flotilla/rpc/cri";
 import type { Pod } from "./pod.ts";
 
-/** How many users each pod gets (upstream's userNamespaces.idsPerPod). The machine keeps the first ones for itself. */
+/** The size of each pod's ID range (upstream's userNamespaces.idsPerPod). The first range is reserved for the node. */
 const LENGTH = 65_536;
 const RANGES_MAX = 65_535;
 const FILE = "userns";
@@ -15,9 +15,9 @@ interface Mappings {
 }
 
 /**
- * Returns the users of a pod with `hostUsers: false`: a range of the machine's user and group numbers that no other pod has. It is
- * stored in the pod's folder, in upstream's format. So it stays the same as long as the pod exists, and is free after that.
- * @param root the folder with the folders of all pods
+ * Returns the user namespace of a pod with `hostUsers: false`: a UID and GID range that no other pod has. It is stored in the pod's
+ * directory, in upstream's format, so it is stable while the pod exists and free afterwards.
+ * @param root the parent of all pod directories
  */
 export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
   if (spec?.hostUsers !== false) return undefined;
@@ -42,7 +42,7 @@ function read(dir: string): number | undefined {
   } catch (error) {
     // After any other error, two pods could get the same ids.
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
-    return undefined; // the pod has the machine's users
+    return undefined; // the pod has no user namespace
   }
 }
 

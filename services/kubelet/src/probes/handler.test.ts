@@ -24,8 +24,8 @@ async function probe(spec: ProbeSpec, container: Partial<Container> = {}): Promi
   return success ? "ok" : output;
 }
 
-test("a gRPC probe asks for the health of its service", async (t) => {
-  // Field 1 of the question is the service's name, and field 1 of the answer its status: 1 is SERVING, 2 is NOT_SERVING.
+test("a gRPC probe checks the health of its service", async (t) => {
+  // Field 1 of the request is the service name, and field 1 of the response its status: 1 is SERVING, 2 is NOT_SERVING.
   const server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -43,7 +43,7 @@ test("a gRPC probe asks for the health of its service", async (t) => {
   assert.equal(await probe({ grpc: { port, service: "sick" } }), 'service unhealthy (responded with "NOT_SERVING")');
 });
 
-test("an HTTP probe that is led to another host succeeds with a warning", async (t) => {
+test("an HTTP probe that is redirected to another host succeeds with a warning", async (t) => {
   const server = createHttpServer((_, response) => response.writeHead(302, { location: "http://elsewhere.example/" }).end("moved"));
   const spec = { httpGet: { port: await portOf(t, server) } };
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
@@ -60,7 +60,7 @@ test("a TCP probe only needs a connection, and finds a port by its name", async 
   assert.match(await probe({ tcpSocket: { port: 1 } }), /^dial tcp 127\.0\.0\.1:1: connect: connection refused$/);
 });
 
-test("a probe without a handler says nothing about the container", async () => {
+test("a probe without a handler has an unknown result", async () => {
   const target = { container: { name: "c" } as Container, containerId: "", podIP: "127.0.0.1" };
   assert.deepEqual(await runProbe(createProbeClient({} as Runtime), {}, target, 60_000), {
     success: false,
@@ -86,7 +86,7 @@ test("the command of a probe can use the container's variables", async () => {
 });
 
 test("a command that can't be run is tried three times, and one that fails or takes too long only once", async () => {
-  /** Returns the result and the number of attempts, if the runtime answers with these errors or exit codes. */
+  /** Returns the result and the number of attempts, given these errors or exit codes from the runtime. */
   const run = async (...answers: (Error | number)[]) => {
     let attempts = 0;
     const execSync = async () => {

@@ -17,7 +17,7 @@ export interface HttpResult {
   location?: string | undefined;
 }
 
-/** How probes reach containers. Each call rejects with upstream's message if the container doesn't answer in time. */
+/** How probes connect to containers. Each call rejects with upstream's message if the container doesn't respond in time. */
 export interface ProbeClient {
   execSync: Runtime["execSync"];
   /** Sends a GET request, and follows redirects to the same host. @param limit a timeout in milliseconds, or a signal that aborts it */
@@ -36,7 +36,7 @@ export interface ProbeTarget {
 export interface ProbeResult {
   success: boolean;
   output: string;
-  /** Set if the probe counts as successful although its answer is doubtful. */
+  /** Set if the probe succeeded with a warning. */
   warning?: string;
   /** Set if the command couldn't be run. This says nothing about the container, so the result doesn't count. */
   unknown?: boolean;
@@ -57,7 +57,7 @@ const unknownPort = (name: unknown): ProbeResult => ({ ...failure(unknownPortMes
 /** All types of probes. An error that a handler throws is a failure of the probe. */
 const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<Type> } = {
   async exec({ command = [] }, probeClient, { container, containerId }, timeout_ms) {
-    // As in upstream, only the values that stand in the pod's spec are filled in.
+    // As upstream, only literal values from the pod's spec are expanded.
     const values = new Map(container.env?.map(({ name, value = "" }) => [name, value]));
     const words = command.map((word) => expand(word, values));
     const result = await probeClient.execSync(containerId, words, Math.ceil(timeout_ms / 1000));
@@ -98,7 +98,7 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
 /** How often a probe is tried if it can't be run at all. */
 const ATTEMPTS = 3;
 
-/** Runs a probe, and repeats it at once if it couldn't be run. A probe that has failed or whose time has run out isn't repeated. */
+/** Runs a probe, and retries immediately if it couldn't be run. A probe that fails or times out isn't retried. */
 export async function runProbe(
   probeClient: ProbeClient,
   spec: ProbeSpec,
@@ -112,8 +112,8 @@ export async function runProbe(
 }
 
 /**
- * Runs a probe once. It never rejects, since every error is a failure of the probe. The only exception is a runtime that doesn't answer.
- * This says nothing about the container, so the result is undefined.
+ * Runs a probe once. Never rejects, since every error is a probe failure. The exception is an unavailable runtime, which says nothing about
+ * the container, so the result is undefined.
  */
 async function runOnce(
   probeClient: ProbeClient,

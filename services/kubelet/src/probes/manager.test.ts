@@ -13,7 +13,7 @@ import { createProbeClient } from "./reach.ts";
 
 const starved = async () => false;
 
-test("a container that has failed its liveness probe isn't probed any more while it is being ended", async () => {
+test("a container that failed its liveness probe isn't probed again while it terminates", async () => {
   const clock = new FakeClock();
   const runtime = new FakeRuntime();
   runtime.execCode = () => 1;

@@ -9,9 +9,9 @@ import { initialState, type ProbeKind, type ProbeSpec, type ProbeState, probeOf,
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
 /**
- * A program needs a moment until it listens. If every probe waited for its period, a container would become ready up to a period later
- * than it could. So in the first seconds of a container, a failed startup or readiness probe over the network is followed by extra
- * ones, after 100, 200, 400 ms and so on. They only count if they succeed, so thresholds and events are the same as upstream.
+ * A process needs a moment before it listens. If every probe waited for its period, a container would become ready up to a period late. So
+ * in a container's first seconds, a failed startup or readiness network probe is followed by extra ones after 100, 200, 400 ms and so on.
+ * They only count if they succeed, so thresholds and events match upstream.
  */
 const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
@@ -27,7 +27,7 @@ export interface Probed {
 export interface ProbePorts extends StarvationRetryDeps {
   random: Random;
   reach: ProbeClient;
-  /** Called when a verdict has changed, so that the pod has to be checked again. */
+  /** Called when a probe result has changed, so the pod needs a sync. */
   changed(uid: string): void;
   event(pod: Pod, container: Container, reason: "Unhealthy" | "ProbeWarning", message: string): void;
   probed?(result: Probed): void;
@@ -92,7 +92,7 @@ export class ProbeManager implements ProbeResults {
     for (const watch of watches) this.arm(probed, watch, this.firstDelay_ms(probed, watch, before.started === true));
   }
 
-  /** Ends all probes for good. A sync that is still running can't add new ones. */
+  /** Stops all probes permanently. A sync that is still in flight can't add new ones. */
   close(): void {
     this.closed = true;
     for (const id of this.probed.keys()) this.remove(id);
@@ -112,8 +112,8 @@ export class ProbeManager implements ProbeResults {
   }
 
   /**
-   * Ends the liveness and startup probes of a pod that is being stopped. Readiness probes continue, so that traffic stops when
-   * the pod can't serve it any more. A container that has started keeps this verdict, without which it couldn't be ready.
+   * Stops the liveness and startup probes of a terminating pod. Readiness probes continue, so that traffic stops when the pod can no longer
+   * serve it. A started container keeps its startup result, without which it couldn't be ready.
    */
   stopLiveness(uid: string): void {
     for (const p of this.probed.values()) {
@@ -169,7 +169,7 @@ export class ProbeManager implements ProbeResults {
     if (!result.success) this.ports.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
     else if (result.warning) this.ports.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
     if (watch.state.verdict !== before) this.ports.changed(probed.pod.metadata.uid);
-    // The container is being ended. It may take a while, in which further failures would only be noise.
+    // The container is being killed. That may take a while, during which further failures would only be noise.
     if (watch.kind !== "readiness" && watch.state.verdict === false) return;
     if (watch.kind === "startup" && watch.state.verdict) {
       for (const other of probed.watches) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));

@@ -26,7 +26,7 @@ test("a probe follows redirects to the same host, but not to others", async () =
   await assert.rejects(get("/circle"), /stopped after 10 redirects/);
 });
 
-test("a probe doesn't wait for the end of a long answer", async () => {
+test("a probe doesn't wait for the end of a long response", async () => {
   const { status, body } = await get("/endless");
   assert.deepEqual([status, body.length], [200, 10 * 1024]);
 });

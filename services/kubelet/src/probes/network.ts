@@ -9,9 +9,9 @@ import type { HttpTarget } from "./targets.ts";
 const BODY_BYTES_MAX = 10 * 1024;
 
 /**
- * Opens a new connection for each probe, as upstream does. On a control plane, TLS handshakes for probes are more than half of what an
- * idle kubelet does. So the agent remembers TLS sessions, all probes share one context, and X25519 comes first, which is faster than
- * OpenSSL's default, a combination with ML-KEM. Probes trust every certificate, so they need no authorities.
+ * Opens a new connection for each probe, as upstream does. On a control plane node, TLS handshakes for probes are more than half of an idle
+ * kubelet's work. So the agent caches TLS sessions, all probes share one context, and X25519 comes first, which is faster than OpenSSL's
+ * default hybrid with ML-KEM. Probes skip certificate verification, so they need no CAs.
  */
 const secure = new https.Agent({ keepAlive: false, secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }) });
 
@@ -19,8 +19,8 @@ const secure = new https.Agent({ keepAlive: false, secureContext: createSecureCo
 const REDIRECTS_MAX = 10;
 
 /**
- * Sends a GET request, and follows redirects to the same host, as upstream. @throws Error with upstream's message
- * @param limit a time in milliseconds, or a signal that ends the request
+ * Sends a GET request and follows redirects to the same host, as upstream does. @throws Error with upstream's message
+ * @param limit a timeout in milliseconds, or a signal that aborts the request
  */
 export async function httpGet(target: HttpTarget, limit: number | AbortSignal): Promise<HttpResult> {
   const signal = typeof limit === "number" ? AbortSignal.timeout(limit) : limit;
@@ -85,7 +85,7 @@ function describeRequestError({ host, port }: HttpTarget, error: Error): string 
   if (error.name === "AbortError" || error.name === "TimeoutError") {
     return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
   }
-  // OpenSSL says one of these, depending on its version, if it gets plain text instead of a handshake.
+  // OpenSSL reports one of these, depending on its version, if it receives plain text instead of a handshake.
   if (/wrong version number|packet length too long/.test(error.message)) return NOT_HTTPS;
   return `dial tcp ${joinHostPort(host, port)}: ${reason(error)}`;
 }

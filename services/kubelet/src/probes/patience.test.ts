@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { runWithStarvationRetry } from "./patience.ts";
 
-/** Probes a container that answers after `answer_ms`, and returns the result with the time-outs that were used. */
+/** Probes a container that responds after `answer_ms`, and returns the result with the timeouts that were used. */
 async function probe(answer_ms: number, { starved = false, noticed_ms = 0 } = {}) {
   const clock = new FakeClock();
   const limits: number[] = [];
@@ -15,7 +15,7 @@ async function probe(answer_ms: number, { starved = false, noticed_ms = 0 } = {}
   return [result!.success, ...limits];
 }
 
-test("a container that answers too late has failed, unless the machine is starved", async () => {
+test("a late response is a failure, unless the node is CPU-starved", async () => {
   assert.deepEqual(await probe(3_000), [false, 1_000]);
   assert.deepEqual(await probe(3_000, { starved: true }), [true, 1_000, 10_000]);
   assert.deepEqual(await probe(3_000, { noticed_ms: 600 }), [true, 1_000, 10_000], "the kubelet itself was starved");

@@ -1,23 +1,23 @@
 import type { Clock } from "@flotilla/base";
 import type { ProbeResult } from "./handler.ts";
 
-/** How much more time a probe gets on a starved machine. */
+/** The factor by which a probe's timeout is extended on a CPU-starved node. */
 const TIMEOUT_MULTIPLIER = 10;
-/** If this process itself notices so much too late that the time is over, the machine is starved. */
+/** If the timeout itself fires late by this factor, the node is CPU-starved. */
 const LATE = 1.5;
 /** Timers may fire a moment too early. */
 const EARLY = 0.95;
 
 export interface StarvationRetryDeps {
   clock: Clock;
-  /** Whether processes of this machine wait for processor time most of the time. */
+  /** Whether this node's processes spend most of their time waiting for a CPU. */
   starved(): Promise<boolean>;
 }
 
 /**
- * Runs a probe. If its time runs out on a starved machine, this says nothing about the container, which may not have had any processor
- * time. Restarting it would only add to the load. So the probe is repeated with ten times its time-out, and only that result counts: a
- * container that answers late stays, and one that hangs is still found.
+ * Runs a probe. A timeout on a CPU-starved node says nothing about the container, which may not have been scheduled at all, and a restart
+ * would only add load. So the probe is retried with ten times its timeout, and only that result counts: a slow container survives, and a
+ * hung one is still detected.
  */
 export async function runWithStarvationRetry(
   ports: StarvationRetryDeps,

@@ -4,8 +4,8 @@ import { readFile } from "node:fs/promises";
 const STARVED = 50;
 
 /**
- * Whether processes of this machine had to wait for a processor for most of the last ten seconds. Kernels without Pressure Stall
- * Information don't tell, so they count as not starved.
+ * Whether this node's processes were stalled on CPU for most of the last ten seconds. Kernels without Pressure Stall Information count as
+ * not starved.
  */
 export async function isStarved(): Promise<boolean> {
   const text = await readFile("/proc/pressure/cpu", "utf8").catch(() => "");

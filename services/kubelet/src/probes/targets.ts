@@ -1,7 +1,7 @@
 import type { Container } from "@flotilla/api";
 import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 
-/** Who sends a request. Servers see this in the header User-Agent. */
+/** The sender of a request, as it appears in the User-Agent header. */
 type Sender = "probe" | "lifecycle";
 
 /**

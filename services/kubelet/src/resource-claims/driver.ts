@@ -5,7 +5,7 @@ import { type DeviceHealth, DRAResourceHealthService } from "@flotilla/rpc/dra-h
 
 const LIMIT_MS = 45_000; // upstream's limit for each call
 
-/** The versions of the API that drivers can have, the best one first. Their messages are the same. */
+/** The supported API versions, in order of preference. Their messages are identical. */
 const VERSIONS = ["v1", "v1beta1"] as const;
 
 /** Drivers that report the health of their devices register with this version, too. */
@@ -38,13 +38,13 @@ export class ClaimDriver {
     return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeout_ms: LIMIT_MS })).claims;
   }
 
-  /** Calls `told` with each list of the driver's devices, and with undefined when the driver can't be asked any more. */
+  /** Calls `onUpdate` with each device list from the driver, and with undefined when the stream breaks. */
   async watchHealth(onUpdate: (devices: readonly DeviceHealth[] | undefined) => void): Promise<void> {
     while (this.reportsHealth && !this.closed.signal.aborted) {
       try {
         for await (const { devices } of this.channel.replies(DRAResourceHealthService.nodeWatchResources, {})) onUpdate(devices);
       } catch {
-        // The driver has ended, or the kubelet has closed the connection.
+        // The driver has exited, or the kubelet has closed the connection.
       }
       if (this.closed.signal.aborted) return;
       onUpdate(undefined);

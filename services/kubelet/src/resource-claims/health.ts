@@ -5,7 +5,7 @@ import { HealthStatus, type DeviceHealth as Reported } from "@flotilla/rpc/dra-h
 type ResourceHealth = NonNullable<NonNullable<ContainerStatus["allocatedResourcesStatus"]>[number]["resources"]>[number];
 type Health = Pick<ResourceHealth, "health" | "message">;
 
-/** How long a report holds if the driver doesn't say it. */
+/** How long a health report is valid if the driver sets no timeout. */
 const DEFAULT_HEALTH_TIMEOUT_MS = 30_000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const NAMES: Record<HealthStatus, string> = {
@@ -14,7 +14,7 @@ const NAMES: Record<HealthStatus, string> = {
   [HealthStatus.UNHEALTHY]: "Unhealthy",
 };
 
-/** What the drivers of this node say about their devices (KEP-4680). */
+/** The device health reported by this node's DRA drivers (KEP-4680). */
 export class DeviceHealth {
   private readonly clock: Clock;
   /** By the driver, and then by the pool and the name of the device. */
@@ -44,12 +44,12 @@ export class DeviceHealth {
     });
   }
 
-  /** Called when a driver can't be asked any more. */
+  /** Called when a driver becomes unreachable. */
   forget(driver: string): void {
     this.reports.delete(driver);
   }
 
-  /** Returns the last report about a device, or "Unknown" if there is none that still holds. */
+  /** Returns the last report for a device, or "Unknown" if there is none or it has expired. */
   of(driver: string, pool: string, device: string): Health {
     const report = this.reports.get(driver)?.get(keyOf(pool, device));
     if (!report || report.until_ms < this.clock.monotonic()) return { health: "Unknown" };

@@ -10,7 +10,7 @@ import { ClaimDriver } from "./driver.ts";
 import { DeviceHealth } from "./health.ts";
 
 const CHECKPOINT = "dra_manager_state";
-/** After this time without its driver, a node offers none of the driver's devices any more, as in upstream. */
+/** How long after a driver deregisters its ResourceSlices are wiped, as upstream. */
 const WIPING_DELAY_MS = 30_000;
 /** Stands for the claim that the scheduler has created for the pod's extended resources. Other claims can't have this name. */
 const EXTENDED = "";
@@ -24,21 +24,21 @@ interface ClaimInfo extends Claim {
 }
 
 /**
- * Lets drivers prepare the devices of pods' ResourceClaims, and take them back (KEP-4381). Invariants:
- * 1. A claim is saved before its drivers are called, so that a kubelet that crashes can still take the devices back.
- * 2. The drivers take devices back only after the last pod that uses the claim has stopped.
+ * Prepares and unprepares pods' ResourceClaims through DRA drivers (KEP-4381). Invariants:
+ * 1. A claim is checkpointed before its drivers are called, so that it can still be unprepared after a kubelet crash.
+ * 2. A claim is unprepared only after the last pod that uses it has stopped.
  */
 export class DraManager {
   /** `changed` is called with a pod's uid when the health of its devices has changed. */
   private readonly ports: { client: ApiClient; clock: Clock; log: Logger; changed(pod: string): void };
   private readonly nodeName: string;
-  /** By the name of each driver that is gone: what removes its devices after some time. */
+  /** The pending ResourceSlice wipes, by the name of the deregistered driver. */
   private readonly pendingWipes = new Map<string, Timer>();
   private readonly deviceHealth: DeviceHealth;
   private readonly file: Checkpoint<ClaimInfo[]>;
   private readonly claims: Map<string, ClaimInfo>;
   private readonly drivers = new Map<string, ClaimDriver>();
-  /** Calls run one after another, since several pods may share a claim. */
+  /** Calls are serialized, since several pods may share a claim. */
   private readonly mutex = new Mutex();
 
   constructor(ports: DraManager["ports"], root: string, nodeName: string) {
@@ -138,7 +138,7 @@ export class DraManager {
     });
   }
 
-  /** Takes back the devices of a pod whose containers have stopped. @throws Error if a driver can't do that yet */
+  /** Unprepares the claims of a pod whose containers have stopped. @throws Error if a driver can't do that yet */
   release(pod: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const own = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));

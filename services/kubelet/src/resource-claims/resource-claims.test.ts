@@ -46,8 +46,8 @@ async function world(t: TestContext, fails?: (call: string) => string) {
 }
 
 // Each test has a kubelet of its own and mostly waits for it.
-describe("claims of devices", { concurrency: true }, () => {
-  test("the driver prepares a claim for its first pod, and takes it back after the last one has stopped", async (t) => {
+describe("DRA resource claims", { concurrency: true }, () => {
+  test("the driver prepares a claim for its first pod, and unprepares it after the last one has stopped", async (t) => {
     const w = await world(t);
     for (const name of ["a", "b"]) {
       w.api.seed(Pods, w.pod(name));
@@ -133,7 +133,7 @@ describe("claims of devices", { concurrency: true }, () => {
     await eventually("a to go", () => w.api.all(Pods).length === 0);
   });
 
-  test("if a driver's new instance ends, the one before it is used again", async (t) => {
+  test("if a driver's new instance exits, the previous one is used again", async (t) => {
     const w = await world(t);
     const root = join(w.root, "kubelet");
     await eventually("the driver", () => w.driver.registered());

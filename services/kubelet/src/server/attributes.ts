@@ -8,9 +8,8 @@ export interface NodeAttributes {
 const VERBS: Record<string, string> = { POST: "create", GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" };
 
 /**
- * The subresources of a node that a role has to name for each page, such as nodes/metrics or nodes/pods (KEP-2862). All other
- * pages need nodes/proxy, which also allows running commands. nodes/proxy is still sufficient for pages that had no subresource
- * in older versions of Kubernetes.
+ * The node subresource that authorizes each endpoint, such as nodes/metrics or nodes/pods (KEP-2862). All other endpoints need nodes/proxy,
+ * which also allows running commands. nodes/proxy still suffices for endpoints that had no subresource in older Kubernetes versions.
  */
 const SUBRESOURCES: [path: string, subresources: readonly string[]][] = [
   ["/stats", ["stats"]],

@@ -4,7 +4,7 @@ import type { KubeletComponents } from "../parts.ts";
 import { allContainers, type Pod } from "../pods/pod.ts";
 import { HttpError } from "./http.ts";
 
-/** What pages need to find pods and containers, and to use them. */
+/** What handlers need to look up pods and containers. */
 export interface HandlerDeps {
   readonly sources: Pick<KubeletComponents["sources"], "byName">;
   readonly kit: Pick<KubeletComponents["kit"], "clock"> & {
@@ -12,10 +12,10 @@ export interface HandlerDeps {
   };
 }
 
-/** What pages need to run something in a container. */
+/** What handlers need to run something in a container. */
 export type RuntimeHandlerDeps = HandlerDeps & { readonly kit: Pick<KubeletComponents["kit"], "runtime"> };
 
-/** The parts of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only older forms contain the uid. */
+/** The parameters of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only legacy forms contain the UID. */
 export interface PathParams {
   namespace?: string;
   pod?: string;

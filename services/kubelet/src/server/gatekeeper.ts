@@ -6,7 +6,7 @@ import { messageOf } from "../errors.ts";
 import { attributesOf, type NodeAttributes } from "./attributes.ts";
 import { HttpError } from "./http.ts";
 
-/** Lets a request in if its user is known and has the permission. @throws HttpError if not */
+/** Authenticates and authorizes a request. @throws HttpError if either fails */
 export type AuthFilter = (request: IncomingMessage, path: string) => Promise<void>;
 
 export function createAuthFilter(

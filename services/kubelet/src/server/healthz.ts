@@ -2,7 +2,7 @@ import { type Listening, servePages } from "@flotilla/process";
 
 const PATHS = ["/healthz", "/livez", "/readyz"];
 
-/** Serves /healthz, /livez and /readyz. They answer "ok", or status 500 with the problem. */
+/** Serves /healthz, /livez and /readyz. They respond with "ok", or with status 500 and the problem. */
 export function startHealthz(address: string, port: number, healthy: () => boolean): Promise<Listening> {
   return servePages(address, port, async (path) => {
     if (!PATHS.includes(path)) return undefined;

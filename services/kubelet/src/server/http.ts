@@ -6,7 +6,7 @@ import { messageOf } from "../errors.ts";
 /** A request to the kubelet that was authorized. */
 export interface HandlerRequest {
   request: IncomingMessage;
-  /** The values of the route's variable parts. */
+  /** The route's path parameters. */
   params: Record<string, string>;
   path: string;
   query: URLSearchParams;
@@ -15,7 +15,7 @@ export interface HandlerRequest {
 }
 
 export type Handler = (request: HandlerRequest, response: ServerResponse) => Promise<void>;
-/** A page that switches its connection to another protocol. */
+/** A handler that upgrades its connection to another protocol. */
 export type UpgradeHandler = (request: HandlerRequest, socket: Duplex, head: Buffer) => Promise<void>;
 
 /** An error that is sent as plain text, as upstream's kubelet does it. */
@@ -29,7 +29,7 @@ export class HttpError extends Error {
   }
 }
 
-/** Returns the status and text with which an error is answered. */
+/** Returns the HTTP status code and body for an error. */
 export function errorResponse(error: unknown): { code: number; text: string } {
   if (error instanceof HttpError) return { code: error.code, text: error.message };
   if (error instanceof ApiError) return { code: error.status.code ?? 500, text: error.message };

@@ -25,9 +25,9 @@ type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) 
 
 /**
  * Serves the kubelet's HTTPS port. Each request goes through the same steps:
- * 1. A client certificate or a token identifies the user.
- * 2. The API server says whether the user has the permission.
- * 3. The route selects the page.
+ * 1. Authentication, by client certificate or token.
+ * 2. Authorization, delegated to the API server.
+ * 3. Routing to a handler.
  * @throws Error if the port is in use
  */
 export async function startNodeServer(
@@ -66,7 +66,7 @@ export async function startNodeServer(
   };
 }
 
-/** Returns the function that takes every request through the steps above, and counts it when its connection has ended. */
+/** Returns the function that takes each request through the steps above, and records its metrics when the connection closes. */
 function createDispatcher(
   ports: Ports,
   config: Pick<KubeletConfig, "nodeName" | "server">,

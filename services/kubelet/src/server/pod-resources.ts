@@ -7,7 +7,7 @@ import type { KubeletComponents } from "../parts.ts";
 import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 
 /**
- * Tells monitoring tools on this machine which pods have which devices (KEP-606, KEP-3695). They connect to
+ * Serves the pod resources API, which reports the devices of each pod to monitoring agents (KEP-606, KEP-3695), at
  * `<root>/pod-resources/kubelet.sock`.
  */
 export async function startPodResources(

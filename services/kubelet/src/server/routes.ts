@@ -9,8 +9,8 @@ export interface Route {
 }
 
 /**
- * Returns the first route that matches a path, and the values of its variable parts. @throws HttpError 404 if there is none, or
- * 405 if only the method is wrong
+ * Returns the first route that matches a path, and its path parameters. @throws HttpError 404 if there is none, or 405 if only the method
+ * is wrong
  */
 export function findRoute(routes: readonly Route[], method: string, path: string): { route: Route; params: Record<string, string> } {
   let isKnown = false;

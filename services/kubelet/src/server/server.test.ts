@@ -73,7 +73,7 @@ async function get(path: string, options: RequestOptions = ADMIN): Promise<[code
   return [response.statusCode!, body];
 }
 
-test("a client has to be identified, and the API server decides what it may do", async () => {
+test("clients must authenticate, and the API server authorizes them", async () => {
   assert.deepEqual(await get("/healthz", {}), [401, "Unauthorized"]);
   assert.deepEqual(await get("/healthz", bearer("guessed")), [401, "Unauthorized"]);
   assert.deepEqual(await get("/healthz", certificate("admin", ["system:masters"], stranger)), [401, "Unauthorized"]);
@@ -85,7 +85,7 @@ test("a client has to be identified, and the API server decides what it may do",
   assert.deepEqual(reviews.slice(-2), ["system:node:n2 get pods", "system:node:n2 get proxy"]);
 });
 
-test("a role can allow each page separately, and nodes/proxy also opens pages that had no subresource in older versions", async () => {
+test("a role can allow each endpoint separately, and nodes/proxy also covers those that had no subresource in older versions", async () => {
   const codes = async (subresource: string) => {
     const reader = certificate("reader", [`may read ${subresource}`]);
     const pages = ["/pods", "/healthz", "/configz", "/metrics"];
@@ -97,7 +97,7 @@ test("a role can allow each page separately, and nodes/proxy also opens pages th
   assert.deepEqual(await codes("proxy"), [200, 200, 200, 403]);
 });
 
-test("an answer of the API server is used for a while", async () => {
+test("the API server's authorization decisions are cached", async () => {
   await get("/metrics", bearer("prometheus"));
   const requested = reviews.length;
   assert.equal((await get("/metrics/probes", bearer("prometheus")))[0], 200);
@@ -120,7 +120,7 @@ test("logs can be read with all options, and errors have upstream's messages", a
   for (const [path, code, body] of table) assert.deepEqual(await get(`/containerLogs/${path}`), [code, body], path);
 });
 
-test("the other pages show pods, configuration and logs", async () => {
+test("the other endpoints show pods, configuration and logs", async () => {
   const [, pods] = await get("/pods");
   const [pod] = JSON.parse(pods).items;
   assert.deepEqual([pod.metadata.name, pod.status.phase], ["web", "Running"]);

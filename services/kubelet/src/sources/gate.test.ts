@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
 import { PodAdmitter, type PodAdmitterDeps } from "./gate.ts";
 
-/** Lets a pod enter that wants a label which the kubelet hasn't seen on its node. Returns what happens to the pod. */
+/** Admits a pod that selects a label which the kubelet hasn't seen on its node yet. Returns what happens to the pod. */
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
   const pod: Pod = { metadata: { name: "p", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
   const happened: string[] = [];

@@ -21,16 +21,16 @@ export interface PodAdmitterDeps {
   network: NodeNetwork;
   events: EventSink;
   host(): AdmissionContext;
-  /** Asks the API server for this node's object, which may be newer than that of `host`. */
+  /** Fetches this node's Node object from the API server. It may be newer than that of `host`. */
   readNode(signal: AbortSignal): Promise<Node | undefined>;
   /** Returns the pod's newest version from the API, or undefined if it was deleted. */
   newest(pod: Pod): Pod | undefined;
 }
 
-/** Admits pods of the API, or refuses them for good. A pod that was admitted isn't checked again. */
+/** Admits pods from the API server, or rejects them permanently. An admitted pod isn't checked again. */
 export class PodAdmitter {
   private readonly ports: PodAdmitterDeps;
-  /** Admitted pods that still wait for the forwarding of host ports, or for the end of other pods. */
+  /** Admitted pods that still wait for host port forwarding, or for preempted pods to terminate. */
   private readonly waiting = new Map<string, Pod>();
 
   constructor(ports: PodAdmitterDeps) {
@@ -81,18 +81,18 @@ export class PodAdmitter {
     if (newest && !workers.get(pod.metadata.uid)) this.admit(newest, node ?? this.ports.host().node);
   }
 
-  /** Starts a static pod in any case. If there aren't enough resources, other pods are ended. */
+  /** Admits a static pod unconditionally. Other pods are preempted if resources are short. */
   admitStatic(pod: Pod): void {
     const { podCache, workers } = this.ports;
-    // An older version of the same pod ends by itself.
+    // An older version of the same pod terminates anyway.
     const others = workers.otherActivePods(pod).filter((other) => podKey(other) !== podKey(pod));
     if (!podCache.peek(pod.metadata.uid)) this.preemptFor(pod, others);
     workers.update(pod);
   }
 
   /**
-   * Ends other pods, so that a critical one fits. Returns the failure if this isn't possible. Otherwise returns undefined and a
-   * promise that resolves when the pods have ended, if there are any.
+   * Preempts other pods so that a critical one fits. Returns the failure if that isn't possible. Otherwise returns undefined and, if there
+   * are victims, a promise that resolves when they have terminated.
    */
   private preemptFor(pod: Pod, all: readonly Pod[]): [PodFailure] | [undefined, Promise<unknown> | undefined] {
     const others = otherActivePods(pod, all);

@@ -14,7 +14,7 @@ export interface HousekeepingPorts {
   workers: PodWorkers;
 }
 
-/** Every two seconds stops pods that shouldn't run any more, and removes folders and mirror pods that aren't needed any more. */
+/** Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods. */
 export async function runHousekeeping({ kit, known, sources, workers }: HousekeepingPorts, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await sleep(kit.clock, PERIOD_MS, signal);

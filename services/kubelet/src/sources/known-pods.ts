@@ -4,7 +4,7 @@ import { HASH_ANNOTATION, isMirrorPod, isStaticPod, type Pod } from "../pods/pod
 /** Returns the selector for an informer with the pods of this node. */
 export const podsOf = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${nodeName}` });
 
-/** Knows which pods should run on this node: those of its manifests, and those that the API has bound to it. */
+/** Holds the desired pods of this node: the static pods, and those bound to it in the API server. */
 export class PodManager {
   /** The pods that the API has bound to this node. Undefined if there is no API server. */
   readonly api: Informer<Pod> | undefined;

@@ -43,7 +43,7 @@ test("a changed manifest takes effect, even if it is changed back immediately", 
   write("web.yaml", "old");
   await runs("old");
   write("web.yaml", "new");
-  await new Promise((resolve) => setTimeout(resolve, 70)); // the change was noticed, and the pod with "old" is ending
+  await new Promise((resolve) => setTimeout(resolve, 70)); // the change was noticed, and the pod with "old" is terminating
   write("web.yaml", "old");
   await runs("old");
   await h.stop();

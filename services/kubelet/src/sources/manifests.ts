@@ -5,7 +5,7 @@ import { DirectoryWatcher } from "../files/folder-watch.ts";
 import { type Pod, podKey } from "../pods/pod.ts";
 import { parseManifest } from "./static-pod.ts";
 
-/** How long to wait after a change. Editors write, rename and touch files in several steps. */
+/** The debounce delay after a change. Editors write, rename and touch files in several steps. */
 const DEBOUNCE_MS = 50;
 
 export interface ManifestPorts {
@@ -100,7 +100,7 @@ export class ManifestDirectory {
       return { text, pods: parseManifest(text, file, this.nodeName, this.ports.clock.now()) };
     } catch (error) {
       const meanwhile = before?.pods.length ? "; its pod goes on as it was" : "";
-      // Only the first line of a YAML error is used. The others show the place in the file.
+      // Only the first line of a YAML error is used. The others show the position in the file.
       const [why] = (error as Error).message.split("\n");
       problems.push(`manifest ${basename(file)} cannot be used: ${why}${meanwhile}`);
       return before ?? { text: undefined, pods: [] };

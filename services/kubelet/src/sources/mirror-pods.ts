@@ -8,8 +8,8 @@ import type { PodManager } from "./known-pods.ts";
 import { reconcileMirror, removeMirror } from "./mirror.ts";
 
 /**
- * The wait before a failed update of a mirror pod is tried again. It is short, because the control plane's own pods start before
- * the API server answers, and users should see them soon after that.
+ * The retry delay after a failed mirror pod update. It is short, because control plane pods start before the API server is up, and users
+ * should see them soon after that.
  */
 const RETRY_MS = 2_000;
 
@@ -22,7 +22,7 @@ export interface MirrorClientDeps {
   notices: Emitters;
 }
 
-/** Keeps the copies of static pods in the API. A static pod runs without its copy, so nothing waits for the API server here. */
+/** Maintains the mirror pods of static pods. A static pod runs without its mirror pod, so nothing here waits for the API server. */
 export class MirrorClient {
   private readonly ports: MirrorClientDeps;
   private readonly shutdown: AbortSignal;
@@ -32,7 +32,7 @@ export class MirrorClient {
     this.shutdown = shutdown;
   }
 
-  /** Creates or replaces the copy if the pod is static. If that fails, the pod is checked again later. */
+  /** Creates or replaces the mirror pod of a static pod. On failure, the pod is requeued. */
   reconcile(pod: Pod): void {
     const { clock, log, client, known, node, notices } = this.ports;
     if (!isStaticPod(pod) || !known.api?.hasSynced()) return;
@@ -44,7 +44,7 @@ export class MirrorClient {
     });
   }
 
-  /** Deletes the copy of a pod that has left this machine, unless the copy belongs to a newer manifest. */
+  /** Deletes the mirror pod of a removed static pod, unless it belongs to a newer manifest. */
   delete(pod: Pod): void {
     const { log, client, known } = this.ports;
     const mirror = isStaticPod(pod) ? known.mirror(pod) : undefined;

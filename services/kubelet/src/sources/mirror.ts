@@ -2,7 +2,7 @@ import { type Pod as ApiPod, isAlreadyExists, isNotFound, type Node, Pods } from
 import type { ApiClient } from "@flotilla/client";
 import { HASH_ANNOTATION, MIRROR_ANNOTATION, type Pod } from "../pods/pod.ts";
 
-/** Returns the copy of a static pod for the API, which makes it visible in the cluster. */
+/** Returns the mirror pod for a static pod, which makes it visible in the cluster. */
 export function mirrorOf(pod: Pod, node: Node): ApiPod {
   const { uid, ...metadata } = pod.metadata;
   return {
@@ -23,7 +23,7 @@ export interface MirrorPorts {
   node(): Node | undefined;
 }
 
-/** Creates the mirror pod, or replaces one that belongs to an older manifest. @throws ApiError if this has to be tried again */
+/** Creates the mirror pod, or replaces one that belongs to an older manifest. @throws ApiError if this must be retried */
 export async function reconcileMirror(ports: MirrorPorts, pod: Pod): Promise<void> {
   const node = ports.node();
   if (!node) return;

@@ -15,7 +15,7 @@ function setUp() {
   return { clock, api, cache, read, gets };
 }
 
-test("calls at the same time share an answer, and later calls see changes", async () => {
+test("concurrent calls share one request, and later calls see changes", async () => {
   const { clock, api, read, gets } = setUp();
   assert.deepEqual(await Promise.all([read(), read(), read()]), ["1", "1", "1"]);
   assert.equal(gets(), 1);
@@ -24,7 +24,7 @@ test("calls at the same time share an answer, and later calls see changes", asyn
   assert.equal(await read(), "2");
 });
 
-test("the last answer is used while the API server is down, and without one the call fails", async () => {
+test("the cached object is used while the API server is down, and without one the call fails", async () => {
   const { clock, api, cache, read } = setUp();
   await read();
   clock.advance(600);
@@ -35,7 +35,7 @@ test("the last answer is used while the API server is down, and without one the 
   await assert.rejects(cache.configMap("n", "other"), /away/);
 });
 
-test("an API server that doesn't answer doesn't block the call for long", async () => {
+test("an unresponsive API server doesn't block the call for long", async () => {
   const { clock, api, read } = setUp();
   await read();
   clock.advance(600);

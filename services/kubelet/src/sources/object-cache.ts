@@ -17,12 +17,9 @@ import {
 import { type Clock, raceTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
-/** How long an answer is shared. It is short, because a pod that starts after a change has to see it. */
+/** How long a result is cached. It is short, because a pod that starts after a change must see it. */
 const TTL_MS = 500;
-/**
- * How long to wait for the API server if there is an older answer. It is short, because containers have to restart without the
- * API server.
- */
+/** How long to wait for the API server if a stale object is cached. It is short, because containers must restart without the API server. */
 const STALE_FALLBACK_TIMEOUT_MS = 1_000;
 const ENTRIES_MAX = 2_000;
 
@@ -34,8 +31,8 @@ interface Entry {
 }
 
 /**
- * Reads ConfigMaps, Secrets, claims and other objects that pods need. Calls at nearly the same time share an answer. The last
- * version of each object is kept for the time when the API server doesn't answer.
+ * Reads ConfigMaps, Secrets, claims and other objects that pods need. Near-simultaneous calls share one request. The last version of each
+ * object is kept as a fallback while the API server is unavailable.
  */
 export class ObjectCache {
   private readonly client: ApiClient;
@@ -80,7 +77,7 @@ export class ObjectCache {
         return object;
       },
       (error) => {
-        entry.at_ms = Number.NEGATIVE_INFINITY; // the next call asks again
+        entry.at_ms = Number.NEGATIVE_INFINITY; // the next call retries
         if (isNotFound(error)) {
           entry.last = undefined;
           return undefined;

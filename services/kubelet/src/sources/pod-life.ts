@@ -29,7 +29,7 @@ export interface PodCallbacksDeps {
   forget(uid: string): void;
 }
 
-/** Does what a pod needs outside of its worker, from its devices at the beginning to the end of its object in the API. */
+/** Creates the callbacks for the work outside a pod's worker, from device allocation to deleting the pod's API object. */
 export function createPodCallbacks(ports: PodCallbacksDeps): PodCallbacks {
   const { log, client, mirrors, network, status } = ports;
   return {
@@ -53,8 +53,8 @@ export function createPodCallbacks(ports: PodCallbacksDeps): PodCallbacks {
 }
 
 /**
- * Gives a new pod its devices. A pod that has run before keeps its devices, and its containers ask for missing ones when they
- * are created.
+ * Allocates devices for a new pod. A pod that has run before keeps its devices, and missing ones are allocated when its containers are
+ * created.
  */
 async function allocateDevices({ podCache, devices, known, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
   if (podCache.peek(pod.metadata.uid)) return;

@@ -24,9 +24,9 @@ export interface PodConfigDeps {
 }
 
 /**
- * Tells the workers which pods should run on this node, when the manifests or the pods of the API have changed. Invariants:
- * 1. No pod is stopped as unknown before both sources were read once.
- * 2. A mirror pod never runs. It only shows the static pod with the same name.
+ * Dispatches pod updates from the manifests and the API server to the pod workers. Invariants:
+ * 1. No pod is stopped as an orphan before both sources have been read once.
+ * 2. A mirror pod never runs. It only represents the static pod with the same name.
  */
 export class PodConfig {
   private readonly ports: PodConfigDeps;

@@ -3,7 +3,7 @@ import type { PodFailure } from "../status/generate.ts";
 import type { EventSink } from "../worker/kit.ts";
 import type { PodWorkers } from "../worker/workers.ts";
 
-/** Ends a pod that can't run on this node. */
+/** Rejects a pod that can't run on this node. */
 export function rejectPod(
   { events, workers }: { events: EventSink; workers: PodWorkers },
   pod: Pod,

@@ -18,7 +18,7 @@ class SlowRuntime extends FakeRuntime {
   }
 }
 
-test("a sandbox that takes too long isn't created a second time, and the pod runs in it in the end", async (t) => {
+test("a sandbox that times out isn't created twice, and the pod eventually runs in it", async (t) => {
   const runtime = new SlowRuntime();
   const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limit_ms: 20 }, podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => h.stop());

@@ -2,16 +2,16 @@ import { type Clock, raceTimeout } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 
 /**
- * The calls to the runtime that start something of one pod. A runtime goes on with a call even if nobody waits for it any more. If the
- * call were made again, the pod could get two sandboxes or containers, and a busy machine would have twice the work. So the kubelet
- * only stops waiting for a while, and begins nothing new for the pod until the first call has ended.
+ * Tracks a pod's in-flight CRI calls that create or start something. A runtime continues a call after the caller has timed out. A retry
+ * could give the pod two sandboxes or containers, and double the load on a busy node. So the kubelet only stops waiting, and starts nothing
+ * new for the pod until the first call has completed.
  */
 export class PodStarts {
   private readonly running = new Set<Promise<unknown>>();
-  /** When the last call has ended (monotonic). What was seen of the pod before doesn't show its result. */
+  /** When the last call completed (monotonic). Earlier observations of the pod don't include its result. */
   ended_ms = Number.NEGATIVE_INFINITY;
 
-  /** Waits for a call, but at most for `limit_ms`. @throws RpcError DEADLINE_EXCEEDED if it takes longer, although it goes on */
+  /** Waits for a call for at most `limit_ms`. @throws RpcError DEADLINE_EXCEEDED on timeout, although the call continues */
   async wait<T>(clock: Clock, limit_ms: number, call: Promise<T>): Promise<T> {
     this.running.add(call);
     const forget = () => {
@@ -24,7 +24,7 @@ export class PodStarts {
     });
   }
 
-  /** Whether a call still runs. Nobody waits for its result any more when the pod is synced again. */
+  /** Whether a call is still in flight. By the pod's next sync, it has already timed out. */
   get busy(): boolean {
     return this.running.size > 0;
   }

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { sharedSlots } from "./slots.ts";
 
-test("all kubelets with the same folder share its places, and without a usable folder each has its own", (t) => {
+test("kubelets with the same directory share its slots, and without a usable directory each has its own", (t) => {
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const slotCount = (dir: string) => sharedSlots(silentLogger, dir, 2);
@@ -24,7 +24,7 @@ test("all kubelets with the same folder share its places, and without a usable f
   assert.equal(local.tryTake(), undefined);
 });
 
-test("who spares a place leaves the last one to others, unless there is only one", (t) => {
+test("spareOne leaves the last slot free, unless there is only one", (t) => {
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   for (const dir of ["", root]) {

@@ -3,22 +3,22 @@ import { join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import { FileLock } from "@flotilla/process/file-lock.ts";
 
-/** The places for containers that are starting at the same moment. */
+/** A semaphore that limits concurrent container starts. */
 export interface Slots {
   /**
-   * Takes a free one. Returns a function that gives it back, or undefined if all are taken.
-   * @param spareOne leaves the last place free, if there are several
+   * Acquires a free slot. Returns a function that releases it, or undefined if all are taken.
+   * @param spareOne leaves the last slot free, if there are several
    */
   tryTake(spareOne?: boolean): (() => void) | undefined;
 }
 
 /**
- * Returns how many containers a machine can start at the same time. Starting one keeps a processor busy. With twice as many, a herd isn't
- * ready sooner, but everything else has to wait longer. One alone would leave a processor idle while it waits for the disk.
+ * Returns how many containers a host can start concurrently. Each start keeps a CPU busy. With twice as many, a burst of pods isn't ready
+ * sooner, but everything else is delayed. A single one would leave a CPU idle during disk I/O.
  */
 export const startsFor = (cpus: number): number => Math.max(2, cpus);
 
-/** Places that only this process uses. */
+/** Slots that are local to this process. */
 export function localSlots(count: number): Slots {
   let free = count;
   return {
@@ -31,14 +31,14 @@ export function localSlots(count: number): Slots {
 }
 
 /**
- * Places that all kubelets of a machine share, whatever cluster they belong to. Each place is a locked file. Without such a folder, or if
- * its files can't be locked, this kubelet has places of its own.
+ * Slots shared by all kubelets on a host, across clusters. Each slot is a file lock. Falls back to local slots if there is no directory or
+ * its files can't be locked.
  */
 export function sharedSlots(log: Logger, dir: string, count: number): Slots {
   if (dir === "") return localSlots(count);
   try {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
-    // Another user who owns the folder could keep all places for ever.
+    // Another user who owns the directory could hold all slots forever.
     if (lstatSync(dir).uid !== process.getuid?.()) throw new Error("it belongs to another user");
     return lockedSlots(Array.from({ length: count }, (_, at) => new FileLock(join(dir, String(at)))));
   } catch (error) {

@@ -20,7 +20,7 @@ function setUp(slotCount: number) {
     }
   };
   const queue = () => new StartQueue({ clock, random: seededRandom(1), slots }, 120_000);
-  /** A kubelet of this machine. */
+  /** A kubelet on this host. */
   const kubelet = () => {
     const own = queue();
     return (name: string, urgency: Urgency = "begin", signal = new AbortController().signal) =>
@@ -36,7 +36,7 @@ function setUp(slotCount: number) {
   return { clock, queue, started, kubelet, end, pass };
 }
 
-test("kubelets share the places of their machine, and pods that have begun are finished first", async () => {
+test("kubelets share their host's slots, and pods that are already starting finish first", async () => {
   const { started, kubelet, end, pass } = setUp(2);
   const [one, other] = [kubelet(), kubelet()];
   void one("a");
@@ -54,7 +54,7 @@ test("kubelets share the places of their machine, and pods that have begun are f
   assert.equal(started.at(-1), "e");
 });
 
-test("a kubelet with many waiting pods leaves one place free until few are left", async () => {
+test("a kubelet with a large backlog leaves one slot free until it has shrunk", async () => {
   const { started, kubelet, end, pass } = setUp(2);
   const start = kubelet();
   const names = Array.from({ length: 14 }, (_, i) => `p${i}`);
@@ -69,7 +69,7 @@ test("a kubelet with many waiting pods leaves one place free until few are left"
   assert.deepEqual(started, ["p0", "p1", "p2", "p3", "p4"]);
 });
 
-test("the remains of a critical pod are removed without waiting, those of others when there is a place", async () => {
+test("a critical pod is cleaned up immediately, and others when a slot is free", async () => {
   const { queue, started, kubelet, end, pass } = setUp(1);
   void kubelet()("a");
   const pod = (priority: number): Pod => ({ apiVersion: "v1", kind: "Pod", metadata: {}, spec: { priority, containers: [] } });
@@ -81,7 +81,7 @@ test("the remains of a critical pod are removed without waiting, those of others
   assert.deepEqual(started, ["critical", "a", "ordinary"]);
 });
 
-test("a start that hangs keeps its place only for a while", async () => {
+test("a start that hangs holds its slot only for a limited time", async () => {
   const { started, kubelet, pass } = setUp(1);
   const start = kubelet();
   void start("hangs");
@@ -92,7 +92,7 @@ test("a start that hangs keeps its place only for a while", async () => {
   assert.deepEqual(started, ["hangs", "next"]);
 });
 
-test("a kubelet goes on slowly if others never give their places back", async () => {
+test("a kubelet still makes slow progress if others never release their slots", async () => {
   const { started, kubelet, pass } = setUp(0);
   const start = kubelet();
   for (const name of ["a", "b"]) void start(name);

@@ -3,36 +3,36 @@ import { isCritical, type Pod } from "../pods/pod.ts";
 import type { Slots } from "./slots.ts";
 
 /**
- * The steps that keep a processor busy, the most urgent one first. "remove" takes a pod's network and containers away, which makes room
- * for others. Then come the steps of a pod's start: "finish" starts its containers, "begin" creates its sandbox, and "prepare" gets its
- * volumes and tokens. Pods that have begun are finished first, so that some run while others still wait. Critical pods, such as the
- * control plane's own, never wait.
+ * The CPU-heavy steps, in priority order. "remove" tears down a pod's network and containers, which frees resources. Then come the steps of
+ * a pod's start: "finish" starts its containers, "begin" creates its sandbox, and "prepare" fetches its volumes and tokens. Pods that are
+ * already starting finish first, so that some run while others are still queued. Critical pods, such as those of the control plane, bypass
+ * the queue.
  */
 const ORDER = ["remove", "finish", "begin", "prepare"] as const;
 export type Urgency = (typeof ORDER)[number] | "critical";
 
-/** A step that takes longer gives its place to others, although it goes on. It may hang, or wait for a volume from elsewhere. */
+/** A step that takes longer releases its slot, but keeps running. It may be hung, or waiting for a remote volume. */
 const HOLD_MS_MAX = { remove: 30_000, finish: 30_000, begin: 30_000, prepare: 1_000 };
 /**
- * A kubelet that gets no place for this time starts one container without. The holders may be frozen, and a machine that is busy with
- * other things must still make progress.
+ * A kubelet that gets no slot for this long starts one container without one. The holders may be frozen, and a host that is busy with other
+ * work must still make progress.
  */
 const STARVED_MS = 30_000;
 /**
- * A kubelet on which more pods than this wait for their start leaves one of the machine's places free. These pods need minutes anyway,
- * and users who run kubectl meanwhile get their answers in about two thirds of the time.
+ * A kubelet with more queued pods than this leaves one of the host's slots free. These pods take minutes anyway, and kubectl latency drops
+ * to about two thirds in the meantime.
  */
 const BACKLOG_THRESHOLD = 10;
-/** The time between two looks for a free place. It is random, so that all kubelets have the same chance. */
+/** The poll interval for a free slot. It is jittered, so that all kubelets have the same chance. */
 const POLL_INTERVAL_MS_MIN = 5;
 const POLL_INTERVAL_MS_MAX = 25;
 
-/** Removals aren't given up, since the pod's remains have to go in any case. */
+/** Removals are never canceled, since the pod must be cleaned up in any case. */
 const NEVER = new AbortController().signal;
 
-/** How containers are started: only some at the same time on this machine. */
+/** The limit on concurrent container starts on this host. */
 export interface StartSettings {
-  /** The folder with the places that all kubelets of the machine share. "" means that this kubelet has its own. */
+  /** The directory with the slots shared by all kubelets on the host. "" means that this kubelet has its own. */
   dir: string;
   count: number;
   /** How long the kubelet waits until one has started (upstream's --runtime-request-timeout). */
@@ -45,8 +45,8 @@ interface Waiting {
 }
 
 /**
- * Lets containers start, and their remains be removed, only as fast as the machine can bear. If hundreds started at the same moment, each
- * would get so little processor time that calls and probes time out, and what is repeated then is even more work.
+ * Throttles container starts and removals to what the host can handle. If hundreds started at once, each would get so little CPU time that
+ * calls and probes time out, and the retries would add even more load.
  */
 export class StartQueue {
   private readonly ports: { clock: Clock; random: Random; slots: Slots };
@@ -61,12 +61,12 @@ export class StartQueue {
     this.limit_ms = limit_ms;
   }
 
-  /** Waits for a place, and then removes something of a pod that has ended. Critical pods don't wait. */
+  /** Waits for a slot, then runs a cleanup step for a terminated pod. Critical pods don't wait. */
   remove<T>(pod: Pod, work: () => Promise<T>): Promise<T> {
     return this.run(isCritical(pod) ? "critical" : "remove", NEVER, work);
   }
 
-  /** Waits for a place, and then starts something. Rejects with the signal's reason if the signal aborts before. */
+  /** Waits for a slot, then runs a start step. Rejects with the signal's reason if it aborts first. */
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
     const release = await this.acquire(urgency, signal);
@@ -100,7 +100,7 @@ export class StartQueue {
     });
   }
 
-  /** Gives free places to those who wait. If there are too few, it looks again a moment later. */
+  /** Hands free slots to the waiters, and polls again shortly if there are too few. */
   private dispatch(): void {
     const { clock, random, slots } = this.ports;
     this.polling = false;

@@ -16,7 +16,7 @@ export const OWN_CONDITIONS = [
   "AllContainersRestarting",
 ];
 
-/** A condition that other clients write too. It says that a pod is ended because of something other than itself. */
+/** A condition that other clients write too. It marks a pod that is terminated by a disruption instead of its own failure. */
 export const DISRUPTION_TARGET = "DisruptionTarget";
 
 /** The API shows conditions without a time of their last probe like this, although their type doesn't say so. */
@@ -81,7 +81,7 @@ function initializedVerdict(
 ): ConditionResult {
   const type = "Initialized";
   if (phase === "Succeeded") return { type, status: true, reason: "PodCompleted" };
-  // A pod stays initialized, even if a sidecar ends before the main containers could start.
+  // A pod stays initialized, even if a sidecar exits before the main containers could start.
   if (isConditionTrue(previous, type)) return { type, status: true };
   const mainHasRun = main.some((s) => s.state?.running || s.state?.terminated || s.lastState?.terminated);
   const incomplete = initContainers(pod)

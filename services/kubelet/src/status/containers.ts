@@ -21,9 +21,9 @@ export interface ContainerStatusInput {
   resources(id: string): Container["resources"] | undefined;
   terminationMessage(container: Container, id: string): string | undefined;
   devices(container: Container): ContainerStatus["allocatedResourcesStatus"];
-  /** Whether all containers are being removed, so that they start again (RestartAllContainers). */
+  /** Whether all containers are being removed for a restart (RestartAllContainers). */
   startsOver?: boolean;
-  /** Whether the pod was stopped for good. */
+  /** Whether the pod has terminated permanently. */
   terminal?: boolean;
 }
 
@@ -119,7 +119,7 @@ function statusOf(
   return status;
 }
 
-/** Tells how the container's volumes are mounted, and whether the mounts below a read-only one are read-only, too (KEP-3857). */
+/** Returns the status of the container's volume mounts, including whether read-only ones are recursive (KEP-3857). */
 function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer | undefined): Partial<ContainerStatus> {
   if (volumeMounts.length === 0) return {};
   const modeAt = (path: string) => (current?.recursivelyReadOnly?.includes(absoluteMountPath(path)) ? "Enabled" : "Disabled");
@@ -134,7 +134,7 @@ function mountsOf({ volumeMounts = [] }: Container, current: ObservedContainer |
 const devicesOf = (devices: ContainerStatus["allocatedResourcesStatus"] = []): Partial<ContainerStatus> =>
   devices.length > 0 ? { allocatedResourcesStatus: devices } : {};
 
-/** Returns the resources that a container was given, and those that it really has while it runs (KEP-1287). */
+/** Returns a container's allocated resources, and its actual resources while it runs (KEP-1287). */
 function resourcesOf(
   { resources = {} }: Container,
   { id, state }: ObservedContainer,
@@ -151,8 +151,7 @@ function willRestart(pod: Pod, container: Container, current: ObservedContainer)
 }
 
 /**
- * Changes the state of a container that has to be started again but can't yet. It is "waiting" then, and its end becomes the last
- * state.
+ * Updates the state of a container that is due to restart but can't yet. It becomes "waiting", and its termination becomes the last state.
  */
 function explainWaiting(status: ContainerStatus, name: string, facts: ContainerStatusInput): void {
   const failure = facts.startFailure(name);

@@ -18,7 +18,7 @@ test("a pod that is deleted before its container could start has failed", () => 
   assert.deepEqual(ending({ phase: "Pending", containerStatuses: [waiting("c")] }), ["Failed", "ContainerStatusUnknown"]);
 });
 
-test("containers whose turn had not come still wait", () => {
+test("containers that were blocked by an init container stay waiting", () => {
   const status = { phase: "Pending", initContainerStatuses: [waiting("a"), waiting("b")], containerStatuses: [waiting("c")] };
   assert.deepEqual(ending(status), ["Failed", "ContainerStatusUnknown", "Any", "Any"]);
   const initialized = { ...status, initContainerStatuses: [done("a")], conditions: [{ type: "Initialized", status: "True" }] };

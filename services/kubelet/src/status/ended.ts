@@ -1,7 +1,7 @@
 import { type ContainerStatus, isConditionTrue, type PodStatus } from "@flotilla/api";
 import { isStaticPod, isTerminalPhase, type Pod } from "../pods/pod.ts";
 
-/** The end of a container of which the runtime has no record. The exit code is that of SIGKILL. */
+/** The terminated state of a container of which the runtime has no record. The exit code is that of SIGKILL. */
 export const UNKNOWN_TERMINATION = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
@@ -9,9 +9,9 @@ export const UNKNOWN_TERMINATION = {
 };
 
 /**
- * Completes the last status of a pod that was stopped for good. Jobs and other controllers wait until such a pod has succeeded or failed
- * (KEP-3329), so one that has never started fails. A container that could have started, but has no recorded end, is reported as killed.
- * Containers that were waiting for an init container keep their state.
+ * Finalizes the status of a terminated pod. Jobs and other controllers wait for a terminal phase (KEP-3329), so a pod that never started
+ * fails. A container that could have started, but has no recorded exit, is reported as killed. Containers that were waiting for an init
+ * container keep their state.
  */
 export function terminalStatus(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
   const { initContainerStatuses: init, containerStatuses: main = [] } = status;
@@ -23,7 +23,7 @@ export function terminalStatus(pod: Pod, status: PodStatus, previous: PodStatus)
   const begun = Math.max(0, init?.findLastIndex(hasBegun) ?? 0);
   return {
     ...status,
-    // A static pod starts again with the same uid if its manifest comes back.
+    // A static pod restarts with the same UID if its manifest reappears.
     phase: isTerminalPhase(status.phase) || isStaticPod(pod) ? status.phase : "Failed",
     ...(init && { initContainerStatuses: init.map((one, at) => (at <= begun ? killed(one) : one)) }),
     containerStatuses: isInitialized ? main.map(killed) : main,

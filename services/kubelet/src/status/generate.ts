@@ -17,17 +17,17 @@ import { type ContainerStatusInput, containerStatuses } from "./containers.ts";
 import { terminalStatus } from "./ended.ts";
 import { type PodPhase, podPhase } from "./phase.ts";
 
-/** Why a pod has ended although its containers didn't, such as Evicted, DeadlineExceeded or OutOfcpu. */
+/** Why the kubelet failed a pod, such as Evicted, DeadlineExceeded or OutOfcpu. */
 export interface PodFailure {
   reason: string;
   message: string;
-  /** The message of the condition DisruptionTarget. It is set if the pod was ended for the sake of the node or of other pods. */
+  /** The message of the DisruptionTarget condition. Set if the pod was terminated to protect the node or other pods. */
   disruption?: string | undefined;
 }
 
-/** The progress of a change of the pod's resources. Empty if there is no change. */
+/** The progress of an in-place resize. Empty if there is none. */
 export interface ResizeStatus {
-  /** Returns the resources that a container really has, or without an id those of the pod as a whole. */
+  /** Returns a container's actual resources, or without an ID the pod-level ones. */
   appliedTo?(id?: string): PodStatus["resources"];
   pending?: { reason: string; message: string };
   /** `generation` is the pod's generation that has requested the change. The pod may have a newer one by now. */
@@ -55,8 +55,8 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   const facts = { ...input, startsOver: restarting || isConditionTrue(input.previous.conditions, RESTARTING) };
   const init = containerStatuses(pod, observed, facts, input.previous.initContainerStatuses ?? [], "init");
   const main = containerStatuses(pod, observed, facts, input.previous.containerStatuses ?? [], "main");
-  // A pod succeeds or fails only after all its containers have ended, sidecars as well. Otherwise its replacement would start too
-  // early, and the scheduler would give away resources that are still in use.
+  // A pod reaches a terminal phase only after all its containers have exited, including sidecars. Otherwise its replacement would start too
+  // early, and the scheduler would reassign resources that are still in use.
   const running = observed.containers.some((c) => c.state === "running");
   const failure = running ? undefined : input.failure;
   const before = input.previous.phase as PodPhase | undefined;
@@ -93,10 +93,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   return input.terminal && !running ? terminalStatus(pod, status, input.beforeEnd ?? input.previous) : status;
 }
 
-/**
- * Returns the resources that the pod as a whole was given, and those that it really has (KEP-5419). Without values for the whole pod,
- * these are the sums of its containers.
- */
+/** Returns the pod's allocated and actual resources (KEP-5419). Without pod-level resources, these are the sums over its containers. */
 function podLevelResources({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
   if (spec.resources) return { allocatedResources: spec.resources.requests, resources: resize?.appliedTo?.() ?? spec.resources };
   const requests = podRequests(spec);

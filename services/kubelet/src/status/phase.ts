@@ -18,8 +18,8 @@ export function podPhase(pod: Pod, init: readonly ContainerStatus[], main: reado
 }
 
 /**
- * Whether the pod has done its work, so that no container of it starts again. Sidecars may still run, and the phase changes only
- * when they have ended, too.
+ * Whether the pod has finished, so that none of its containers restarts. Sidecars may still run, and the phase changes only once they have
+ * exited too.
  */
 export function isFinished(pod: Pod, { phase, initContainerStatuses = [], containerStatuses = [] }: PodStatus): boolean {
   return isTerminalPhase(phase) || isTerminalPhase(podPhase(pod, initContainerStatuses, containerStatuses, false));

@@ -53,7 +53,7 @@ test("a status that another client changes during a write is written again", asy
   const patch = async (_type: unknown, _name: string, { body }: { body: Pod }) => {
     written.push(body.status!.conditions![0]!.status);
     await Promise.resolve();
-    // The controller manager takes the node for dead. This version of the pod arrives before the answer to the write.
+    // The controller manager considers the node unreachable. This version of the pod arrives before the response to the write.
     if (written.length === 1) writer.reconcile("old", versioned("12", "False"));
     return versioned(written.length === 1 ? "11" : "13", "True");
   };
@@ -97,7 +97,7 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
   assert.equal(writes, 4, "the first write, and three corrections in 25 seconds");
 });
 
-test("a write removes own conditions and addresses that are gone, and leaves the conditions of other clients alone", async () => {
+test("a write removes the kubelet's stale conditions and IPs, and preserves other clients' conditions", async () => {
   const condition = (type: string) => ({ type, status: "True" });
   const shown = {
     phase: "Running",

@@ -5,11 +5,11 @@ import type { ApiClient } from "@flotilla/client";
 import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, OWN_CONDITIONS } from "./conditions.ts";
 
-/** All pods of a node fail together if no API server answers, and must not keep it busy with attempts when it comes back. */
+/** All pods of a node fail together when the API server is down, and must not flood it with retries when it recovers. */
 const RETRY = { initial_ms: 300, max_ms: 5_000, jitter: 0.5 };
 /**
- * The shortest time between two corrections of the same pod, as in upstream. If another client insists on its own opinion, the two must
- * not write as fast as they can.
+ * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop with a client that keeps overwriting
+ * the status.
  */
 const CORRECTION_MS = 10_000;
 
@@ -41,8 +41,8 @@ interface Entry {
 }
 
 /**
- * Keeps the statuses of this node's pods and writes them to the API. Different pods are written at the same time, but each pod
- * has only one write at a time, which contains its newest status.
+ * Caches the statuses of this node's pods and syncs them to the API server. Different pods are written concurrently, but each pod has at
+ * most one write in flight, which carries its latest status.
  */
 export class StatusManager {
   private readonly ports: StatusManagerDeps;
@@ -59,8 +59,8 @@ export class StatusManager {
     const known = this.entries.get(pod.metadata.uid)?.status;
     const shown = this.ports.apiPod(pod)?.status;
     if (known) return shown ? withForeign(known, shown) : known;
-    // A static pod may have the same uid as an earlier one, if its manifest was changed and then changed back. The mirror pod may
-    // still show the end of the earlier one, which must not end the new one.
+    // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still show the
+    // earlier pod's terminal phase, which must not terminate the new one.
     if (isStaticPod(pod) && isTerminalPhase(shown?.phase)) return pod.status ?? {};
     return shown ?? pod.status ?? {};
   }
@@ -88,7 +88,7 @@ export class StatusManager {
    */
   reconcile(uid: string, seen: Pod): void {
     const entry = this.entries.get(uid);
-    // Another client may have changed the status right after the write, whose answer is still on its way.
+    // Another client may have changed the status right after the write, whose response is still in flight.
     if (entry?.writing) entry.seen = seen;
     if (!entry?.written || entry.writing || entry.writtenUid !== seen.metadata.uid) return;
     if (Number(seen.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
@@ -197,7 +197,7 @@ const isOfAnotherPod = (error: unknown): boolean =>
 /** Fields of a pod's status that other clients write. */
 const NOT_OURS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
 
-/** Returns those conditions of a status that the kubelet writes. DISRUPTION_TARGET is one of them only if the kubelet's `own` status has it. */
+/** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `own` status has it. */
 function ownConditions({ conditions = [] }: PodStatus, own: PodStatus) {
   const disrupted = own.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
   return conditions.filter(({ type }) => OWN_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
@@ -212,7 +212,7 @@ function withForeign(status: PodStatus, shown: PodStatus): PodStatus {
   return { ...status, conditions: [...own, ...foreign] };
 }
 
-/** Returns the parts of a patch that remove the items of a list that aren't there any more. `key` is the field by which items are merged. */
+/** Returns the strategic merge patch directives that delete the removed items of a list. `key` is the merge key. */
 const deleteDirectives = <K extends string>(
   key: K,
   before: readonly { [key in K]?: string }[] = [],

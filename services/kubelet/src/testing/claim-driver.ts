@@ -7,8 +7,8 @@ import { RegistrationService } from "@flotilla/rpc/plugin-registration";
 
 /**
  * Starts a driver that prepares the device `gpu-0` for each claim.
- * @param instance tells apart several instances of the driver
- * @param fails returns why a claim can't be prepared or taken back now, or "" if it can
+ * @param instance distinguishes several instances of the driver
+ * @param fails returns why a claim can't be prepared or unprepared now, or "" if it can
  */
 export async function startClaimDriver(root: string, name: string, fails: (call: string) => string = () => "", instance = "") {
   const calls: string[] = [];
@@ -47,7 +47,7 @@ export async function startClaimDriver(root: string, name: string, fails: (call:
   return {
     calls,
     registered: () => registered,
-    /** Tells the kubelet how the device is. */
+    /** Reports the device's health to the kubelet. */
     report(health: HealthStatus, message: string) {
       const device = { poolName: "n1", deviceName: "gpu-0" };
       const devices = [{ device, health, message, lastUpdatedTime: 0, healthCheckTimeoutSeconds: 0 }];

@@ -27,13 +27,13 @@ interface FakeSandbox {
 const NOT_FOUND = new RpcError(Code.NOT_FOUND, "not found");
 const ns = (ms: number) => `${BigInt(Math.round(ms)) * 1_000_000n}`;
 
-/** A CRI runtime in memory. Its containers run until the test ends them. */
+/** An in-memory CRI runtime. Its containers run until the test makes them exit. */
 export class FakeRuntime implements Runtime {
   readonly sandboxes = new Map<string, FakeSandbox>();
   readonly containers = new Map<string, FakeContainer>();
   readonly images = new Set<string>(["app:v1", "side:v1"]);
   readonly calls: string[] = [];
-  /** Exit codes by container name. These containers end immediately after their start. */
+  /** Exit codes by container name. These containers exit immediately after they start. */
   readonly exits = new Map<string, number>();
   /** Returns the exit code of a command that is run in a container. */
   execCode: (command: string[]) => number | Promise<number> = () => 0;
@@ -48,7 +48,7 @@ export class FakeRuntime implements Runtime {
     return new Promise((_, fail) => this.watchers.add({ happened, fail }));
   }
 
-  /** Ends all streams of events, as a restart of the runtime does. */
+  /** Breaks all event streams, as a runtime restart does. */
   breakEvents(): void {
     for (const watcher of this.watchers) watcher.fail(new RpcError(Code.UNAVAILABLE, "the connection is broken"));
     this.watchers.clear();
@@ -141,7 +141,7 @@ export class FakeRuntime implements Runtime {
     this.exit(id, 143);
   }
 
-  /** Ends a container as if its process had exited. */
+  /** Simulates the exit of a container's process. */
   exit(id: string, code: number): void {
     const c = this.containers.get(id)!;
     if (c.state !== cri.ContainerState.CONTAINER_RUNNING) return;

@@ -74,7 +74,7 @@ async function linkNames(directory: string, names: Set<string>, gid: number | un
     await symlink(join(DATA, name), join(directory, name));
     if (gid !== undefined) await lchown(join(directory, name), 0, gid);
   }
-  // What isn't a link is a place where a container mounts another volume.
+  // Anything that isn't a symlink is the mount point of another volume.
   for (const entry of entries) if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
 }
 

@@ -33,7 +33,8 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
   if (ephemeral && !claim.metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === pod.metadata.uid)) {
     throw failed("not the ephemeral PVC for the pod");
   }
-  // A deleted claim stays until its pods have ended, so they can still use it. Without the finalizer, it may go at any moment.
+  // A deleted claim remains until its pods have terminated, so they can still use it. Without the finalizer, it may disappear at any
+  // moment.
   const isProtected = claim.metadata.finalizers?.includes(CLAIM_FINALIZER);
   if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running") throw failed("PVC is being deleted");
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");

@@ -15,7 +15,7 @@ test("the innermost mount decides where a path is on the host", () => {
   }
 });
 
-test("a path of the host gets the machine's name back", () => {
+test("a host path is translated back to the node's path", () => {
   const mounts = { "/var/lib/kubelet": "/home/me/machines/w1/kubelet" };
   assert.equal(onMachine(mounts, "/home/me/machines/w1/kubelet/pods/1"), "/var/lib/kubelet/pods/1");
   assert.equal(onMachine(mounts, "/home/me"), "/home/me");

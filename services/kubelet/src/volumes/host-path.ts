@@ -3,7 +3,7 @@ import { chmod, mkdir, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
 import { ignoreErrorCodes } from "@flotilla/base";
 
-/** Returns where a path of this machine is on its host. The innermost mount that contains it decides. */
+/** Translates a path on this node to the path on its host, using the innermost mount that contains it. */
 export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
   const clean = normalize(path);
   const holds = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
@@ -13,13 +13,13 @@ export function onHost(mounts: Readonly<Record<string, string>>, path: string): 
   return mount === undefined ? path : join(mounts[mount]!, clean.slice(mount.length));
 }
 
-/** Returns the name that a path of the host has on this machine. It is the opposite of `onHost`. */
+/** Translates a host path to the path on this node. The inverse of `onHost`. */
 export const onMachine = (mounts: Readonly<Record<string, string>>, path: string): string =>
   onHost(Object.fromEntries(Object.entries(mounts).map(([machine, host]) => [host, machine])), path);
 
 /**
- * Checks the type of a hostPath, and creates the file or folder if the type asks for this. @throws Error with upstream's message
- * @param provisioned whether the folder belongs to a claim, so that any user can write to it
+ * Checks the type of a hostPath, and creates the file or directory for the *OrCreate types. @throws Error with upstream's message
+ * @param provisioned whether the directory belongs to a claim, and so must be world-writable
  */
 export async function prepareHostPath(path: string, type: string, provisioned = false): Promise<void> {
   if (type === "") return;

@@ -77,14 +77,14 @@ test("a Secret never reaches the disk, comes back after a reboot, and is unmount
   assert.equal(existsSync(path), false);
 });
 
-test("a pod with its own users only gets a tmpfs if the kernel can translate their ids there", () => {
+test("a pod with a user namespace only gets a tmpfs if the kernel supports ID-mapped mounts for it", () => {
   const own = { metadata: {}, spec: { containers: [], hostUsers: false } };
   const answers = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
   assert.deepEqual(answers, [false, false, true, true]);
   assert.equal(canUseTmpfs(pod, "5.15.0"), true);
 });
 
-test("a tmpfs isn't swapped out if the kernel can prevent it, and a kernel that can't is only asked once", async () => {
+test("a tmpfs is mounted with noswap if the kernel supports it, which is tried only once", async () => {
   const commands = async (hasNoSwap: boolean) => {
     const asked: string[] = [];
     const mount = tmpfsMounter(async (_command, args) => {

@@ -11,8 +11,8 @@ import { isMountPoint } from "./mount-table.ts";
 export type MountTmpfs = (path: string, size_bytes: number) => Promise<boolean>;
 
 /**
- * The option `noswap` keeps the files of a tmpfs from being written to the swap space. Linux has it since 6.4, and refuses it in a user
- * namespace. The first mount shows whether it works, so that the later ones needn't run the program twice.
+ * The `noswap` option keeps a tmpfs out of swap. Linux has it since 6.4, and rejects it in a user namespace. The first mount detects
+ * support, so that later ones don't run mount(8) twice.
  */
 export function tmpfsMounter(exec: Exec): MountTmpfs {
   let hasNoSwap: boolean | undefined;
@@ -40,6 +40,6 @@ export async function moveToMemory(mountTmpfs: MountTmpfs, path: string, size_by
   if (!(await isMountPoint(path))) await mountTmpfs(path, size_bytes());
 }
 
-/** Whether a pod can use a tmpfs. One with its own users needs a mount that translates their ids, which tmpfs has since Linux 6.3. */
+/** Whether a pod can use a tmpfs. One with a user namespace needs an ID-mapped mount, which tmpfs supports since Linux 6.3. */
 export const canUseTmpfs = ({ spec }: Pod, kernelVersion: string): boolean =>
   spec?.hostUsers !== false || kernelVersion.localeCompare("6.3", "en", { numeric: true }) >= 0;

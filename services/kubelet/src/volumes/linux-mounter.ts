@@ -59,7 +59,7 @@ export class LinuxMounter implements VolumeMounter {
     const mountOptions = persistent?.spec?.mountOptions ?? [];
     switch (plan.kind) {
       case "emptyDir":
-        // "memory" or "HugePages" would otherwise be a folder on the disk, and nobody would notice.
+        // "memory" or "HugePages" would otherwise silently become a directory on disk.
         if (volume.emptyDir?.medium && !plan.memory) throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
         // A tmpfs can only be missing after a restart. If this machine allows none, it isn't tried again at each sync.
         if (plan.memory && isMounted && existsSync(plan.path)) return plan.path;
@@ -101,11 +101,11 @@ export class LinuxMounter implements VolumeMounter {
     const mountOptions = persistent.spec?.mountOptions ?? [];
     const local = { path: onHost(this.hostPathMounts, plan.source), fsType: plan.fsType, readOnly, mountOptions };
     const path = await (block ? blockDevice(local.path) : mountLocal(exec, local, plan.path));
-    // A pod that only reads mustn't take the files away from the group that writes them.
+    // A read-only pod must not change the group ownership that writers depend on.
     if (!block && !readOnly) await this.own(pod, volume.name, path);
     const { name = "", uid = "" } = persistent.metadata;
     const use = { name, driver: "local", handle: uid, size: storageCapacity(persistent), readOnly };
-    // If the pod gets the device itself, its content is the pod's business. Only the claim's status is changed then.
+    // For a raw block volume, the pod manages the contents. Only the claim's status is updated.
     const expand = async () => block || expandLocal(exec, local, path);
     await localExpansion?.expand({ expands: async () => true, expand, isFinal: () => true }, { pod, use, claim, mounted });
     return path;
@@ -116,7 +116,7 @@ export class LinuxMounter implements VolumeMounter {
     if (!volume.configMap && this.ports.keepsSecretsInMemory?.(pod)) {
       await moveToMemory(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
     }
-    // These are upstream's permissions. Containers can't write there all the same, because they get a read-only mount.
+    // These are upstream's permissions. Containers still can't write there, because the mount is read-only.
     const mode = volume.configMap ? 0o777 : 0o1777;
     await writeAtomically(path, files, version(this.ports), pod.spec?.securityContext?.fsGroup, mode);
     // A runtime can't create the mount points of other volumes in that read-only mount.

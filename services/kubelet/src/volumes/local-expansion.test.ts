@@ -11,7 +11,7 @@ import type { Pod } from "../pods/pod.ts";
 import { LinuxMounter } from "./linux-mounter.ts";
 import { VolumeManager, type VolumeSources } from "./manager.ts";
 
-/** Any block device will do, since the programs that would touch it are only pretended. */
+/** Any block device will do, since the commands that would touch it are faked. */
 const device = readdirSync("/dev")
   .map((name) => join("/dev", name))
   .find((path) => statSync(path, { throwIfNoEntry: false })?.isBlockDevice());
@@ -66,7 +66,7 @@ test("the content of a local device that the pod gets as such isn't touched", { 
   assert.deepEqual(await podWith(t, device!, { block: true })("2Gi"), ["NodeResizeInProgress", "2Gi", "FileSystemResizeSuccessful"]);
 });
 
-test("if a local disk can't be enlarged, its claim says why, a running pod goes on, and a new one waits", { skip }, async (t) => {
+test("if a local disk can't be expanded, its claim reports why, a running pod continues, and a new one waits", { skip }, async (t) => {
   const sync = podWith(t, device!, { refuses: true });
   await sync("1Gi");
   const why = `failed to expand pvc with resize of device ${device} failed: Permission denied`;

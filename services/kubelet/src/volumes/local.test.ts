@@ -8,7 +8,7 @@ import { expandDisk, mountDisk, mountLocal } from "./local.ts";
 
 const volume = { path: "/dev/disk", fsType: undefined, readOnly: false, mountOptions: [] };
 
-/** Pretends to be the programs for a disk with this content. Notes all commands but those that only look at the disk. */
+/** Fakes the commands for a disk with this content. Records all commands except those that only inspect the disk. */
 function disk(content: string | Error) {
   const commands: string[] = [];
   const exec: Exec = async (command, args) => {
@@ -49,7 +49,7 @@ test("a folder is only mounted if the volume has mount options, and a file is re
   await assert.rejects(mountLocal(exec, { ...volume, path: "/dev/null" }, target), /only directory and block device/);
 });
 
-test("each file system is enlarged by its own program", async () => {
+test("each file system is resized with its own tool", async () => {
   const { commands, exec } = disk("");
   for (const fsType of [undefined, "ext3", "xfs", "btrfs"]) await expandDisk(exec, { ...volume, fsType }, "/a");
   assert.deepEqual(commands, ["resize2fs /dev/disk", "resize2fs /dev/disk", "xfs_growfs -d /a", "btrfs filesystem resize max /a"]);

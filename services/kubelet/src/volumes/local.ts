@@ -44,7 +44,7 @@ export async function mountLocal(exec: Exec, volume: LocalVolume, target: string
 export async function mountDisk(exec: Exec, { path, fsType, readOnly, mountOptions }: LocalVolume, target: string): Promise<void> {
   const type = fsType || DEFAULT_FS_TYPE;
   const format = async () => {
-    // Unlike blkid, wipefs tells an empty disk from a failure to read it. Without further flags, it only lists what it finds.
+    // Unlike blkid, wipefs distinguishes an empty disk from a read failure. Without further flags, it only lists what it finds.
     if ((await exec("wipefs", ["--no-act", "--noheadings", path])).trim() !== "") return;
     if (readOnly) throw new Error(`cannot mount unformatted disk ${path} as we are manipulating it in read-only mode`);
     await exec(`mkfs.${type}`, [...(type.startsWith("ext") ? ["-F", "-m0"] : []), path]);
@@ -59,7 +59,7 @@ export async function mountDisk(exec: Exec, { path, fsType, readOnly, mountOptio
 }
 
 /**
- * Lets the file system of a mounted volume fill its disk, which somebody has enlarged. A folder needs nothing.
+ * Grows the file system of a mounted volume to fill its resized disk. A directory needs nothing.
  * @throws Error
  */
 export async function expandLocal(exec: Exec, volume: Pick<LocalVolume, "path" | "fsType">, target: string): Promise<void> {
@@ -77,7 +77,7 @@ export async function expandDisk(exec: Exec, { path, fsType }: Pick<LocalVolume,
     });
 }
 
-/** Returns the program that enlarges a mounted file system and its arguments, or an empty list if there is none for this type. */
+/** Returns the command line that grows a mounted file system, or an empty list if there is none for this type. */
 function expansionCommand(type: string, device: string, target: string): string[] {
   if (type === "ext3" || type === "ext4") return ["resize2fs", device];
   if (type === "xfs") return ["xfs_growfs", "-d", target];

@@ -27,7 +27,7 @@ async function setOne(path: string, gid: number): Promise<void> {
   const found = await lstat(path);
   if (found.isSymbolicLink()) return;
   if (found.isDirectory()) for (const name of await readdir(path)) await setOne(join(path, name), gid);
-  // Some files can't be changed, such as snapshots or those of a server that distrusts root. The pod starts all the same.
+  // Some files can't be changed, such as snapshots or those on a server with root squashing. The pod still starts.
   await lchown(path, found.uid, gid).catch(() => {});
   await chmod(path, (found.mode & 0o7777) | maskOf(found.isDirectory())).catch(() => {});
 }

@@ -190,7 +190,7 @@ test("an emptyDir in memory is mounted again after a reboot, but not at each syn
   assert.equal(await isMountPoint("/proc"), true);
 });
 
-test("the mounts below a volume become read-only if the pod asks for it and the runtime can do it", async () => {
+test("submounts become read-only if the pod requests it and the runtime supports it", async () => {
   const recursiveWith = async (recursiveReadOnly: string, hasRecursiveReadOnly: boolean) => {
     const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/etc/hosts", readOnly: true, recursiveReadOnly }] };
     const input = {

@@ -33,7 +33,7 @@ async function createMountPoint(path: string, isDirectory: boolean): Promise<voi
   if (!isDirectory) await writeFile(path, "", { flag: "wx" });
 }
 
-/** The child process gets the open file as its number 3, and mount(8) must not look up where that is now. */
+/** The child process inherits the open file as fd 3, and mount(8) must not canonicalize that path. */
 export const systemBindMount: BindMount = (from, to) =>
   new Promise((resolve, reject) => {
     const child = spawn("mount", ["--no-canonicalize", "--bind", "/proc/self/fd/3", to], { stdio: ["ignore", "ignore", "pipe", from.fd] });

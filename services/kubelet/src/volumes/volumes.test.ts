@@ -89,7 +89,7 @@ test("a token belongs to the user of the pod's containers if it is known, and no
   }
 });
 
-test("a file can tell the resources of an init container", async () => {
+test("a downward API file can expose the resources of an init container", async () => {
   const spec = { containers: [], initContainers: [{ name: "init", resources: { limits: { cpu: "2" } } }] };
   const items = [{ path: "cpu", resourceFieldRef: { containerName: "init", resource: "limits.cpu" } }];
   const files = await volumeFiles({ ...pod, spec }, { name: "v", downwardAPI: { items } }, { allocatable: {} } as never);

@@ -8,7 +8,7 @@ export interface AttachProbesDeps {
   readonly probes: Pick<ProbeManager, "add" | "retain">;
 }
 
-/** Starts and ends probes, so that exactly the containers that run now have them. */
+/** Starts and stops probes, so that exactly the running containers have them. */
 export function attachProbes(kit: AttachProbesDeps, pod: Pod, observed: ObservedPod, previous: PodStatus): void {
   const running = observed.containers.filter((c) => c.state === "running");
   kit.probes.retain(pod.metadata.uid, new Set(running.map((c) => c.id)));

@@ -38,7 +38,7 @@ test("a container whose new image is missing doesn't begin with a back-off", asy
   assert.equal(statusOf("changed")!.state?.waiting?.reason, "ErrImageNeverPull");
 });
 
-test("a resize ends a container's back-off", async () => {
+test("a resize resets a container's backoff", async () => {
   const containers = (memory: string) => [{ name: "hungry", image: "app:v1", resources: { limits: { memory }, requests: { memory } } }];
   await h.api.create(Pods, makePod("hungry", { containers: containers("16Mi") }));
   for (const restarts of [0, 1]) {

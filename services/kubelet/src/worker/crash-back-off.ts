@@ -15,8 +15,8 @@ export function backoffKey(pod: Pod, container: Container): string {
 }
 
 /**
- * Returns when a container has last ended. Returns undefined if it runs or has never run.
- * @param startedOver_ms counts as the end if the container was removed to start again
+ * Returns when a container last exited, or undefined if it is running or has never run.
+ * @param startedOver_ms counts as the exit if the container was removed by RestartAllContainers
  */
 export function endedAt_ms(observed: ObservedPod, container: Container, startedOver_ms: number | undefined): number | undefined {
   const last = latest(observed, container.name);
@@ -25,9 +25,9 @@ export function endedAt_ms(observed: ObservedPod, container: Container, startedO
 }
 
 /**
- * Returns the time from which a container's back-off is counted, which is when it last ended. A stop in the present sync doesn't count,
- * so the end of the run before is used then. Such a container only waits if it ran for less than its delay.
- * @param observed the pod before this sync has stopped any container
+ * Returns the time from which a container's backoff is counted: its last exit. A kill in the current sync doesn't count, so the previous
+ * run's exit is used then. Such a container only waits if it ran for less than its delay.
+ * @param observed the pod before this sync stopped any container
  */
 export function backoffSince_ms(observed: ObservedPod, container: Container, startedOver_ms: number | undefined): number | undefined {
   if (latest(observed, container.name)?.state !== "running") return endedAt_ms(observed, container, startedOver_ms);

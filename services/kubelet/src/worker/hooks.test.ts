@@ -44,7 +44,7 @@ const target = {
   podIP: "::1",
 };
 
-test("the message of a failed hook has upstream's words, and the output of its command", async () => {
+test("a failed hook has upstream's message, with the output of its command", async () => {
   const runtime = { execSync: async () => ({ exitCode: 4, stdout: Buffer.from("out\n"), stderr: Buffer.from("err") }) };
   const failed = 'for Container "c" in Pod "p_n(u)" failed - error:';
   await assert.rejects(runHook({ runtime } as never, { exec: { command: ["a", "b"] } }, target, 1000), {
@@ -55,7 +55,7 @@ test("the message of a failed hook has upstream's words, and the output of its c
   });
 });
 
-test("a hook without a time limit takes as long as it needs, unless its pod is ended", async (t) => {
+test("a hook without a timeout runs as long as it needs, unless its pod is terminated", async (t) => {
   const clock = new FakeClock();
   const execSync = t.mock.fn(async (_id: string, _command: string[], _timeout_s: number) => ({ exitCode: 0 }));
   const kit = { clock, runtime: { execSync } } as never;

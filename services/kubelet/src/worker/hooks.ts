@@ -11,10 +11,10 @@ export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 /** A hook's output becomes part of the pod's status, which the API server would refuse if it were huge. */
 const OUTPUT_BYTES_MAX = 10 * 1024;
 
-/** How long a hook may take: so many milliseconds, or any time until the signal aborts. */
+/** A hook's timeout in milliseconds, or a signal that aborts it. */
 type Limit = number | AbortSignal;
 
-/** Runs a lifecycle hook and waits for its end. @throws Error with upstream's message if it fails */
+/** Runs a lifecycle hook to completion. @throws Error with upstream's message if it fails */
 export async function runHook(
   kit: Pick<WorkerDeps, "clock" | "events" | "host" | "runtime">,
   hook: Hook,
@@ -36,7 +36,7 @@ export async function runHook(
     const wanted_ms = Number(hook.sleep.seconds) * 1000;
     await (typeof limit === "number" ? sleep(kit.clock, Math.min(wanted_ms, limit)) : sleep(kit.clock, wanted_ms, limit));
   } else if (hook.tcpSocket) {
-    // The API only accepts this field for the sake of old manifests. Upstream has never carried it out.
+    // The API only accepts this field for backward compatibility. Upstream has never implemented it.
     throw new Error("Cannot run handler: invalid handler: tcpSocket");
   }
 }
@@ -53,7 +53,9 @@ async function execute(kit: Pick<WorkerDeps, "runtime">, id: string, command: st
   }
 }
 
-/** Old kubelets ignored the scheme of hooks, so manifests may name HTTPS for a server that only has HTTP. It is asked again then. */
+/**
+ * Old kubelets ignored the scheme of hooks, so manifests may specify HTTPS for an HTTP-only server. The request falls back to HTTP then.
+ */
 async function request(kit: Pick<WorkerDeps, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
     await kit.host.reach.httpGet(target, limit);

@@ -46,8 +46,8 @@ async function preStop(kit: KillDeps, pod: Pod, container: Container, observed: 
 }
 
 /**
- * Stops everything of a pod: first all containers, then the sandboxes. All preStop hooks run at once, but a sidecar gets SIGTERM only
- * after the ordinary containers and the sidecars that have started after it have ended (KEP-753).
+ * Kills a pod: first all containers, then the sandboxes. All preStop hooks run concurrently, but a sidecar gets SIGTERM only after the
+ * regular containers and the sidecars that started after it have exited (KEP-753).
  */
 export async function killPod(kit: KillDeps & Pick<WorkerDeps, "starts">, pod: Pod, observed: ObservedPod, grace_s: number): Promise<void> {
   const sidecars = initContainers(pod)

@@ -18,10 +18,10 @@ import type { ClaimSource } from "../volumes/claims.ts";
 import type { VolumeManager } from "../volumes/manager.ts";
 import type { KubeletMetricsRecorder } from "./work-counter.ts";
 
-/** Facts about the node that its pods need. */
+/** The node information that pod workers need. */
 export interface NodeInfo {
   name: string;
-  /** The node's addresses, the most important one first. */
+  /** The node's IPs, primary first. */
   hostIPs(): readonly string[];
   allocatable(): Record<string, string>;
   memory_bytes: number;
@@ -38,7 +38,7 @@ export interface NodeInfo {
   hostsFile(): string;
 }
 
-/** Reads API objects for pods. If the API server doesn't answer, older versions of the objects are used where possible. */
+/** Reads API objects for pods. Falls back to cached versions where possible if the API server is unavailable. */
 export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   services(pod: Pod): Promise<readonly Service[]>;
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
@@ -58,10 +58,10 @@ export interface EventSink {
   emit(pod: Pod, type: "Normal" | "Warning", reason: string, message: string, container?: Container): void;
 }
 
-/** What it takes to stop a container. */
+/** The dependencies needed to kill a container. */
 export type KillDeps = Pick<WorkerDeps, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
 
-/** Everything that pod workers use. All of them share one set. */
+/** The dependencies that all pod workers share. */
 export interface WorkerDeps {
   clock: Clock;
   random: Random;
@@ -90,6 +90,6 @@ export interface WorkerDeps {
   staticPodRuntimeHandler: string;
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
   syncPeriod_ms: number;
-  /** Undefined if nobody reads metrics. */
+  /** Undefined if metrics are disabled. */
   work: KubeletMetricsRecorder | undefined;
 }

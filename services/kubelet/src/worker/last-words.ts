@@ -17,9 +17,9 @@ interface Deps {
 }
 
 /**
- * Returns the termination message of a container that has ended. It is the end of the file at its terminationMessagePath. If this
- * is empty, the container has failed and its policy allows it, the end of its log is used. It is cut off if the pod has so many
- * containers that their messages would make its status too large.
+ * Returns the termination message of an exited container: the tail of the file at its terminationMessagePath. If that is empty, the
+ * container has failed and its policy allows it, the tail of its log is used. It is truncated if the pod has so many containers that their
+ * messages would make its status too large.
  */
 export async function terminationMessage(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
   const part_bytes = Math.floor(POD_BYTES_MAX / Math.max(1, allContainers(pod).length));

@@ -11,7 +11,7 @@ import { syncPod } from "./sync.ts";
 
 const RETRY_INITIAL_MS = 500;
 const RETRY_MAX_MS = 10_000;
-/** For so long, changes of a pod that is being stopped are gathered. */
+/** Debounces the status updates of a terminating pod. */
 const STATUS_DEBOUNCE_MS = 200;
 
 /** The phase of a pod on this machine. It only changes to a later one in this list. */
@@ -21,25 +21,25 @@ export type WorkerPhase =
   | { kind: "ending"; grace_s: number; failure?: PodFailure }
   /** No container runs any more, but their records and the pod's status are kept. */
   | { kind: "ended" }
-  /** Everything of the pod was removed from this machine. */
+  /** The pod has been completely removed from this node. */
   | { kind: "gone" };
 
 export interface WorkerCallbacks {
-  /** Called before each sync. It updates the mirror pod and gives the pod its devices. It may also end the pod. */
+  /** Called before each sync. It updates the mirror pod and allocates the pod's devices. It may also reject the pod. */
   beforeSync(pod: Pod): Promise<void>;
   /** Called when the pod's final status is written and everything is stopped, so that its object can be deleted from the API. */
   confirmDeletion(pod: Pod): Promise<void>;
   removed(worker: PodWorker): void;
-  /** Called when other pods may get more resources, because this pod has ended or was given less. */
+  /** Called when resources were freed, because this pod has terminated or was resized down. */
   freed(): void;
-  /** Returns the other pods, with the resources that they were given. */
+  /** Returns the other active pods, with their allocated resources. */
   otherActivePods(pod: Pod): Pod[];
 }
 
 /**
- * Manages one pod on this machine. A single loop starts, updates, ends and removes it. Invariants:
+ * Manages one pod on this node. A single loop starts, updates, terminates and removes it. Invariants:
  * 1. At most one sync of a pod runs at a time.
- * 2. In the phase `ending` and later ones, no container of the pod is started any more.
+ * 2. From the `terminating` phase on, no container of the pod is started.
  * 3. `confirmDeletion` is called only when no container of the pod runs.
  */
 export class PodWorker {
@@ -70,17 +70,17 @@ export class PodWorker {
     return !this.removed;
   }
 
-  /** The pod with the resources that it was given. They differ from its spec while a resize has to wait for other pods. */
+  /** The pod with its allocated resources. They differ from its spec while a resize is pending. */
   get allocated(): Pod {
     return this.state.resources.pod(this.pod);
   }
 
-  /** Set while the pod doesn't have the resources that its spec asks for. */
+  /** Set while a resize is pending. */
   get waiting(): PendingResize | undefined {
     return this.phase.kind === "syncing" ? this.state.resources.waiting(this.pod) : undefined;
   }
 
-  /** Checks whether the pod can now have the resources that it asks for, and starts the change if so. */
+  /** Re-evaluates a pending resize, and starts it if it now fits. */
   retryResize(): void {
     if (this.state.resources.decide(this.kit, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.wake();
   }
@@ -98,7 +98,7 @@ export class PodWorker {
     this.wake();
   }
 
-  /** Stops the pod for good. With a `failure`, its status becomes Failed with this reason. */
+  /** Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason. */
   terminate(grace_s: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
       this.phase = { kind: "ending", grace_s, failure };
@@ -194,8 +194,8 @@ export class PodWorker {
   }
 
   /**
-   * Waits until the pod's containers have been stopped. This may take the whole grace period, in which readiness probes and containers
-   * that end earlier still change the pod's status. Services must know, because they may still use the pod.
+   * Waits until the pod's containers have stopped. This may take the whole grace period, during which readiness probes and early container
+   * exits still change the pod's status. It must be published, because Services may still route to the pod.
    */
   private async publishDuring(stopping: Promise<void>, failure: PodFailure | undefined): Promise<void> {
     const { clock, log, podCache, syncPeriod_ms } = this.kit;
@@ -205,7 +205,7 @@ export class PodWorker {
     while (!stopped.signal.aborted) {
       this.wakeUp = new AbortController();
       await sleep(clock, syncPeriod_ms, this.wakeUp.signal, stopped.signal);
-      // Most pods end at once, and need no status in between.
+      // Most pods terminate immediately and need no intermediate status.
       await sleep(clock, STATUS_DEBOUNCE_MS, stopped.signal);
       if (stopped.signal.aborted) break;
       try {

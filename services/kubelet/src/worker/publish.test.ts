@@ -6,7 +6,7 @@ import type { ObservedPod } from "../cri/observed.ts";
 import type { Pod } from "../pods/pod.ts";
 import { createSyncState, publish } from "./publish.ts";
 
-/** Returns a function that publishes the status of a pod whose only container so far runs, or has ended with the given code. */
+/** Returns a function that publishes the status of a pod whose only container so far is running, or has exited with the given code. */
 function publisher(spec: object, name: string) {
   const pod = { metadata: { name: "p", namespace: "d", uid: "u" }, spec } as Pod;
   let status: PodStatus = {};
@@ -36,7 +36,7 @@ test("the main containers still wait if the init container of a stopped pod exit
   assert.deepEqual([phase, containerStatuses![0]!.state], ["Failed", { waiting: { reason: "PodInitializing" } }]);
 });
 
-test("a pod stays initialized if its sidecar ends before the main containers have started", async () => {
+test("a pod stays initialized if its sidecar exits before the main containers have started", async () => {
   const tell = publisher({ initContainers: [{ name: "s", restartPolicy: "Always" }], containers: [{ name: "a" }] }, "s");
   await tell();
   assert.equal(conditionOf(await tell(1), "Initialized").status, "True");

@@ -10,7 +10,7 @@ import { terminationMessage } from "./last-words.ts";
 import { PodResources } from "./resize/resize.ts";
 import type { ContainerType, KubeletMetricsRecorder } from "./work-counter.ts";
 
-/** What a worker remembers about its pod between two syncs. */
+/** The state that a worker keeps for its pod between syncs. */
 export interface PodSyncState {
   /** Why containers could not be started, by container name. If `shown` is set, the status has that instead. */
   failures: Map<string, StartFailure & { shown?: StartFailure }>;
@@ -22,7 +22,7 @@ export interface PodSyncState {
   acted_ms: number;
   /** When the pod's status was published first (monotonic). */
   seen_ms: number | undefined;
-  /** When all containers were last removed to start again. The back-off of each container is counted from this time. */
+  /** When RestartAllContainers last removed all containers. Each container's backoff is counted from this time. */
   startedOver_ms: number | undefined;
   /** The last status from before the kubelet began to stop the pod. */
   beforeEnd?: PodStatus;
@@ -39,8 +39,8 @@ export const createSyncState = (): PodSyncState => ({
 });
 
 /**
- * Remembers why a container could not be started. After a failed postStart hook, the status goes on showing that failure during the
- * back-off, because no event and no log has the hook's output.
+ * Records why a container could not be started. After a failed postStart hook, the status keeps showing that failure during the backoff,
+ * because no event or log has the hook's output.
  */
 export function recordStartFailure({ failures }: PodSyncState, name: string, { reason, message }: StartFailure): void {
   const before = failures.get(name);
@@ -49,7 +49,7 @@ export function recordStartFailure({ failures }: PodSyncState, name: string, { r
   failures.set(name, { reason, message, ...(hidesHook && { shown: cause }) });
 }
 
-/** Starts and ends probes for the containers that run now, and then publishes the pod's status. */
+/** Starts and stops probes for the running containers, and then publishes the pod's status. */
 export async function publish(
   kit: Pick<WorkerDeps, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "work">,
   pod: Pod,
@@ -81,7 +81,7 @@ export async function publish(
   return status;
 }
 
-/** Counts the containers that have ended since the last status. */
+/** Counts the containers that have terminated since the last status. */
 function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Statuses, before: Statuses, type: ContainerType): void {
   for (const { name, state } of now ?? []) {
     if (!state?.terminated || before?.find((one) => one.name === name)?.state?.terminated) continue;

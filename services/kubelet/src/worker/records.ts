@@ -8,7 +8,7 @@ import type { WorkerDeps } from "./kit.ts";
 /** The newest container and the one before are kept, for lastState and for `kubectl logs --previous`. */
 const KEPT_PER_CONTAINER = 2;
 
-/** Returns the ended containers beyond those that are kept, and the sandboxes that no container needs any more. */
+/** Returns the dead containers beyond those that are kept, and the sandboxes that no container needs anymore. */
 export function collectableContainers(observed: ObservedPod): { containers: ObservedContainer[]; sandboxes: string[] } {
   const seen = new Map<string, number>();
   const containers = observed.containers.filter((c) => {

@@ -28,7 +28,7 @@ export interface StartContext {
   volumes: ReadonlyMap<string, MountedVolume>;
   services: readonly Service[];
   secrets: readonly Secret[];
-  /** When all containers of the pod were last removed to start again. */
+  /** When RestartAllContainers last removed all containers of the pod. */
   startedOver_ms: number | undefined;
   /** The pod as it was before this sync stopped any of its containers. */
   beforeKills: ObservedPod;

@@ -31,10 +31,10 @@ export type SyncResult =
   | { kind: "wait"; delay_ms: number }
   /** The next sync follows immediately, because it depends on what was just changed. */
   | { kind: "again" }
-  /** The pod has done its work. Sidecars may still run. */
+  /** The pod has finished. Sidecars may still run. */
   | { kind: "ended" };
 
-/** How soon to look again whether the runtime has ended a start that took too long. */
+/** The poll interval while a timed-out start call is still in flight. */
 const BUSY_POLL_INTERVAL_MS = 1_000;
 
 /**
@@ -57,7 +57,7 @@ export async function syncPod(kit: WorkerDeps, pod: Pod, state: PodSyncState, si
       kit.api.services(pod),
       kit.api.pullSecrets(pod),
     ]);
-  // If hundreds of new pods asked for their tokens and ConfigMaps at once, users would wait for the API server.
+  // If hundreds of new pods requested their tokens and ConfigMaps at once, they would slow down the API server for users.
   const isNew = observed.sandboxes.length === 0 && !isCritical(pod);
   const [volumes, services, secrets] = await (isNew ? kit.starts.run("prepare", signal, prepare) : prepare());
   warnOfMissingSecrets(kit, pod, secrets);
@@ -80,12 +80,12 @@ export async function syncPod(kit: WorkerDeps, pod: Pod, state: PodSyncState, si
   const after = await publish(kit, pod, now, state);
   void garbageCollectPod(kit, pod, now).catch((error) => kit.log.debug("could not remove old containers", { error: messageOf(error) }));
   if (isFinished(pod, after)) return { kind: "ended" };
-  // A container may have ended while it was being started. No event reports this, so it is checked here.
+  // A container may have exited while it was being started. No event reports this, so it is checked here.
   if (changed && !isNoop(computePodActions(pod, now, kit.probes))) return { kind: "again" };
   return { kind: "wait", delay_ms: nextDelay_ms(kit, pod, state, now) };
 }
 
-/** Images that need no credentials can be pulled all the same, so this doesn't stop the pod. */
+/** Images that need no credentials can still be pulled, so this doesn't stop the pod. */
 function warnOfMissingSecrets(kit: Pick<WorkerDeps, "events">, pod: Pod, found: readonly Secret[]): void {
   const names = (pod.spec?.imagePullSecrets ?? []).map(({ name }) => name);
   const missing = names.filter((name) => name && !found.some(({ metadata }) => metadata.name === name));
@@ -268,7 +268,7 @@ const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>(["ErrImagePull", 
 /** How long the status shows such a reason before it changes to ImagePullBackOff. */
 const PULL_SHOWN_MS = 3_000;
 
-/** Returns the time until the next sync. It ends with the back-off of a restart or a pull, or with the regular sync period. */
+/** Returns the delay until the next sync: the earliest of a restart backoff, a pull backoff and the regular sync period. */
 function nextDelay_ms(
   kit: Pick<WorkerDeps, "clock" | "images" | "restarts" | "syncPeriod_ms">,
   pod: Pod,

@@ -1,8 +1,8 @@
 import type { Probed } from "../probes/manager.ts";
 
-/** Counts the kubelet's work for its metrics. */
+/** Records the kubelet's metrics. */
 export interface KubeletMetricsRecorder {
-  /** Called after each list of all pods and containers of the runtime. */
+  /** Called after each PLEG relist. */
   relisted(took_ms: number): void;
   probed(result: Probed): void;
   /** Called when the pod with this uid has been removed. */

@@ -9,7 +9,7 @@ import { comparePendingResizes } from "./resize/order.ts";
 export interface PodCallbacks {
   beforeSync(pod: Pod, workers: PodWorkers): Promise<void>;
   confirmDeletion(pod: Pod): Promise<void>;
-  /** Called when everything of the pod was removed from this machine. */
+  /** Called when the pod has been completely removed from this node. */
   removed(pod: Pod, workers: PodWorkers): void;
 }
 
@@ -21,7 +21,7 @@ export interface PodCallbacks {
  */
 export class PodWorkers {
   private readonly workers = new Map<string, PodWorker>();
-  /** Static pods that wait for the end of their older version, by name. */
+  /** Static pods that wait for their older version to terminate, by name. */
   private readonly waiting = new Map<string, Pod>();
   private readonly kit: WorkerDeps;
   private readonly callbacks: PodCallbacks;
@@ -43,8 +43,7 @@ export class PodWorkers {
   }
 
   /**
-   * Returns the pods that should run or still run. Pods that were deleted by force are left out, although they may need some time
-   * to end.
+   * Returns the pods that should run or are terminating. Force-deleted pods are excluded, although they may take some time to terminate.
    */
   active(): PodWorker[] {
     return this.all().filter((w) => w.desired && (w.phase.kind === "syncing" || w.phase.kind === "ending"));
@@ -55,7 +54,7 @@ export class PodWorkers {
     return this.all().filter((w) => w.phase.kind === "syncing");
   }
 
-  /** Returns the other active pods, with the resources that they were given. */
+  /** Returns the other active pods, with their allocated resources. */
   otherActivePods(pod: Pod): Pod[] {
     return this.active()
       .filter((w) => w.pod.metadata.uid !== pod.metadata.uid && !this.hasTerminalStatus(w))
@@ -70,8 +69,7 @@ export class PodWorkers {
   update(pod: Pod): void {
     const uid = pod.metadata.uid;
     const known = this.workers.get(uid);
-    // If a manifest was changed and then changed back, the new pod has the same uid as the old one, whose worker may still be
-    // ending it.
+    // If a manifest was changed and then reverted, the new pod has the same UID as the old one, whose worker may still be terminating it.
     if (known && (known.desired || !isStaticPod(pod))) {
       known.update(pod);
       return;
@@ -139,7 +137,7 @@ export class PodWorkers {
     return worker;
   }
 
-  /** Gives free resources to the pods that wait for them, one after another. */
+  /** Retries the pending resizes, in priority order. */
   private retryResizes(): void {
     const waiting = this.all().flatMap((worker) => (worker.waiting ? [{ worker, ...worker.waiting }] : []));
     for (const { worker } of waiting.sort(comparePendingResizes)) worker.retryResize();

@@ -15,7 +15,7 @@ import { systemLogsHandler } from "./system-logs.ts";
 const READ = ["GET", "HEAD"];
 const STREAM = ["GET", "POST"];
 
-/** Returns all pages of the kubelet's port. The paths with a uid are older forms. */
+/** Returns all routes of the kubelet server. The paths with a UID are legacy forms. */
 export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
   const { components: parts } = kubelet;
   const [exec, attach, portForward, run] = [
@@ -58,7 +58,7 @@ const zPage =
     respond(response, type, body);
   };
 
-/** Answers with the checks that upstream's kubelet has. Without its container runtime, this kubelet can't do its work in time. */
+/** Serves upstream's health checks. syncloop fails while the container runtime is unresponsive. */
 const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Handler => {
   const checks = [
     { name: "ping", check: () => undefined },

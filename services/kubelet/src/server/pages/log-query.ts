@@ -97,7 +97,7 @@ export function findLogs(dir: string, { services, file }: LogQuery): { files: st
   };
 }
 
-/** Yields the lines of a log file that the query asks for. A line without a time is as old as the one before it. */
+/** Yields the lines of a log file that match the query. A line without a timestamp inherits that of the previous line. */
 export async function* logLines(path: string, { since_ms, until_ms, tailLines, pattern }: LogQuery): AsyncGenerator<string> {
   let last: string[] = [];
   let at_ms = Number.NEGATIVE_INFINITY;

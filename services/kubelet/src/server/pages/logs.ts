@@ -25,7 +25,7 @@ export const containerLogsHandler =
     const id = logContainerId(pod, allStatuses(parts.status.current(pod)), container, isTrue(query.get("previous")));
     const withId = ({ containers }: { containers: readonly ObservedContainer[] }) => containers.find((each) => each.id === id);
     const uid = pod.metadata.uid;
-    // A container that has just started and ended may be in the status, but not in the last observation of the runtime.
+    // A container that has just started and exited may be in the status, but not yet in the pod cache.
     const found = withId(await podCache.get(uid, 0)) ?? withId(await podCache.fetch(uid));
     const lost = () => apiError("BadRequest", `the log of container "${container}" is no longer on this node`);
     if (!found?.logPath) throw lost();

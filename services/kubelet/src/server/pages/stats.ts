@@ -12,7 +12,7 @@ import { UsageSource } from "../stats/source.ts";
 import { summaryOf } from "../stats/summary.ts";
 import { VolumeMetrics } from "../stats/volume-metrics.ts";
 
-/** Returns the pages that show the resource usage of the node and its pods. metrics-server and Prometheus read them too. */
+/** Returns the routes that expose the resource usage of the node and its pods. metrics-server and Prometheus scrape them. */
 export function statsRoutes(
   kit: Pick<WorkerDeps, "clock" | "runtime" | "podCache" | "volumes">,
   config: KubeletConfig,

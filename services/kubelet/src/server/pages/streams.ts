@@ -5,9 +5,7 @@ import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { findRunning, findSandbox, type RuntimeHandlerDeps } from "../find.ts";
 import { type HandlerRequest, HttpError, type UpgradeHandler } from "../http.ts";
 
-/**
- * /exec and /attach: connect the client with the runtime's streaming server. The kubelet passes the data on without reading them.
- */
+/** /exec and /attach: proxy the client to the runtime's streaming server. The kubelet doesn't inspect the data. */
 export const commandHandler =
   (parts: RuntimeHandlerDeps, kind: "exec" | "attach"): UpgradeHandler =>
   async (page, socket, head) => {
@@ -47,7 +45,7 @@ function portsOf(query: URLSearchParams): number[] {
   });
 }
 
-/** Passes a connection on to a URL of the runtime's streaming server. */
+/** Proxies a connection to a URL of the runtime's streaming server. */
 function toRuntime(url: string, { request }: HandlerRequest, socket: Duplex, head: Buffer): Promise<void> {
   const kept = Object.entries(request.headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== "authorization" && name !== "host");
   const headers: OutgoingHttpHeaders = { ...Object.fromEntries(kept), connection: "Upgrade", upgrade: request.headers.upgrade };

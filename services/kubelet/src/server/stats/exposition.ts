@@ -1,7 +1,4 @@
-/**
- * A metric in Prometheus' text format. It is used for values that are read again for each page, where each sample has its own
- * time.
- */
+/** A metric family in the Prometheus text format, for values that are read on each scrape and have per-sample timestamps. */
 export interface Family {
   name: string;
   help: string;

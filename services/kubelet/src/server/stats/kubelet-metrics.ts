@@ -137,7 +137,7 @@ export class KubeletMetrics {
     this.gauge("kubernetes_build_info", "The version that this kubelet is compatible with.", Object.keys(build)).set(build, 1);
   }
 
-  /** Registers the metrics that are computed whenever the page is read. */
+  /** Registers the metrics that are computed on each scrape. */
   observe(running: () => { pods: number; containers: Record<string, number> }): void {
     const registers = [this.registry];
     new Gauge({
@@ -181,7 +181,7 @@ export class KubeletMetrics {
     return Object.setPrototypeOf(wrapped, runtime) as Runtime;
   }
 
-  /** Counts a list of all pods, and the time since the one before. */
+  /** Records a PLEG relist, and the interval since the previous one. */
   relisted(took_ms: number): void {
     const now_ms = this.clock.monotonic();
     this.relistSeconds.observe(took_ms / 1000);
@@ -203,7 +203,7 @@ export class KubeletMetrics {
 
   containerStarted(container_type: ContainerType, code?: string, hasOwnUsers = false): void {
     this.containers.inc({ container_type });
-    // Most problems with the users of a pod only show when its containers start.
+    // Most user namespace errors only surface when the containers start.
     if (code !== undefined && hasOwnUsers) this.podErrorsWithUsers.inc();
     if (code !== undefined) this.containerErrors.inc({ container_type, code });
   }

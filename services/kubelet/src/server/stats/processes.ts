@@ -2,7 +2,7 @@ import type { Clock } from "@flotilla/base";
 import { type ProcStat, readStat, startTime_ms, usageOf } from "@flotilla/process/proc.ts";
 import type { Runtime } from "../../cri/runtime.ts";
 
-/** The resources that one of the node's own programs uses. */
+/** The resource usage of one of the node's system daemons. */
 export interface ProcessUsage {
   name: "kubelet" | "runtime";
   startedAt_ms: number;
@@ -30,7 +30,7 @@ export class ProcessMeter {
   async read(): Promise<ProcessUsage[]> {
     const named = await this.runtime.ownProcess().catch(() => undefined); // the kubelet is still reported
     const [kubelet, runtime] = [readStat("self"), named && readStat(named.pid)];
-    // If the runtime sees another /proc than the kubelet, its number means another process here.
+    // If the runtime is in another PID namespace than the kubelet, its PID refers to another process here.
     const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;
     return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
   }

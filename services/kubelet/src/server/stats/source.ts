@@ -33,10 +33,7 @@ export interface PodUsage {
 
 export interface NodeUsage {
   at_ms: number;
-  /**
-   * The CPU time of all pods, including those that have ended. The machine's total isn't used, because other machines may run on
-   * the same host.
-   */
+  /** The CPU time of all pods, including terminated ones. The kernel's total isn't used, because other nodes may run on the same host. */
   cpu_ns: number;
   cpu_nanoCores: number;
   workingSet_bytes: number;
@@ -156,7 +153,7 @@ export class UsageSource {
     return [...pods.values()];
   }
 
-  /** Returns the container's first process. It never changes, so the runtime is asked only once. */
+  /** Returns the PID of the container's init process. It never changes, so it is cached. */
   private async processOf(id: string): Promise<number | undefined> {
     try {
       if (!this.processes.has(id)) this.processes.set(id, await this.kit.runtime.mainProcess(id));

@@ -4,7 +4,7 @@ import { type Clock, raceTimeout } from "@flotilla/base";
 import type { MountedClaim } from "../../volumes/manager.ts";
 import type { Family } from "./exposition.ts";
 
-/** How long to wait for a volume's size. If the server of a network volume doesn't answer, the volume is left out. */
+/** The timeout for a volume's statfs. A network volume whose server doesn't respond is omitted. */
 const LIMIT_MS = 1_000;
 
 const FIGURES: [name: string, help: string, of: (stats: StatsFs) => number][] = [
@@ -16,10 +16,7 @@ const FIGURES: [name: string, help: string, of: (stats: StatsFs) => number][] = 
   ["used_bytes", "Number of used bytes in the volume", (fs) => (fs.blocks - fs.bfree) * fs.bsize],
 ];
 
-/**
- * Measures how full the volumes of claims are. There is at most one call for each volume at a time, so that calls to a server
- * which doesn't answer don't pile up.
- */
+/** Measures the usage of PVC volumes. At most one call per volume is in flight, so that calls to an unresponsive server don't pile up. */
 export class VolumeMetrics {
   private readonly clock: Clock;
   private readonly inFlight = new Map<string, Promise<StatsFs | undefined>>();

@@ -4,8 +4,8 @@ import type { Pod } from "../../pods/pod.ts";
 import type { ResizeRejection } from "./given.ts";
 
 /**
- * Returns why a pod can't get the resources that it asks for, or undefined if it can. "Infeasible" means never on this node, and
- * "Deferred" means after other pods have ended.
+ * Returns why a resize can't be admitted, or undefined if it can. "Infeasible" means never on this node, and "Deferred" means after other
+ * pods have terminated.
  */
 export function checkResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRejection | undefined {
   const wanted = podRequests(pod.spec);

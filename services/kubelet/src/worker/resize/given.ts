@@ -3,13 +3,13 @@ import { allStatuses, initContainers, isStaticPod, mainContainers, type Pod } fr
 
 export type Requirements = NonNullable<Container["resources"]>;
 
-/** The resources that a pod was given, by container name. They differ from the spec while a resize has to wait. */
+/** A pod's allocated resources, by container name. They differ from the spec while a resize is pending. */
 export type AllocatedResources = ReadonlyMap<string, Requirements>;
 
-/** The key for the resources of the pod as a whole. No container can have this name. */
+/** The key for pod-level resources. No container can have this name. */
 export const POD_LEVEL = "";
 
-/** Returns the resources that the spec asks for. */
+/** Returns the desired resources from the spec. */
 export const desiredResources = (pod: Pod): AllocatedResources =>
   new Map([
     ...(pod.spec?.resources ? [[POD_LEVEL, pod.spec.resources] as const] : []),
@@ -17,8 +17,8 @@ export const desiredResources = (pod: Pod): AllocatedResources =>
   ]);
 
 /**
- * Returns the resources that a pod has when a kubelet first sees it. If it was running before, these are the ones in its status,
- * because the spec may have changed while the kubelet was down. A new pod has what its spec asks for.
+ * Returns a pod's allocated resources when a kubelet first sees it. If it was running before, they come from its status, because the spec
+ * may have changed while the kubelet was down. A new pod gets those of its spec.
  */
 export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResources {
   if (isStaticPod(pod)) return desiredResources(pod); // a changed manifest leads to a new pod
@@ -36,7 +36,7 @@ export const mayHideResize = (pod: Pod, status: PodStatus): boolean =>
 
 const statusOf = (status: PodStatus, name: string): ContainerStatus | undefined => allStatuses(status).find((s) => s.name === name);
 
-/** Returns the pod with the resources that it was given instead of those in its spec. */
+/** Returns the pod with its allocated resources in place of those in its spec. */
 export function withAllocation(pod: Pod, allocated: AllocatedResources | undefined): Pod {
   if (!allocated || jsonEqual([...allocated], [...desiredResources(pod)])) return pod;
   const apply = (c: Container): Container => (allocated.has(c.name) ? { ...c, resources: allocated.get(c.name) } : c);

@@ -11,7 +11,7 @@ const waiting = (since_ms: number, wants: string, priority = 0, limits?: object)
   since_ms,
 });
 
-test("free resources are given to waiting pods in the right order", () => {
+test("pending resizes are admitted in the right order", () => {
   const list = {
     late: waiting(2, "3"),
     early: waiting(1, "3"),

@@ -2,11 +2,11 @@ import { podQosClass, podRequests } from "@flotilla/api";
 import { amountOf } from "../../admission/admission.ts";
 import type { Pod } from "../../pods/pod.ts";
 
-/** A pod that waits for the resources in its spec. */
+/** A pod with a pending resize. */
 export interface PendingResize {
-  /** The pod with the resources that its spec asks for. */
+  /** The pod with its desired resources. */
   desired: Pod;
-  /** The pod with the resources that it was given. */
+  /** The pod with its allocated resources. */
   allocated: Pod;
   since_ms: number;
 }

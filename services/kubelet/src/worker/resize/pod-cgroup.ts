@@ -7,26 +7,26 @@ import type { WorkerDeps } from "../kit.ts";
 /** The sandbox whose cgroup is changed. */
 interface Target {
   runtime: WorkerDeps["runtime"];
-  /** Undefined if the pod has no sandbox. The next one is made with the resources that the pod was given. */
+  /** Undefined if the pod has no sandbox. The next one is created with the allocated resources. */
   sandboxId: string | undefined;
-  /** Whether the resize can't be done without this cgroup, because the resources of the pod as a whole have changed. */
+  /** Whether the resize requires this cgroup, because the pod-level resources have changed. */
   isNeeded: boolean;
 }
 
 /**
- * Resizes the cgroup around a pod's containers. This takes two steps, because no cgroup can have more than the one around it.
- * Example for a change from 200m to 100m CPU:
+ * Resizes the pod-level cgroup. This takes two steps, because a child cgroup can't exceed its parent. Example for a change from 200m to
+ * 100m CPU:
  *
- *   1. `widen`: the pod has 200m, the larger of both
- *   2. the containers get their new limits
- *   3. `settle`: the pod has 100m
+ * 1. `widen`: the pod has 200m, the larger of the two
+ * 2. the containers get their new limits
+ * 3. `finalize`: the pod has 100m
  */
 export class PodCgroup {
-  /** What the cgroup has during a resize. At other times this is undefined, and the cgroup has what the pod was given. */
+  /** The cgroup's resources during a resize. Otherwise undefined, and the cgroup has the allocated resources. */
   private has: CgroupAmounts | undefined;
   private isKnown = true;
 
-  /** Records that the cgroup may have other resources than the pod was given, so that `settle` sets them once. */
+  /** Records that the cgroup may differ from the allocated resources, so that `finalize` sets them once. */
   markUnknown(): void {
     this.isKnown = false;
   }

@@ -81,7 +81,7 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
   await eventually("no condition", () => !condition("wants", "PodResizePending"));
 });
 
-test("if the limits of the whole pod change, containers without their own limits get them too", async () => {
+test("if the pod-level limits change, containers without their own limits inherit them", async () => {
   const podOf = (cpu: string) => ({ resources: both(cpu, "256Mi"), containers: [container("whole", {})] });
   await h.api.create(Pods, makePod("whole", podOf("100m") as never));
   await eventually("Running", () => status("whole")?.phase === "Running");
@@ -98,7 +98,7 @@ test("if the limits of the whole pod change, containers without their own limits
   assert.deepEqual([updates, status("whole")!.allocatedResources], [[larger, own, larger], both("200m", "256Mi").requests]);
 });
 
-test("a container that has its limit from its pod restarts for a new one, if its resizePolicy asks for this", async () => {
+test("a container that inherits its pod's limit restarts for a new one if its resizePolicy requires it", async () => {
   const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
   const podOf = (cpu: string) => ({ resources: both(cpu), containers: [container("heir", {}, { resizePolicy })] });
   await h.api.create(Pods, makePod("heir", podOf("10m") as never));
@@ -121,7 +121,7 @@ async function quotasOfResize(name: string, spec: object): Promise<string[]> {
   return h.runtime.calls.slice(calls).map((call) => call.replace(/^update | s\d+| \d+$/g, ""));
 }
 
-test("a pod that was started without resources as a whole can get some, even below what its container has had", async () => {
+test("a pod started without pod-level resources can get some, even below its container's previous ones", async () => {
   await run("late", both("50m"));
   const quotas = await quotasOfResize("late", { resources: both("30m"), containers: [container("late", both("20m"))] });
   assert.deepEqual(quotas, ["late 2000", "sandbox 3000"]);
@@ -138,7 +138,7 @@ test("a pod's cgroup has the sum of its containers' resources, and grows before 
   assert.deepEqual([sandboxResources("effortless")?.cpuShares, sandboxResources("effortless")?.memoryLimitInBytes], [2, 0]);
 });
 
-test("a pod that only names requests as a whole doesn't keep its container at the old limit", async () => {
+test("a pod with only pod-level requests doesn't keep its container at the old limit", async () => {
   const podOf = (cpu: string) => ({
     resources: { requests: { cpu: "10m" } },
     containers: [container("capped", { requests: { cpu: "10m" }, limits: { cpu } })],

@@ -20,19 +20,19 @@ import type { PendingResize } from "./order.ts";
 import { PodCgroup } from "./pod-cgroup.ts";
 
 /**
- * Manages the resources of a pod while it runs. Invariants:
- * 1. `given` changes only as a whole, to what the spec asks for, and only if the node has enough.
- * 2. `applied` is what running containers and the pod as a whole really have. As long as it differs from `given`, the resize is
- *    in progress.
+ * Manages the in-place resize of a running pod. Invariants:
+ * 1. `allocated` changes only atomically, to the desired resources, and only if they fit on the node.
+ * 2. `applied` holds the actual resources of the running containers and the pod. While it differs from `allocated`, the resize is in
+ *   progress.
  */
 export class PodResources {
-  /** Why the pod can't have what it asks for. Undefined if it has it. */
+  /** Why the resize is pending. Undefined if none is. */
   pending: ResizeRejection | undefined;
   /** Set while a change is being made. `error` says why it can't be finished. */
   progress: { error?: string; generation: Int64 | undefined } | undefined;
   private allocated: AllocatedResources | undefined;
   private since_ms = 0;
-  /** The resources that are in force, by container id. Those of the whole pod have the key `POD_LEVEL`. */
+  /** The actual resources, by container ID. Pod-level resources have the key `POD_LEVEL`. */
   private readonly applied = new Map<string, Requirements>();
   private readonly cgroup = new PodCgroup();
 
@@ -45,7 +45,7 @@ export class PodResources {
     this.applied.set(id, container.resources ?? {});
   }
 
-  /** Returns the pod's entry in the queue for free resources, or undefined if it has what it asks for. */
+  /** Returns the pod's entry in the queue of pending resizes, or undefined if it has none. */
   waiting(desired: Pod): PendingResize | undefined {
     return this.pending && { desired, allocated: this.pod(desired), since_ms: this.since_ms };
   }
@@ -55,7 +55,7 @@ export class PodResources {
   }
 
   /**
-   * Gives the pod the resources that its spec asks for, if the node has enough. Returns whether this changes what the pod has.
+   * Allocates the desired resources if they fit on the node. Returns whether the allocation has changed.
    * @param others returns the other pods on the node
    */
   decide(kit: Pick<WorkerDeps, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
@@ -85,8 +85,8 @@ export class PodResources {
   }
 
   /**
-   * Changes the limits of the sandbox and of running containers to what the pod was given. Returns true if something was changed,
-   * if a container has to be restarted, or if the status has to show that this has failed.
+   * Applies the allocated resources to the sandbox and the running containers. Returns true if something was changed, if a container must
+   * be restarted, or if the status must report a failure.
    */
   async apply(kit: KillDeps, desired: Pod, observed: ObservedPod): Promise<boolean> {
     const pod = this.pod(desired);
@@ -131,11 +131,11 @@ export class PodResources {
     return changed;
   }
 
-  /** Returns the resources that the pod names for itself as a whole, if they aren't in force yet. */
+  /** Returns the pod-level resources if they haven't been applied yet. */
   private unappliedPodLevelResources(sandboxId: string | undefined): Requirements | undefined {
     const wanted = this.allocated?.get(POD_LEVEL);
     if (!wanted) return undefined;
-    // A new sandbox has the resources that the pod was given. After a restart of the kubelet they come from the status.
+    // A new sandbox gets the allocated resources. After a kubelet restart they come from the status.
     if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) this.applied.set(POD_LEVEL, wanted);
     return jsonEqual(this.applied.get(POD_LEVEL), wanted) ? undefined : wanted;
   }
@@ -160,7 +160,7 @@ const inherited = (own: Requirements | undefined, pod: Requirements | undefined)
   limits: { ...pod?.limits, ...own?.limits },
 });
 
-/** Whether the container's resizePolicy asks for a restart if one of these resources changes. */
+/** Whether the container's resizePolicy requires a restart if one of these resources changes. */
 function needsRestart(container: Container, before: Requirements, wanted: Requirements): boolean {
   const of = (r: Requirements, name: string) => [r.requests?.[name], r.limits?.[name]];
   return (container.resizePolicy ?? []).some(
