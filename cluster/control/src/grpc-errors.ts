@@ -1,5 +1,5 @@
 import { SpecError } from "@flotilla/cluster-spec";
-import { Code, type Replies, RpcError } from "@flotilla/rpc";
+import { Code, type ResponseStream, RpcError } from "@flotilla/rpc";
 import { HealedFaultError, NoSuchFaultError } from "./errors.ts";
 
 /** Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request, FAILED_PRECONDITION if this one can't. */
@@ -27,7 +27,7 @@ export const unaryHandler =
 /** The same for a server-streaming handler. Its signal aborts when the client disconnects. */
 export const streamHandler =
   <Q, R>(handle: (request: Q, send: (message: R) => void, signal: AbortSignal) => Promise<void>) =>
-  (request: Q, replies: Replies<R>): void => {
+  (request: Q, replies: ResponseStream<R>): void => {
     const abort = new AbortController();
     replies.call.onClose = () => abort.abort();
     const run = async () => handle(request, (message) => replies.send(message), abort.signal);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
-import type { Gate, SourceAddresses } from "./ports.ts";
+import type { Gate, SourceAddresses } from "./types.ts";
 
 function balancer(backends: string[], affinity_ms?: number): { b: Balancer; clock: FakeClock; first: (ip?: string) => string | undefined } {
   const clock = new FakeClock();
@@ -11,12 +11,12 @@ function balancer(backends: string[], affinity_ms?: number): { b: Balancer; cloc
   return { b, clock, first: (ip = "1.1.1.1") => b.candidates(ip)[0] };
 }
 
-test("connections go to the endpoints in turn (round robin)", () => {
+test("balances connections round-robin", () => {
   const { first } = balancer(["a", "b", "c"]);
   assert.deepEqual([first(), first(), first(), first()], ["a", "b", "c", "a"]);
 });
 
-test("an endpoint that failed is tried last until it answers or five seconds pass", () => {
+test("a failed endpoint is tried last until it succeeds or five seconds pass", () => {
   const { b, clock, first } = balancer(["a", "b"]);
   b.failed("a");
   assert.deepEqual([first(), first()], ["b", "b"]);
@@ -37,7 +37,7 @@ test("with session affinity, a client keeps its endpoint until that is removed o
   assert.notEqual(first(), "b");
 });
 
-test("a pod isn't led to itself in place of an endpoint that it may not use", () => {
+test("a pod doesn't fall back to itself when a policy denies the chosen endpoint", () => {
   const gate: Gate = {
     active: true,
     allows: (_protocol, client, backend) => backend.startsWith(client),
@@ -49,7 +49,7 @@ test("a pod isn't led to itself in place of an endpoint that it may not use", ()
   assert.deepEqual([b.candidates("10.0.0.1"), b.candidates("10.0.0.1")], [["10.0.0.1:80"], []]);
 });
 
-test("clients inside of the cluster get endpoints of their own", () => {
+test("in-cluster clients get a separate set of endpoints", () => {
   const { b, first } = balancer(["a"]);
   b.update({ backends: [], inside: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinity_ms: 60_000 });
   assert.deepEqual([first("10.244.1.5"), first("172.30.0.254")], ["b", undefined]);
@@ -57,7 +57,7 @@ test("clients inside of the cluster get endpoints of their own", () => {
   assert.deepEqual([first("10.244.1.5"), b.has("c"), b.needsClient], ["c", true, true]);
 });
 
-test("only clients from the allowed ranges get an endpoint", () => {
+test("only clients in the allowed CIDRs get an endpoint", () => {
   const { b, first } = balancer(["a", "b"]);
   b.update({ backends: ["a"], sources: ["10.0.0.0/8", "192.168.1.1/32"] });
   assert.deepEqual([first("10.1.2.3"), first("192.168.1.1"), first("192.168.1.2"), first("::1")], ["a", "a", undefined, undefined]);

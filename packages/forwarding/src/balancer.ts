@@ -1,12 +1,12 @@
 import { BlockList } from "node:net";
 import { type Clock, deleteOldest } from "@flotilla/base";
 import { splitHostPort } from "./dial.ts";
-import type { Gate, SourceAddresses, TrackedConnection } from "./ports.ts";
 import { allBackends, type Rule } from "./rule.ts";
+import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
-/** How long an endpoint that refused a connection or timed out is only tried after all others. */
+/** How long an endpoint is deprioritized after it refused a connection or timed out. */
 const SUSPECT_MS = 5_000;
-/** Maximum number of clients per listener for which session affinity is remembered. The least recently used one is forgotten. */
+/** Maximum number of session affinity entries per listener. The least recently used one is evicted. */
 const AFFINITY_LIMIT = 10_000;
 
 interface Affinity {
@@ -15,9 +15,9 @@ interface Affinity {
 }
 
 /**
- * Decides which of one listener's endpoints a client gets. Invariants:
+ * Picks the endpoints for the clients of one listener. Invariants:
  * 1. Only current backends are returned.
- * 2. Each backend appears once in an answer, so that a connection tries each at most once per round.
+ * 2. Each backend appears once in a result, so a connection tries each at most once per round.
  */
 export class Balancer {
   private backends: readonly string[] = [];
@@ -36,11 +36,11 @@ export class Balancer {
   private readonly addresses: SourceAddresses | undefined;
   private readonly protocol: "TCP" | "UDP";
 
-  constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", ports: { gate?: Gate; sourceAddresses?: SourceAddresses } = {}) {
+  constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", deps: { gate?: Gate; sourceAddresses?: SourceAddresses } = {}) {
     this.clock = clock;
     this.protocol = protocol;
-    this.gate = ports.gate;
-    this.addresses = ports.sourceAddresses;
+    this.gate = deps.gate;
+    this.addresses = deps.sourceAddresses;
   }
 
   update(rule: Pick<Rule, "backends" | "serving" | "inside" | "affinity_ms" | "sources" | "visible">): void {
@@ -66,7 +66,7 @@ export class Balancer {
     return this.all.includes(backend);
   }
 
-  /** Whether an endpoint keeps the clients that it has. One that is terminating does so for as long as it answers. */
+  /** Whether existing flows may stay on an endpoint. This is true of a terminating endpoint while it is still serving. */
   keepsClients(backend: string): boolean {
     return this.has(backend) || this.serving?.includes(backend) === true;
   }
@@ -77,21 +77,23 @@ export class Balancer {
    */
   candidates(clientIp: string): readonly string[] {
     const order = this.order(clientIp);
-    if (!this.gate?.active) return order;
-    // A pod may always connect to itself. If it got itself in place of an endpoint that it may not use, a closed Service would seem open.
+    const { gate } = this;
+    if (!gate?.active) return order;
+    // A pod may always connect to itself. If it fell back to itself when another endpoint is denied, a blocked Service would appear
+    // reachable.
     const isPod = this.visible !== undefined && includes(this.visible, clientIp);
-    const standsIn = (backend: string) => isPod && backend !== order[0] && splitHostPort(backend).host === clientIp;
-    return order.filter((backend) => this.gate!.allows(this.protocol, clientIp, backend) && !standsIn(backend));
+    const isSelfFallback = (backend: string) => isPod && backend !== order[0] && splitHostPort(backend).host === clientIp;
+    return order.filter((backend) => gate.allows(this.protocol, clientIp, backend) && !isSelfFallback(backend));
   }
 
   /** Calls `done` with the local address from which to connect to an endpoint, or with undefined if any will do. */
   source(clientIp: string, backend: string, done: (address: string | undefined) => void): void {
-    // An endpoint that connects to itself would not answer to its own address.
-    if (!this.visible || !includes(this.visible, clientIp) || splitHostPort(backend).host === clientIp) done(undefined);
-    else this.addresses!.of(clientIp, done);
+    // Hairpin: an endpoint's responses to its own address would never leave the pod.
+    if (!this.addresses || !this.visible || !includes(this.visible, clientIp) || splitHostPort(backend).host === clientIp) done(undefined);
+    else this.addresses.of(clientIp, done);
   }
 
-  /** Notes that a client has been connected to an endpoint. */
+  /** Tracks a new connection between a client and an endpoint. */
   opened(client: () => string, backend: string): TrackedConnection {
     return this.gate?.opened(this.protocol, client, backend) ?? { cut() {}, ended() {} };
   }
@@ -125,8 +127,8 @@ export class Balancer {
 
   private stickyBackend(clientIp: string): string | undefined {
     const entry = this.sticky?.get(clientIp);
-    if (!entry) return undefined;
-    if (this.clock.monotonic() - entry.used_ms < this.affinity_ms!) return entry.backend;
+    if (!entry || this.affinity_ms === undefined) return undefined;
+    if (this.clock.monotonic() - entry.used_ms < this.affinity_ms) return entry.backend;
     this.sticky?.delete(clientIp);
     return undefined;
   }
@@ -139,14 +141,14 @@ function suspectsLast(order: readonly string[], suspects: Map<string, number>, n
 
 const includes = (list: BlockList, ip: string): boolean => list.check(ip, ip.includes(":") ? "ipv6" : "ipv4");
 
-/** Many rules have the same ranges. */
-const lists = new WeakMap<readonly string[], BlockList>();
+/** Cached because many rules share the same CIDR list. */
+const blockLists = new WeakMap<readonly string[], BlockList>();
 
 function rangesOf(cidrs: readonly string[]): BlockList {
-  const known = lists.get(cidrs);
+  const known = blockLists.get(cidrs);
   if (known) return known;
   const list = new BlockList();
-  lists.set(cidrs, list);
+  blockLists.set(cidrs, list);
   for (const cidr of cidrs) {
     const [address = "", bits] = cidr.trim().split("/");
     list.addSubnet(address, Number(bits), address.includes(":") ? "ipv6" : "ipv4");

@@ -1,8 +1,8 @@
-/** Totals since the start. They are plain numbers, because a metrics library would slow down every connection. */
+/** Totals since startup. They are plain numbers, because a metrics library would slow down every connection. */
 export interface Counts {
   /** TCP connections accepted. */
   connections: number;
-  /** TCP connections that no endpoint took. */
+  /** TCP connections that no endpoint accepted. */
   refused: number;
   /** UDP flows opened. */
   flows: number;

@@ -1,7 +1,4 @@
-/**
- * Time-out of each connection attempt, as in upstream's userspace proxy. An unreachable node thus costs only a quarter of a
- * second.
- */
+/** Timeout of each connection attempt, as in upstream's userspace proxy. An unreachable node costs only 250 ms. */
 export const DIAL_TIMEOUTS_MS = [250, 500, 1000, 2000];
 
 /** Splits "10.0.0.1:80" or "[fd00::1]:80" into host and port. */

@@ -1,7 +1,7 @@
 import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flotilla/base";
 import { Balancer } from "./balancer.ts";
-import type { Gate, Listening, Sockets, SourceAddresses } from "./ports.ts";
 import { allBackends, type Rule } from "./rule.ts";
+import type { Gate, Listening, Sockets, SourceAddresses } from "./types.ts";
 
 type State =
   | { at: "idle" } // without endpoints nothing listens, so the kernel refuses connections, like REJECT in iptables
@@ -18,10 +18,10 @@ interface Entry {
 const RETRY = { initial_ms: 200, max_ms: 5_000 };
 
 /**
- * Owns the listening sockets, and opens and closes them according to the rules. Invariants:
+ * Owns the listening sockets and reconciles them with the rules. Invariants:
  * 1. There is at most one socket per key.
  * 2. A key without a rule or without backends has no socket.
- * 3. A failed bind is tried again until the rule is removed.
+ * 3. A failed bind is retried with backoff until the rule is removed.
  */
 export class Listeners {
   private readonly entries = new Map<string, Entry>();
@@ -31,12 +31,12 @@ export class Listeners {
   private readonly log: Logger;
   private readonly ports: { gate?: Gate; sourceAddresses?: SourceAddresses };
 
-  constructor(sockets: Sockets, ports: { clock: Clock; random: Random; log: Logger; gate?: Gate; sourceAddresses?: SourceAddresses }) {
-    this.ports = ports;
+  constructor(sockets: Sockets, deps: { clock: Clock; random: Random; log: Logger; gate?: Gate; sourceAddresses?: SourceAddresses }) {
+    this.ports = deps;
     this.sockets = sockets;
-    this.clock = ports.clock;
-    this.log = ports.log;
-    this.backoff = new Backoff(RETRY, ports.random);
+    this.clock = deps.clock;
+    this.log = deps.log;
+    this.backoff = new Backoff(RETRY, deps.random);
   }
 
   /** Returns the keys of the rules with an open socket. */

@@ -4,8 +4,8 @@ import type { Balancer } from "./balancer.ts";
 import { DIAL_TIMEOUTS_MS, splitHostPort } from "./dial.ts";
 
 /**
- * Connects to the first endpoint that answers, best first. Calls `done` once, with undefined if none answered or the client has
- * disconnected.
+ * Connects to the first endpoint that accepts, in order of preference. Calls `done` once, with undefined if all attempts failed or the
+ * client disconnected.
  */
 export function connectBackend(
   client: net.Socket,
@@ -17,17 +17,18 @@ export function connectBackend(
   const candidates = balancer.candidates(clientIp);
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    if (target === undefined || index >= DIAL_TIMEOUTS_MS.length || client.destroyed) {
+    const timeout_ms = DIAL_TIMEOUTS_MS[index];
+    if (target === undefined || timeout_ms === undefined || client.destroyed) {
       done(undefined, "");
       return;
     }
-    balancer.source(clientIp, target, (localAddress) => dial(index, target, localAddress));
+    balancer.source(clientIp, target, (localAddress) => dial(index, target, localAddress, timeout_ms));
   };
-  const dial = (index: number, target: string, localAddress: string | undefined): void => {
+  const dial = (index: number, target: string, localAddress: string | undefined, timeout_ms: number): void => {
     const { host, port } = splitHostPort(target);
     const from = localAddress ? { localAddress } : {};
     const socket = net.connect({ host, port, ...from, allowHalfOpen: true, noDelay: true, keepAlive: true });
-    const timer = clock.setTimeout(() => failed(), DIAL_TIMEOUTS_MS[index]!);
+    const timer = clock.setTimeout(() => failed(), timeout_ms);
     const failed = () => {
       timer.cancel();
       socket.destroy();

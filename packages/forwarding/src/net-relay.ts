@@ -1,10 +1,7 @@
 import type { Socket } from "node:net";
-import type { TrackedConnection } from "./ports.ts";
+import type { TrackedConnection } from "./types.ts";
 
-/**
- * Forwards data between two connections in both directions. Half-closes and resets are forwarded, too, and a slow reader slows
- * down the other side.
- */
+/** Relays data between two connections in both directions, propagating half-closes, resets and backpressure. */
 export function relay(client: Socket, backend: Socket, connection: TrackedConnection): void {
   connection.cut = () => {
     client.resetAndDestroy();

@@ -4,7 +4,7 @@ import type { Balancer } from "./balancer.ts";
 import type { Counts } from "./counts.ts";
 import { connectBackend } from "./net-connect.ts";
 import { relay } from "./net-relay.ts";
-import type { Listening } from "./ports.ts";
+import type { Listening } from "./types.ts";
 
 const BACKLOG = 4096; // the kernel caps it at net.core.somaxconn
 

@@ -59,10 +59,10 @@ function load(): Raw | null {
     const tcp = binding("tcp_wrap") as TcpBinding;
     const stream = binding("stream_wrap") as StreamBinding;
     const methods = ["bind", "connect", "readStart", "readStop", "useUserBuffer", "writeBuffer", "shutdown", "reset", "close"];
-    const whole = methods.every((name) => name in tcp.TCP.prototype) && stream.kReadBytesOrError >= 0 && stream.kLastWriteWasAsync >= 0;
-    return whole ? wrap(tcp, stream) : null;
+    const complete = methods.every((name) => name in tcp.TCP.prototype) && stream.kReadBytesOrError >= 0 && stream.kLastWriteWasAsync >= 0;
+    return complete ? wrap(tcp, stream) : null;
   } catch {
-    return null; // these are internals of Node, which may change in any way; the caller uses `node:net` then
+    return null; // these Node.js internals may change in any way, so the caller falls back to `node:net`
   }
 }
 
@@ -71,9 +71,9 @@ function wrap(tcp: TcpBinding, stream: StreamBinding): Raw {
   const request =
     (Wrap: new () => { oncomplete: unknown }) =>
     (oncomplete: (status: number) => void): object => {
-      const made = new Wrap();
-      made.oncomplete = oncomplete;
-      return made;
+      const wrap = new Wrap();
+      wrap.oncomplete = oncomplete;
+      return wrap;
     };
   return {
     newSocket: () => new tcp.TCP(tcp.constants.SOCKET),

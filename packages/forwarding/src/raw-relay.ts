@@ -1,5 +1,5 @@
-import type { TrackedConnection } from "./ports.ts";
 import { type Handle, type Raw, UV_EOF } from "./raw-binding.ts";
+import type { TrackedConnection } from "./types.ts";
 
 /** Buffer size for each direction. It is small enough for thousands of idle connections and large enough for fast transfers. */
 const BUFFER_BYTES = 16_384;
@@ -8,9 +8,8 @@ const POOL_LIMIT = 512;
 const pool: Uint8Array[] = [];
 
 /**
- * Forwards data between two connected handles in both directions, including half-closes and resets. A slow reader slows down the
- * other side.
- * Owns both handles from now on, of which the backend's is reading already. Invariants:
+ * Relays data between two connected handles in both directions, propagating half-closes, resets and backpressure. Takes ownership of both
+ * handles; the backend's is already reading. Invariants:
  * 1. A direction never reads while its buffer is still being written.
  * 2. Each handle is closed once.
  * 3. A buffer returns to the pool only when nothing reads into it or writes from it.
@@ -18,16 +17,16 @@ const pool: Uint8Array[] = [];
 export function relayRaw(raw: Raw, client: Handle, backend: Handle, connection: TrackedConnection): void {
   const pair: Pair = { raw, connection, directions: [], ended: 0, closed: false };
   connection.cut = () => close(pair, true);
-  const there = new Direction(pair, client, backend);
-  pair.directions.push(there, new Direction(pair, backend, client));
-  there.start();
+  const forward = new Direction(pair, client, backend);
+  pair.directions.push(forward, new Direction(pair, backend, client));
+  forward.start();
 }
 
 interface Pair {
   raw: Raw;
   connection: TrackedConnection;
   directions: Direction[];
-  /** Number of directions whose end of data has been read. */
+  /** Number of directions that have read EOF. */
   ended: number;
   closed: boolean;
 }
@@ -70,8 +69,8 @@ class Direction {
     // If the previous write finished at once, its request was never used by libuv and can be reused.
     const request = (this.request ??= pair.raw.writeRequest((status) => this.written(status)));
     const data = count === BUFFER_BYTES ? this.buffer! : this.buffer!.subarray(0, count);
-    // Without this option, the kernel holds back small packets until the other side has confirmed the previous ones. The first packet
-    // is never held back, so short connections don't need it.
+    // Nagle's algorithm delays small packets until the previous ones are acknowledged. The first packet is never delayed, so short
+    // connections can skip this system call.
     if (++this.writes === 2) this.to.setNoDelay(true);
     if (this.to.writeBuffer(request, data) !== 0) {
       close(pair, true);
@@ -89,10 +88,10 @@ class Direction {
     else this.start();
   }
 
-  /** Forwards the end of the data to the receiver. The other direction continues. */
+  /** Propagates EOF to the receiver (half-close). The other direction continues. */
   private end(): void {
     const { pair } = this;
-    // Closing sends what is still in the kernel's buffers and then the end, and often saves both system calls for a shutdown.
+    // close() flushes the kernel's buffers and sends a FIN, which often saves both shutdown() calls.
     if (++pair.ended === 2) return close(pair, false);
     this.shutting = true;
     const request = pair.raw.shutdownRequest(() => {
@@ -113,9 +112,9 @@ function close(pair: Pair, reset: boolean): void {
   if (pair.closed) return;
   pair.closed = true;
   pair.connection.ended();
-  const [there, back] = pair.directions as [Direction, Direction];
-  finish(there, back, reset);
-  finish(back, there, reset);
+  const [forward, reverse] = pair.directions as [Direction, Direction];
+  finish(forward, reverse, reset);
+  finish(reverse, forward, reset);
 }
 
 /**

@@ -3,9 +3,9 @@ import type { Clock } from "@flotilla/base";
 import type { Balancer } from "./balancer.ts";
 import type { Counts } from "./counts.ts";
 import { DIAL_TIMEOUTS_MS, splitHostPort } from "./dial.ts";
-import type { Listening } from "./ports.ts";
 import type { Handle, Raw } from "./raw-binding.ts";
 import { relayRaw } from "./raw-relay.ts";
+import type { Listening } from "./types.ts";
 
 const BACKLOG = 4096; // the kernel caps it at net.core.somaxconn
 const KEEP_ALIVE_SECONDS = 60;
@@ -41,7 +41,8 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
   // first read.
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    if (target === undefined || index >= DIAL_TIMEOUTS_MS.length) {
+    const timeout_ms = DIAL_TIMEOUTS_MS[index];
+    if (target === undefined || timeout_ms === undefined) {
       counts.refused++;
       client.reset();
       return;
@@ -61,7 +62,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       );
     };
     balancer.source(clientIp, target, (address) =>
-      dial(raw, target, address ? { address, port: clientPort } : undefined, clock, DIAL_TIMEOUTS_MS[index]!, connected),
+      dial(raw, target, address ? { address, port: clientPort } : undefined, clock, timeout_ms, connected),
     );
   };
   attempt(0);
@@ -73,8 +74,8 @@ interface Peer {
 }
 
 /**
- * Connects to an endpoint, from a local address if one is given. Calls `done` once, with undefined if the endpoint refused or did not
- * answer in time.
+ * Connects to an endpoint, from a local address if one is given. Calls `done` once, with undefined if the connection is refused or times
+ * out.
  */
 function dial(
   raw: Raw,
@@ -84,24 +85,24 @@ function dial(
   timeout_ms: number,
   done: (backend: Handle | undefined) => void,
 ): void {
-  let settled = false;
-  const settle = (ok: boolean) => {
-    if (settled) return;
-    settled = true;
+  let finished = false;
+  const finish = (ok: boolean) => {
+    if (finished) return;
+    finished = true;
     timer.cancel();
-    // Keep-alive packets to the client are enough to find connections that nobody uses any more.
+    // TCP keepalive on the client side is enough to detect dead connections.
     if (!ok) socket?.close();
     done(ok ? socket : undefined);
   };
-  const timer = clock.setTimeout(() => settle(false), timeout_ms);
-  const connect = (port: number) => begin(raw, target, from && { ...from, port }, (status) => settle(status === 0));
-  // The endpoint also sees the client's port, unless the client has another connection from there to the same endpoint.
+  const timer = clock.setTimeout(() => finish(false), timeout_ms);
+  const connect = (port: number) => startConnect(raw, target, from && { ...from, port }, (status) => finish(status === 0));
+  // The client's source port is preserved too, unless it is already in use for a connection to the same endpoint.
   const socket = connect(from?.port ?? 0) ?? (from && connect(0));
-  if (!socket) settle(false);
+  if (!socket) finish(false);
 }
 
-/** Begins to connect. Returns undefined if the kernel refuses that at once. */
-function begin(raw: Raw, target: string, from: Required<Peer> | undefined, done: (status: number) => void): Handle | undefined {
+/** Starts a nonblocking connect. Returns undefined if it fails immediately. */
+function startConnect(raw: Raw, target: string, from: Required<Peer> | undefined, done: (status: number) => void): Handle | undefined {
   const { host, port } = splitHostPort(target);
   const socket = raw.newSocket();
   const request = raw.connectRequest(done);
@@ -109,7 +110,7 @@ function begin(raw: Raw, target: string, from: Required<Peer> | undefined, done:
     ? (from && socket.bind6(from.address, from.port, 0)) || socket.connect6(request, host, port)
     : (from && socket.bind(from.address, from.port)) || socket.connect(request, host, port);
   if (!failed) {
-    // The kernel is asked once to watch for the connection and for data. Nothing is read before `done` is called.
+    // Registers for the connection and for data in one system call. Nothing is read before `done` is called.
     socket.readStart();
     return socket;
   }

@@ -4,24 +4,21 @@ import type { LoadBalancerRule } from "./load-balancer.ts";
 
 const RETRY_MS = 300;
 
-/**
- * Sends rules to the load balancer in front of a cluster, which takes them on a unix socket. It gets all rules again after each change,
- * and whenever it was restarted.
- */
+/** Sends rules to a cluster's load balancer over a unix socket. The full rule set is resent after each change and after each reconnect. */
 export class RuleChannel {
   private readonly ports: { clock: Clock; log: Logger };
   private readonly path: string;
   private wanted: string | undefined;
   private sent = "";
   private socket: Socket | undefined;
-  /** The connection, also while it is being made. */
+  /** The current socket, even while it is still connecting. */
   private opened: Socket | undefined;
   private retry: Timer | undefined;
   private closed = false;
 
   /** @param path of the unix socket */
-  constructor(ports: { clock: Clock; log: Logger }, path: string) {
-    this.ports = ports;
+  constructor(deps: { clock: Clock; log: Logger }, path: string) {
+    this.ports = deps;
     this.path = path;
   }
 
@@ -40,8 +37,8 @@ export class RuleChannel {
   }
 
   private write(): void {
-    if (!this.socket || this.wanted === this.sent) return;
-    this.sent = this.wanted!;
+    if (!this.socket || this.wanted === undefined || this.wanted === this.sent) return;
+    this.sent = this.wanted;
     this.socket.write(`${this.wanted}\n`);
   }
 
@@ -53,8 +50,8 @@ export class RuleChannel {
       this.write();
     });
     this.opened = next;
-    next.setEncoding("utf8").on("data", (answer) => {
-      if (!String(answer).startsWith("OK")) this.ports.log.warn("the relay refused the load balancers", { answer });
+    next.setEncoding("utf8").on("data", (response) => {
+      if (!String(response).startsWith("OK")) this.ports.log.warn("the relay rejected the load balancer rules", { response });
     });
     next.on("error", () => {});
     next.on("close", () => {

@@ -8,25 +8,25 @@ export interface Rule {
   /** The service's port as "namespace/name:port", for logs. */
   service: string;
   backends: readonly string[];
-  /** All endpoints of a UDP port that still answer. They keep their clients, even if they get no new ones. */
+  /** All serving endpoints of a UDP port. They keep their existing flows, even if they get no new ones. */
   serving?: readonly string[];
-  /** Clients that get other backends than all others. */
-  inside?: Insiders;
-  /** How long a client stays with its endpoint. Only set for the session affinity ClientIP. */
+  /** Overrides the backends for in-cluster clients. */
+  inside?: InternalTraffic;
+  /** Session affinity timeout. Only set for `sessionAffinity: ClientIP`. */
   affinity_ms?: number;
-  /** The ranges (CIDR) whose clients may connect. If it is undefined, all may. */
+  /** Allowed source CIDRs. Undefined allows all clients. */
   sources?: readonly string[];
-  /** The ranges (CIDR) of clients whose own address the endpoints see. For others they see this machine's address. */
+  /** CIDRs of the clients whose source IP is preserved. For other clients, endpoints see the node's address. */
   visible?: readonly string[];
 }
 
-/** The clients inside of the cluster, and the backends that they get. */
-export interface Insiders {
-  /** The ranges (CIDR) of their addresses. */
+/** The in-cluster clients and their backends. */
+export interface InternalTraffic {
+  /** Source CIDRs. */
   clients: readonly string[];
   backends: readonly string[];
 }
 
-/** Returns all backends of a rule, whoever gets them. */
+/** Returns a rule's backends for both in-cluster and external clients. */
 export const allBackends = ({ backends, inside }: Pick<Rule, "backends" | "inside">): readonly string[] =>
   inside ? [...new Set([...backends, ...inside.backends])].sort() : backends;

@@ -17,7 +17,7 @@ const openFiles = () => readdirSync("/proc/self/fd").length;
  * Clients and endpoints send, stall, half-close, reset and disconnect at random moments. No connection may stay open, and nothing
  * may crash.
  */
-test(`connections leave nothing open, however they end (SEED=${SEED})`, { skip: process.platform !== "linux" }, async (t) => {
+test(`no connections leak, however they terminate (SEED=${SEED})`, { skip: process.platform !== "linux" }, async (t) => {
   const random = seededRandom(SEED);
   const chance = (share: number) => random.next() < share;
   const misbehave = async (socket: net.Socket) => {

@@ -9,12 +9,12 @@ import { systemClock } from "@flotilla/process";
 import { eventually, freePort } from "@flotilla/testing";
 import { newCounts } from "./counts.ts";
 import { Listeners } from "./listeners.ts";
-import type { Gate, SourceAddresses, TrackedConnection } from "./ports.ts";
 import { raw } from "./raw-binding.ts";
 import type { Rule } from "./rule.ts";
 import { createSockets } from "./sockets.ts";
+import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
-/** A loopback address of this process alone. Tests run in parallel, and another one could take a port that was free a moment ago. */
+/** A loopback address unique to this process. Tests run in parallel, and another one could take a port that was just free. */
 const HOST = `127.1.${(process.pid >> 8) & 255}.${process.pid & 255}`;
 
 /** Creates one listener on a real loopback socket. The test sets its backends. */
@@ -22,10 +22,10 @@ async function setUp(
   t: TestContext,
   protocol: "TCP" | "UDP",
   binding = raw,
-  ports: { gate?: Gate; sourceAddresses?: SourceAddresses } = {},
+  deps: { gate?: Gate; sourceAddresses?: SourceAddresses } = {},
 ) {
   const listeners = new Listeners(createSockets(systemClock, newCounts(), binding), {
-    ...ports,
+    ...deps,
     clock: systemClock,
     random: seededRandom(1),
     log: silentLogger,
@@ -41,7 +41,7 @@ async function setUp(
   return { port, route, listeners };
 }
 
-/** Starts a server that sends its name to each connection and then echoes, until the other side ends. */
+/** Starts a server that sends its name on each connection and then echoes until EOF. */
 async function backend(t: TestContext, name: string): Promise<{ address: string; sockets: Set<net.Socket> }> {
   const sockets = new Set<net.Socket>();
   const server = net.createServer({ allowHalfOpen: true }, (socket) => {
@@ -60,7 +60,7 @@ async function backend(t: TestContext, name: string): Promise<{ address: string;
 }
 
 /** Sends `text`, half-closes the connection and returns everything received. */
-async function talk(port: number, text = ""): Promise<string> {
+async function exchange(port: number, text = ""): Promise<string> {
   const socket = net.connect({ port, host: HOST, allowHalfOpen: true });
   socket.end(text);
   let got = "";
@@ -74,12 +74,12 @@ for (const [how, binding] of [
   ["raw", raw],
   ["net", null],
 ] as const) {
-  test(`${how}: connections go to the endpoints in turn, and half-closes are forwarded`, async (t) => {
+  test(`${how}: balances connections round-robin and propagates half-closes`, async (t) => {
     const { port, route } = await setUp(t, "TCP", binding);
     const [a, b] = [await backend(t, "a"), await backend(t, "b")];
     await route(a.address, b.address);
-    const answers = [await talk(port, "1"), await talk(port, "2"), await talk(port, "3"), await talk(port, "4")];
-    assert.deepEqual(answers.toSorted(), ["a;1", "a;3", "b;2", "b;4"]);
+    const responses = [await exchange(port, "1"), await exchange(port, "2"), await exchange(port, "3"), await exchange(port, "4")];
+    assert.deepEqual(responses.toSorted(), ["a;1", "a;3", "b;2", "b;4"]);
   });
 
   test(`${how}: an endpoint that refuses is skipped`, async (t) => {
@@ -87,7 +87,7 @@ for (const [how, binding] of [
     const a = await backend(t, "a");
     const dead = `${HOST}:${await freePort()}`;
     await route(a.address, dead);
-    for (let i = 0; i < 4; i++) assert.equal(await talk(port, "x"), "a;x");
+    for (let i = 0; i < 4; i++) assert.equal(await exchange(port, "x"), "a;x");
   });
 
   test(`${how}: connections are refused without endpoints, and reset if all endpoints are down`, async (t) => {
@@ -95,19 +95,19 @@ for (const [how, binding] of [
     const a = await backend(t, "a");
     await route(a.address);
     await route();
-    await assert.rejects(talk(port), { code: "ECONNREFUSED" });
+    await assert.rejects(exchange(port), { code: "ECONNREFUSED" });
     await route(`${HOST}:${await freePort()}`);
-    await assert.rejects(talk(port), { code: "ECONNRESET" });
+    await assert.rejects(exchange(port), { code: "ECONNRESET" });
   });
 
-  test(`${how}: connections to a removed endpoint continue until they end`, async (t) => {
+  test(`${how}: established connections to a removed endpoint stay open`, async (t) => {
     const { port, route, listeners } = await setUp(t, "TCP", binding);
     const [a, b] = [await backend(t, "a"), await backend(t, "b")];
     await route(a.address);
     const open = net.connect({ port, host: HOST });
     assert.equal(String((await once(open, "data"))[0]), "a;");
     await route(b.address);
-    assert.equal(await talk(port), "b;");
+    assert.equal(await exchange(port), "b;");
     listeners.sync(new Map());
     open.write("still");
     assert.equal(String((await once(open, "data"))[0]), "still");
@@ -143,7 +143,7 @@ for (const [how, binding] of [
     assert.equal(got, size + 1);
   });
 
-  test(`${how}: a gate chooses the endpoints that a client may use, and can end open connections`, async (t) => {
+  test(`${how}: a gate filters a client's endpoints and can abort established connections`, async (t) => {
     const [a, b] = [await backend(t, "a"), await backend(t, "b")];
     const connections = new Set<TrackedConnection>();
     const gate: Gate = {
@@ -159,7 +159,7 @@ for (const [how, binding] of [
     };
     const { port, route } = await setUp(t, "TCP", binding, { gate });
     await route(a.address, b.address);
-    for (let i = 0; i < 3; i++) assert.equal(await talk(port, "x"), "b;x");
+    for (let i = 0; i < 3; i++) assert.equal(await exchange(port, "x"), "b;x");
     const open = net.connect({ port, host: HOST });
     await once(open, "data");
     const ended = once(open, "error");
@@ -168,7 +168,7 @@ for (const [how, binding] of [
     await eventually("every connection that ended is forgotten", () => connections.size === 0);
   });
 
-  test(`${how}: an endpoint sees the address that was found for the client, and itself as any other client`, async (t) => {
+  test(`${how}: an endpoint sees the source address chosen for the client, except on hairpin connections`, async (t) => {
     const sourceAddresses: SourceAddresses = { of: (client, done) => setImmediate(done, client === "127.0.0.1" ? "127.9.9.9" : undefined) };
     const { port, route } = await setUp(t, "TCP", binding, { sourceAddresses });
     const seen = net.createServer((socket) => socket.end(`${socket.remoteAddress} ${socket.remotePort}`)).listen(0, HOST);
@@ -185,7 +185,7 @@ for (const [how, binding] of [
     assert.doesNotMatch((await ask(HOST)).answer, /^127.9.9.9/);
   });
 
-  test(`${how}: a port in use is tried again until it is free`, async (t) => {
+  test(`${how}: binding a port in use is retried until it is free`, async (t) => {
     const { port, route } = await setUp(t, "TCP", binding);
     const a = await backend(t, "a");
     const blocker = net.createServer().listen(port, HOST);
@@ -194,7 +194,7 @@ for (const [how, binding] of [
     await delay(50);
     blocker.close();
     await routed;
-    assert.equal(await talk(port), "a;");
+    assert.equal(await exchange(port), "a;");
   });
 }
 
@@ -222,7 +222,7 @@ test("datagrams and replies are forwarded, and a flow gets another endpoint if i
   assert.equal(await ask("3"), "b:3");
 });
 
-test("an endpoint sees the address that was found for the sender of datagrams, and none is lost meanwhile", async (t) => {
+test("an endpoint sees the source address chosen for a UDP client, and no datagram is lost during the lookup", async (t) => {
   const sourceAddresses: SourceAddresses = { of: (_client, done) => setImmediate(done, "127.9.9.9") };
   const { port, route } = await setUp(t, "UDP", raw, { sourceAddresses });
   const server = dgram.createSocket("udp4");
@@ -232,9 +232,9 @@ test("an endpoint sees the address that was found for the sender of datagrams, a
   const client = dgram.createSocket("udp4");
   t.after(() => [server, client].map((socket) => socket.close()));
   await route(`${HOST}:${server.address().port}`);
-  const answers: string[] = [];
-  client.on("message", (data) => answers.push(String(data)));
+  const responses: string[] = [];
+  client.on("message", (data) => responses.push(String(data)));
   for (const text of ["1", "2"]) client.send(text, port, HOST);
-  await eventually("both are answered", () => answers.length >= 2);
-  assert.deepEqual(answers, ["1 127.9.9.9", "2 127.9.9.9"]);
+  await eventually("both are answered", () => responses.length >= 2);
+  assert.deepEqual(responses, ["1 127.9.9.9", "2 127.9.9.9"]);
 });

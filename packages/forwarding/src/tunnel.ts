@@ -1,12 +1,12 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 
-const ANSWER_BYTES_MAX = 1024;
+const RESPONSE_BYTES_MAX = 1024;
 
-/** Connects to an address inside the cluster's network, which only the relay can reach. @throws Error with the relay's reason */
+/** Opens a tunnel through the relay to an address in the cluster network. @throws Error with the relay's reason */
 export function connectInside(forwardSocket: string, target: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path: forwardSocket, allowHalfOpen: true });
-    let seen = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     const fail = (error: Error) => {
       socket.destroy();
       reject(error);
@@ -14,15 +14,15 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
     const closed = () => fail(new Error("the relay closed the connection"));
     const read = () => {
       for (let chunk = socket.read() as Buffer | null; chunk; chunk = socket.read() as Buffer | null) {
-        seen = Buffer.concat([seen, chunk]);
-        const at = seen.indexOf(10);
-        if (at < 0 && seen.length < ANSWER_BYTES_MAX) continue;
-        const answer = seen.subarray(0, at).toString("utf8");
-        if (answer !== "OK") return fail(new Error(answer.replace(/^ERROR /, "")));
+        received = Buffer.concat([received, chunk]);
+        const at = received.indexOf(10);
+        if (at < 0 && received.length < RESPONSE_BYTES_MAX) continue;
+        const response = received.subarray(0, at).toString("utf8");
+        if (response !== "OK") return fail(new Error(response.replace(/^ERROR /, "")));
         socket.off("readable", read);
         socket.off("error", fail);
         socket.off("close", closed);
-        if (at + 1 < seen.length) socket.unshift(seen.subarray(at + 1));
+        if (at + 1 < received.length) socket.unshift(received.subarray(at + 1));
         return resolve(socket);
       }
     };
@@ -33,13 +33,13 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
   });
 }
 
-/** Makes a server that forwards each connection into the cluster's network, to the first of `targets()` that accepts it. */
+/** Creates a server that tunnels each connection into the cluster network, to the first of `targets()` that accepts it. */
 export function forwardServer(forwardSocket: string, targets: () => readonly string[] | Promise<readonly string[]>): Server {
   return createServer({ allowHalfOpen: true, pauseOnConnect: true }, (client) => {
     client.on("error", () => client.destroy());
     void (async () => {
       for (const target of await targets()) {
-        // Whatever is wrong with this target, the next one is tried. If none is left, the client sees its connection closed.
+        // On any error, try the next target. If none is left, the client's connection is closed.
         const inside = await connectInside(forwardSocket, target).catch(() => undefined);
         if (inside) return joinSockets(client, inside);
       }
@@ -48,7 +48,7 @@ export function forwardServer(forwardSocket: string, targets: () => readonly str
   });
 }
 
-/** Makes a server that forwards each connection to an address (host:port) that this machine reaches itself. */
+/** Creates a server that forwards each connection to a directly reachable address (host:port). */
 export const directServer = (address: string): Server =>
   createServer({ allowHalfOpen: true }, (client) => {
     const { hostname, port } = new URL(`tcp://${address}`);
@@ -56,7 +56,7 @@ export const directServer = (address: string): Server =>
     joinSockets(client, connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), allowHalfOpen: true }));
   });
 
-/** Passes everything on in both directions. When one connection ends, so does the other. */
+/** Pipes two sockets to each other. Closing one closes the other. */
 function joinSockets(client: Socket, inside: Socket): void {
   inside.on("error", () => client.destroy());
   inside.on("close", () => client.destroy());

@@ -17,7 +17,7 @@ async function bound(t: TestContext): Promise<dgram.Socket> {
   return socket;
 }
 
-/** Starts an endpoint that answers with its own address, and the port from which it got the datagram. Returns its address. */
+/** Starts an endpoint that responds with its own address and the datagram's source port. Returns its address. */
 async function endpoint(t: TestContext): Promise<string> {
   const server = await bound(t);
   const address = `${HOST}:${server.address().port}`;
@@ -25,7 +25,7 @@ async function endpoint(t: TestContext): Promise<string> {
   return address;
 }
 
-/** Starts a listener, and one client of it. `ask` sends a datagram and returns the answer. */
+/** Starts a listener and one client. `request` sends a datagram and returns the response. */
 async function listener(t: TestContext, clock: FakeClock, backend: string) {
   const [client, port] = [await bound(t), await freePort()];
   const balancer = new Balancer(clock, "UDP");
@@ -44,29 +44,29 @@ async function listener(t: TestContext, clock: FakeClock, backend: string) {
   };
 }
 
-test("a single question is soon forgotten, but a conversation keeps its way to the endpoint through long pauses", async (t) => {
+test("a single request/response flow expires quickly, but a longer stream survives long pauses", async (t) => {
   const clock = new FakeClock();
-  const { ask } = await listener(t, clock, await endpoint(t));
+  const { ask: request } = await listener(t, clock, await endpoint(t));
   const pause = (seconds: number) => {
     for (let second = 0; second < seconds; second++) clock.advance(1000);
   };
-  const first = await ask();
+  const first = await request();
   pause(15);
-  const second = await ask();
+  const second = await request();
   assert.notEqual(second, first, "the flow has ended");
-  for (let i = 0; i < 2; i++) assert.equal(await ask(), second);
+  for (let i = 0; i < 2; i++) assert.equal(await request(), second);
   pause(100);
-  assert.equal(await ask(), second);
+  assert.equal(await request(), second);
   pause(130);
-  assert.notEqual(await ask(), second);
+  assert.notEqual(await request(), second);
 });
 
-test("a terminating endpoint keeps its flows for as long as it answers", async (t) => {
+test("a terminating endpoint keeps its flows while it is serving", async (t) => {
   const [old, next] = [await endpoint(t), await endpoint(t)];
-  const { ask, update } = await listener(t, new FakeClock(), old);
-  const first = await ask();
+  const { ask: request, update } = await listener(t, new FakeClock(), old);
+  const first = await request();
   update({ backends: [next], serving: [old, next] });
-  assert.equal(await ask(), first);
+  assert.equal(await request(), first);
   update({ backends: [next], serving: [next] });
-  assert.equal((await ask()).split(" from ")[0], next);
+  assert.equal((await request()).split(" from ")[0], next);
 });

@@ -4,24 +4,23 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { Balancer } from "./balancer.ts";
 import type { Counts } from "./counts.ts";
 import { splitHostPort } from "./dial.ts";
-import type { Listening, TrackedConnection } from "./ports.ts";
+import type { Listening, TrackedConnection } from "./types.ts";
 
 /**
- * A flow ends after this time without datagrams. It is shorter than conntrack's 30 s, because each flow has its own socket and
- * resolvers open one for every name.
+ * Idle timeout of a flow. It is shorter than conntrack's 30 s, because each flow has its own socket and resolvers open one for every name.
  */
 const FLOW_IDLE_MS = 10_000;
 /**
- * Longer conversations end only after this time, as with conntrack. Games, VPNs and calls by Internet often send only a sign of life in
- * between, and would lose their server otherwise. Resolvers ask two questions at most from one port, and get two answers.
+ * Idle timeout of longer streams, as in conntrack. Games, VPNs and VoIP often send only occasional keepalives and would otherwise lose
+ * their endpoint. A resolver sends at most two queries from one port and gets two responses.
  */
-const CONVERSATION_IDLE_MS = 120_000;
-const CONVERSATION_DATAGRAMS = 5;
-/** Maximum number of flows per listener. Beyond it, the flow that was idle for the longest time ends. */
+const STREAM_IDLE_MS = 120_000;
+const STREAM_DATAGRAMS = 5;
+/** Maximum number of flows per listener. At the limit, the least recently used flow is evicted. */
 const FLOW_LIMIT = 4_096;
 const SWEEP_MS = 2_000;
 
-/** Maximum number of a flow's datagrams that wait until its socket is connected. */
+/** Maximum number of datagrams queued per flow while its socket is connecting. */
 const WAITING_LIMIT = 16;
 
 interface Flow {
@@ -30,9 +29,9 @@ interface Flow {
   /** Datagrams that arrived before the socket was connected. Undefined once it is. */
   waiting: Buffer[] | undefined;
   connection: TrackedConnection;
-  /** When the last datagram came, from either side. */
+  /** Time of the last datagram in either direction. */
   used_ms: number;
-  /** The number of datagrams of both sides. */
+  /** Number of datagrams in both directions. */
   count: number;
   ended: boolean;
 }
@@ -84,7 +83,7 @@ class UdpFlows {
   }
 
   deliver(data: Buffer, from: dgram.RemoteInfo): void {
-    if (from.port === 0) return; // a raw socket can send from this port, but `send` throws if it is asked to reply there
+    if (from.port === 0) return; // a raw socket can send from port 0, but `send` throws for that destination
     const key = `${from.address} ${from.port}`;
     let flow = this.flows.get(key);
     if (flow) this.flows.delete(key);
@@ -101,7 +100,7 @@ class UdpFlows {
     flow.count++;
   }
 
-  /** Ends the flows whose endpoint was removed or no longer answers. The client's next datagram then goes to another endpoint. */
+  /** Drops the flows whose endpoint was removed or is no longer serving. The client's next datagram goes to another endpoint. */
   dropGone(): void {
     for (const [key, flow] of this.flows) if (!this.balancer.keepsClients(flow.backend)) this.end(key, flow);
   }
@@ -126,7 +125,7 @@ class UdpFlows {
       this.server.send(reply, from.port, from.address);
     });
     socket.on("error", () => {
-      // The endpoint's machine answered "port unreachable" (ICMP), so the next datagram goes to another endpoint.
+      // ICMP port unreachable from the endpoint, so the next datagram goes to another one.
       this.balancer.failed(backend);
       this.end(key, flow);
     });
@@ -140,7 +139,7 @@ class UdpFlows {
   private sweep(): void {
     const now_ms = this.clock.monotonic();
     for (const [key, flow] of this.flows) {
-      const limit_ms = flow.count < CONVERSATION_DATAGRAMS ? FLOW_IDLE_MS : CONVERSATION_IDLE_MS;
+      const limit_ms = flow.count < STREAM_DATAGRAMS ? FLOW_IDLE_MS : STREAM_IDLE_MS;
       if (now_ms - flow.used_ms >= limit_ms) this.end(key, flow);
     }
   }
@@ -159,7 +158,7 @@ class UdpFlows {
   }
 }
 
-/** Connects a flow's socket to its endpoint, from a local address if one is given, and sends what has been waiting. */
+/** Connects a flow's socket to its endpoint, from a local address if one is given, and flushes the queued datagrams. */
 function connect(flow: Flow, address: string | undefined): void {
   if (flow.ended) return;
   const { host, port } = splitHostPort(flow.backend);

@@ -11,7 +11,7 @@ import { Preface } from "./server/preface.ts";
 
 const MESSAGE_BYTES_MAX = 1000;
 
-/** Passes the bytes on in pieces, as they might arrive. */
+/** Delivers the bytes in chunks, as a socket might. */
 function inPieces(bytes: Buffer, cuts: readonly number[], push: (piece: Buffer) => void): void {
   let from = 0;
   for (const cut of [...cuts.map((c) => Math.floor(c * bytes.length)).sort((a, b) => a - b), bytes.length]) {
@@ -22,7 +22,7 @@ function inPieces(bytes: Buffer, cuts: readonly number[], push: (piece: Buffer) 
 
 const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 8 });
 
-test("messages are received as a whole, regardless of how the stream is split", () => {
+test("messages are reassembled regardless of how the stream is split", () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }), cuts, (messages, at) => {
       const got: Buffer[] = [];
@@ -71,7 +71,7 @@ function readFrames(bytes: Buffer, at: readonly number[]): string[] {
   return got;
 }
 
-test("HTTP/2 frames are received as a whole, regardless of how the stream is split", () => {
+test("HTTP/2 frames are reassembled regardless of how the stream is split", () => {
   const whole = readFrames(request, []);
   assert.equal(whole.length, 4);
   assert.deepEqual(

@@ -1,4 +1,4 @@
-import { overSocket } from "./client/connection.ts";
+import { builtinDial } from "./client/connection.ts";
 import { grpcJsDial } from "./client/grpc-js-connection.ts";
 import type { Dial } from "./client/stream.ts";
 import type { Transport } from "./server/listener.ts";
@@ -16,4 +16,4 @@ export function hotPathTransport(): Transport {
 
 /** Opens connections to etcd and to flotilla.api.v1. */
 export const hotPathDial: Dial = (target, tls, events) =>
-  (hotPathTransport() === "builtin" ? overSocket : grpcJsDial())(target, tls, events);
+  (hotPathTransport() === "builtin" ? builtinDial : grpcJsDial())(target, tls, events);

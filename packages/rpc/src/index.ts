@@ -12,4 +12,4 @@ export { Code, decodeMessage, encodeMessage, type Metadata, RpcError } from "./r
 export type { ServerTls, Transport } from "./server/listener.ts";
 export type { UnaryCall } from "./server/router.ts";
 export { bind, type RunningServer, routerOf, type ServerOptions, type ServiceBinding, startServer } from "./server/server.ts";
-export type { Conversation, Handlers, Replies } from "./server/service.ts";
+export type { BidiStream, Handlers, ResponseStream } from "./server/service.ts";

@@ -30,7 +30,7 @@ export function grpcToApiStatus(error: unknown): StatusLike | undefined {
   try {
     return JSON.parse(Buffer.from(value, "base64").toString()) as StatusLike;
   } catch {
-    // The trailer is not JSON, so the caller goes by the gRPC code.
+    // The trailer is not JSON, so the caller falls back to the gRPC code.
     return undefined;
   }
 }

@@ -3,7 +3,7 @@ import { Code, RpcError } from "./rpc-error.ts";
 /** The length of the header in front of each gRPC message: one byte with flags and four bytes with the message's length. */
 export const FRAME_HEADER_BYTES = 5;
 
-/** The memory for a message begins at this size and grows as the data arrives, so that announcing a large message costs nothing. */
+/** Initial buffer size for a message. It grows as data arrives, so a large length prefix alone costs nothing. */
 const FIRST_BYTES = 64 << 10;
 /** A large factor, so that little is copied. The system provides the pages only when they are written. */
 const GROWTH = 16;

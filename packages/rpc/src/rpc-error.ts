@@ -23,7 +23,7 @@ export type Code = (typeof Code)[keyof typeof Code];
 /** Metadata as it is sent: names are in lower case, and the values of names that end in "-bin" are in base64. */
 export type Metadata = Readonly<Record<string, string>>;
 
-/** A failed call. The code comes from the server, or describes a problem on the way to it (UNAVAILABLE, DEADLINE_EXCEEDED). */
+/** A failed call. The code comes from the server, or describes a transport failure (UNAVAILABLE, DEADLINE_EXCEEDED). */
 export class RpcError extends Error {
   override name = "RpcError";
   readonly code: Code;

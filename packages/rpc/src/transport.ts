@@ -4,7 +4,7 @@
  */
 export { type CallEvents, type CallHead, callOnce, callOverHttp2 } from "./client/call.ts";
 export { grpcJsDial } from "./client/grpc-js-connection.ts";
-export { type Connection, type ConnectionEvents, type OpenStream, type StreamHandler, Unsent } from "./client/stream.ts";
+export { type Connection, type ConnectionEvents, type OpenStream, type StreamHandler, UnsentError } from "./client/stream.ts";
 export { type Headers, HpackDecoder } from "./http2/hpack-decoder.ts";
 export { Deframer, FRAME_HEADER_BYTES, frame, sealFrame } from "./message-frames.ts";
 export { Writer } from "./protobuf/writer.ts";

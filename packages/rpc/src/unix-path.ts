@@ -5,20 +5,20 @@ import { basename, dirname } from "node:path";
 const BYTES_MAX = 107;
 
 /**
- * Returns a path to the same unix socket that isn't too long for the kernel. Drivers make their sockets deep inside of a machine's folder.
- * @returns `release` must be called when the path isn't used any more
+ * Returns a path to the same unix socket that fits the kernel's length limit. Drivers create their sockets deep inside a node's directory.
+ * @returns `release` must be called when the path is no longer used
  */
 export function shortPath(path: string): { path: string; release(): void } {
   const unchanged = { path, release() {} };
   if (Buffer.byteLength(path) <= BYTES_MAX) return unchanged;
   try {
-    const folder = openSync(dirname(path), "r");
+    const dirFd = openSync(dirname(path), "r");
     let open = true;
     const release = () => {
-      if (open) close(folder, () => {});
+      if (open) close(dirFd, () => {});
       open = false;
     };
-    return { path: `/proc/self/fd/${folder}/${basename(path)}`, release };
+    return { path: `/proc/self/fd/${dirFd}/${basename(path)}`, release };
   } catch {
     return unchanged; // Using the long path then fails with an error that names it.
   }

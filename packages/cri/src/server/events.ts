@@ -1,5 +1,5 @@
 import { type Clock, Mutex } from "@flotilla/base";
-import { Code, type Replies, RpcError } from "@flotilla/rpc";
+import { Code, type ResponseStream, RpcError } from "@flotilla/rpc";
 import { type ContainerEventResponse, ContainerEventType } from "@flotilla/rpc/cri";
 import type { ContainerEvent } from "../events.ts";
 import { nanos } from "../time.ts";
@@ -15,7 +15,7 @@ const TYPES = {
 const QUEUED_MAX = 1000;
 
 /** Sends all events of containers to a client, in the order in which they happen, until the client disconnects. */
-export function streamEvents(runtime: Runtime, clock: Clock, replies: Replies<ContainerEventResponse>): void {
+export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseStream<ContainerEventResponse>): void {
   const sending = new Mutex();
   let closed = false;
   const fail = (error: Error) => {

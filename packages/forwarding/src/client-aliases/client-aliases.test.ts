@@ -5,13 +5,13 @@ import { FakeClock } from "@flotilla/testing";
 import { aliasOf, canHaveAliases } from "./aliases.ts";
 import { ClientAliases } from "./client-aliases.ts";
 
-test("an alias differs from the client's address in its first bits", () => {
+test("an alias differs from the client IP only in its leading bits", () => {
   assert.deepEqual(["10.244.1.5", "172.30.0.254", "fd00:10::5"].map(aliasOf), ["250.244.1.5", "252.30.0.254", "100:10::5"]);
   assert.deepEqual(["127.0.0.1", "::1", "fe80::1", "169.254.96.1", "240.0.0.1", ""].map(aliasOf), Array(6).fill(undefined));
   assert.deepEqual(["10.244.0.0/16", "fd00:10:244::/56", "240.1.0.0/16", "0.0.0.0/0"].map(canHaveAliases), [true, true, false, false]);
 });
 
-/** Records the scripts for nft. `fail` makes the next ones fail. */
+/** Records the nft scripts. `fail` makes subsequent ones fail. */
 function setUp(ranges: string[] = []) {
   const clock = new FakeClock();
   const scripts: string[] = [];
@@ -27,7 +27,7 @@ function setUp(ranges: string[] = []) {
   return { aliases, clock, scripts, warnings, kernel, of };
 }
 
-test("clients of the ranges never wait, and others until the kernel knows them", async () => {
+test("clients in the configured CIDRs never wait, and others wait for their SNAT rule", async () => {
   const { aliases, scripts, of } = setUp(["10.244.0.0/16"]);
   await aliases.write();
   assert.equal(scripts.length, 1);
@@ -49,7 +49,7 @@ test("two clients never share an alias", async () => {
   assert.deepEqual([await of("192.0.2.1"), await of("208.0.2.1")], ["240.0.2.1", undefined]);
 });
 
-test("without nft, endpoints see this machine's address, and the log says so once", async () => {
+test("without nft, endpoints see the node's address, and one warning is logged", async () => {
   const { clock, scripts, warnings, kernel, of } = setUp(["10.244.0.0/16"]);
   kernel.fail = true;
   assert.deepEqual([await of("10.244.1.5"), await of("10.244.1.6"), await of("192.0.2.1")], [undefined, undefined, undefined]);

@@ -1,55 +1,54 @@
 import { type Clock, familyOf, type IpRange, type Logger, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
-import type { SourceAddresses } from "../ports.ts";
+import type { SourceAddresses } from "../types.ts";
 import { ALIASES, aliasOf, aliasRangeOf } from "./aliases.ts";
 import { type Exceptions, tableOf } from "./table.ts";
 
-interface Ports {
+interface ClientAliasesDeps {
   clock: Clock;
   log: Logger;
-  /** Runs nft with these commands. */
+  /** Runs an nft script. */
   nft(script: string): Promise<void>;
-  /** Makes a range of addresses local to this machine. */
+  /** Adds a local route for a CIDR. */
   makeLocal(range: string): Promise<void>;
 }
 
 interface Config {
-  /** Ranges of clients whose connections never have to wait. */
+  /** Client CIDRs whose SNAT rules are installed up front, so their connections never wait. */
   ranges?: readonly string[];
-  /** Returns the connections for which endpoints see this machine's address nevertheless. */
+  /** Matches the connections that are masqueraded instead. */
   exceptions?(): Exceptions;
 }
 
 type Done = (address: string | undefined) => void;
 
-/** Maximum number of clients. Beyond it all are forgotten, and are added again when they connect. */
+/** Maximum number of clients. At the limit the table is cleared, and clients are added again when they connect. */
 const CLIENTS_MAX = 4_096;
-/** The kernel's rules are written anew after this time, in case somebody has removed them or they could not be written before. */
+/** The rules are resynced after this time, in case they were flushed or the last write failed. */
 const REFRESH_MS = 60_000;
 
 /**
- * Lets endpoints see the clients' own addresses. A program can't connect from the address of another machine. So each client has an
- * alias, which is local to this machine, and the kernel translates it:
+ * Preserves the client's source IP. A process can't connect from a nonlocal address, so each client gets a local alias, which the kernel
+ * SNATs to the client IP:
  *
  *   client 10.244.1.5 ──▶ this process, which connects from 250.244.1.5 ──▶ kernel ──▶ endpoint, which sees 10.244.1.5
- *
- * The endpoint's answers must pass this machine, where the kernel translates them back. Invariant: a client is in `aliases` only while
- * the kernel knows how to translate its alias.
+ *  The endpoint's responses must be routed through this node, where the kernel reverses the translation. Invariant: a client is in
+ *  `aliases` only while the kernel has a rule for its alias.
  */
 export class ClientAliases implements SourceAddresses {
-  private readonly ports: Ports;
+  private readonly ports: ClientAliasesDeps;
   private readonly config: Config;
   private readonly ranges: readonly IpRange[];
-  /** The clients' aliases. Undefined for clients without one, whose connections come from this machine's address. */
+  /** Aliases by client IP. Undefined for clients without one, whose connections use the node's address. */
   private readonly aliases = new Map<string, string | undefined>();
   private waiting: { client: string; done: Done }[] = [];
   private state: "new" | "works" | "fails" = "new";
   private writing = false;
-  /** Whether the rules must be written once more, because something has changed meanwhile. */
+  /** Whether something changed during the current write, so that another one is needed. */
   private again = false;
   private written_ms = Number.NEGATIVE_INFINITY;
 
-  constructor(ports: Ports, config: Config = {}) {
-    this.ports = ports;
+  constructor(deps: ClientAliasesDeps, config: Config = {}) {
+    this.ports = deps;
     this.config = config;
     this.ranges = (config.ranges ?? []).map((range) => parseCidr(range)!);
   }
@@ -67,7 +66,7 @@ export class ClientAliases implements SourceAddresses {
     void this.write();
   }
 
-  /** Writes the kernel's rules anew, together with the clients that are waiting for that. */
+  /** Rewrites the nftables rules, adding the waiting clients. */
   async write(): Promise<void> {
     this.again = true;
     if (this.writing) return;
@@ -82,7 +81,7 @@ export class ClientAliases implements SourceAddresses {
       if (this.state === "works") for (const [client, alias] of next) this.aliases.set(client, alias);
       else {
         waiting.push(...this.waiting.splice(0));
-        this.again = false; // another attempt would fail, too
+        this.again = false; // a retry would fail, too
       }
       for (const { client, done } of waiting) done(this.aliases.get(client));
     }
@@ -101,16 +100,17 @@ export class ClientAliases implements SourceAddresses {
       this.state = "works";
     } catch (error) {
       if (this.state !== "fails")
-        log.warn("endpoints see this machine's address and not the client's", { error: (error as Error).message });
+        log.warn("cannot preserve client IPs, endpoints will see the node's address", { error: (error as Error).message });
       this.state = "fails";
     }
   }
 
-  /** Chooses the alias of a client outside of the ranges. It has none if another client has the same, which is very rare. */
+  /** Picks the alias of a client outside the configured CIDRs. Returns undefined in the rare case of a collision. */
   private choose(client: string, others: ReadonlyMap<string, string | undefined>): string | undefined {
     const alias = aliasOf(client);
     if (this.inRanges(client) || !alias) return alias;
-    const address = parseIp(alias)!;
+    const address = parseIp(alias);
+    if (!address) return undefined;
     const taken = this.ranges.some((range) => rangeIncludes(aliasRangeOf(range), address)) || [...others.values()].includes(alias);
     return taken ? undefined : alias;
   }

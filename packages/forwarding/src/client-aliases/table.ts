@@ -1,22 +1,22 @@
 import { familyOf, formatCidr, type IpFamily, type IpRange } from "@flotilla/base";
 import { ALIASES, aliasRangeOf } from "./aliases.ts";
 
-/** Conditions in the language of nft, for each IP family. */
+/** nftables match expressions, per IP family. */
 export type Exceptions = Readonly<Record<IpFamily, readonly string[]>>;
 
 export interface Translation {
-  /** Ranges of clients, whose aliases are all translated. */
+  /** Client CIDRs, each translated by a single prefix rule. */
   ranges: readonly IpRange[];
-  /** Aliases of other clients, each with the client's address. */
+  /** [alias, client IP] pairs of all other clients. */
   clients: readonly (readonly [string, string])[];
-  /** Connections that get this machine's address instead of the client's. */
+  /** Connections to masquerade instead of preserving the client IP. */
   exceptions: Exceptions;
 }
 
 const TABLE = "flotilla-clients";
 const NAMES = { IPv4: { ip: "ip", type: "ipv4_addr", bits: 32 }, IPv6: { ip: "ip6", type: "ipv6_addr", bits: 128 } };
 
-/** Returns the commands for nft that replace the table of an IP family by a new one. */
+/** Returns the nft script that replaces the table of an IP family. */
 export function tableOf(family: IpFamily, { ranges, clients, exceptions }: Translation): string {
   const { ip, type, bits } = NAMES[family];
   const elements = clients.filter(([alias]) => familyOf(alias) === family).map(([alias, client]) => `${alias} : ${client}`);

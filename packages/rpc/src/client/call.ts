@@ -2,11 +2,11 @@ import type { Headers } from "../http2/hpack-decoder.ts";
 import { encodeHeaders } from "../http2/hpack-encoder.ts";
 import { Deframer, frame } from "../message-frames.ts";
 import { Code, decodeMessage, type Metadata, RpcError } from "../rpc-error.ts";
-import { type Connection, type OpenStream, type StreamHandler, Unsent } from "./stream.ts";
+import { type Connection, type OpenStream, type StreamHandler, UnsentError } from "./stream.ts";
 
 export const RESPONSE_BYTES_MAX = 1 << 30;
 
-/** What a call sends before its messages. */
+/** The request headers of a call. */
 export interface CallHead {
   /** Such as "/etcdserverpb.KV/Range". */
   readonly path: string;
@@ -25,7 +25,7 @@ export interface Http2Requests {
 
 export interface CallEvents {
   message(message: Buffer): void;
-  /** Called once at the end. Without an error, the server has reported success. */
+  /** Called once when the call completes. No error means status OK. */
   ended(error: RpcError | undefined): void;
 }
 
@@ -40,9 +40,9 @@ export function callOverHttp2(connection: Http2Requests, head: CallHead, events:
     te: "trailers",
     ...head.metadata,
   });
-  const answers = new Answers(events);
-  const stream = connection.request(head.block, answers);
-  answers.cancel = () => stream.cancel();
+  const reader = new ResponseReader(events);
+  const stream = connection.request(head.block, reader);
+  reader.cancel = () => stream.cancel();
   return stream;
 }
 
@@ -52,12 +52,12 @@ export function callOverHttp2(connection: Http2Requests, head: CallHead, events:
  */
 export function callOnce(connection: Connection, path: string, request: Uint8Array, metadata: Metadata = {}): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    let answer: Buffer | undefined;
+    let response: Buffer | undefined;
     const events: CallEvents = {
       message: (message) => {
-        answer = message;
+        response = message;
       },
-      ended: (error) => (answer && !error ? resolve(answer) : reject(error ?? noAnswer())),
+      ended: (error) => (response && !error ? resolve(response) : reject(error ?? noResponseError())),
     };
     connection.call({ path, metadata }, events).write(frame(request), true);
   });
@@ -66,20 +66,17 @@ export function callOnce(connection: Connection, path: string, request: Uint8Arr
 export const malformedResponse = (cause: unknown): RpcError =>
   cause instanceof RpcError ? cause : new RpcError(Code.INTERNAL, `malformed response: ${(cause as Error).message}`, {}, { cause });
 
-export const noAnswer = () => new RpcError(Code.INTERNAL, "the call ended without an answer");
+export const noResponseError = () => new RpcError(Code.INTERNAL, "the call ended without a response");
 
-/**
- * Tells whether the request never left this machine, or the server has refused to process it. The call may then be made
- * elsewhere.
- */
-export const isUnsent = (error: unknown): boolean => error instanceof RpcError && error.cause instanceof Unsent;
+/** Whether the request was never sent, or the server refused the stream unprocessed. Such a call is safe to retry. */
+export const isUnsent = (error: unknown): boolean => error instanceof RpcError && error.cause instanceof UnsentError;
 
-/** Returns the headers that the server has added, without those of HTTP/2 and gRPC. */
+/** Returns the custom metadata, without the headers reserved by HTTP/2 and gRPC. */
 const metadataOf = (headers: Headers): Metadata =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !/^(:|grpc-|content-type$)/.test(name)));
 
-/** Assembles the server's messages from its DATA frames. The outcome of the call is in the trailers. */
-class Answers implements StreamHandler {
+/** Assembles response messages from DATA frames, and reads the call's status from the trailers. */
+class ResponseReader implements StreamHandler {
   private readonly events: CallEvents;
   private readonly deframer = new Deframer(RESPONSE_BYTES_MAX);
   private trailers: Headers | undefined;
@@ -93,7 +90,7 @@ class Answers implements StreamHandler {
 
   headers(headers: Headers): void {
     this.httpStatus = headers[":status"] ?? this.httpStatus;
-    // A response without any message has the outcome in its first headers.
+    // A Trailers-Only response has the status in its first header block.
     if (headers["grpc-status"] !== undefined) this.trailers = headers;
   }
 
@@ -116,7 +113,7 @@ class Answers implements StreamHandler {
     if (trailers) {
       const code = Number(trailers["grpc-status"]) as Code;
       if (code !== Code.OK) return new RpcError(code, decodeMessage(trailers["grpc-message"] ?? ""), metadataOf(trailers));
-      return this.deframer.empty ? undefined : new RpcError(Code.INTERNAL, "the last message was cut short");
+      return this.deframer.empty ? undefined : new RpcError(Code.INTERNAL, "the last message was truncated");
     }
     if (error) return new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: error });
     if (this.httpStatus !== "200") return new RpcError(Code.UNAVAILABLE, `unexpected HTTP status code ${this.httpStatus}`);

@@ -11,23 +11,20 @@ import { settingsFrame } from "../http2/settings.ts";
 import { Code } from "../rpc-error.ts";
 import { isUnsent } from "./call.ts";
 import { Channel, type ChannelOptions } from "./channel.ts";
-import { overSocket } from "./connection.ts";
+import { builtinDial } from "./connection.ts";
 import { grpcJsDial } from "./grpc-js-connection.ts";
 
-const ask = (key: string) => Request.create({ key: Buffer.from(key) });
+const request = (key: string) => Request.create({ key: Buffer.from(key) });
 
-let asked = 0;
-async function untilAsked(before: number): Promise<void> {
-  while (asked === before) await new Promise((resolve) => setTimeout(resolve, 2));
+let requests = 0;
+async function untilRequested(before: number): Promise<void> {
+  while (requests === before) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
-/**
- * Answers depending on the key: "wait" gets no answer, "refuse" an error and "who" the caller's headers. Others get the key's
- * length.
- */
+/** Responds depending on the key: "wait" hangs, "refuse" fails and "who" returns the caller's headers. Other keys return their length. */
 function range(call: ServerUnaryCall<RangeRequest, RangeResponse>, done: sendUnaryData<RangeResponse>): void {
   const key = call.request.key.toString();
-  asked++;
+  requests++;
   if (key === "wait") return;
   if (key === "refuse") done({ code: status.ABORTED, details: "größer 😀" });
   else if (key === "who") {
@@ -66,7 +63,7 @@ async function serve(address: string): Promise<{ port: number; server: Server }>
   return { port, server };
 }
 
-for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builtin: overSocket })) {
+for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builtin: builtinDial })) {
   describe(`a channel on ${transport}`, () => {
     const open = (port: number, options: Partial<ChannelOptions> = {}) =>
       new Channel(`http://127.0.0.1:${port}`, { clock: realClock, dial, ...options });
@@ -82,71 +79,71 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       running.server.forceShutdown();
     });
 
-    test("parallel calls get their own answers, whether small or large", async () => {
+    test("concurrent calls get their own responses, small or large", async () => {
       const sizes = [1, 10, 100_000, 3_000_000];
-      const answers = await Promise.all(sizes.map((size) => channel.call(KVService.range, ask("k".repeat(size)))));
+      const responses = await Promise.all(sizes.map((size) => channel.call(KVService.range, request("k".repeat(size)))));
       assert.deepEqual(
-        answers.map(({ count }) => count),
+        responses.map(({ count }) => count),
         sizes,
       );
     });
 
     test("an error arrives with its code and message", () =>
-      assert.rejects(channel.call(KVService.range, ask("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
+      assert.rejects(channel.call(KVService.range, request("refuse")), { code: Code.ABORTED, message: "größer 😀" }));
 
-    test("a call without an answer ends at its timeout, and the next call works", async () => {
-      await assert.rejects(channel.call(KVService.range, ask("wait"), { timeout_ms: 50 }), { code: Code.DEADLINE_EXCEEDED });
-      assert.equal((await channel.call(KVService.range, ask("abc"))).count, 3);
+    test("a call without a response times out, and the next call succeeds", async () => {
+      await assert.rejects(channel.call(KVService.range, request("wait"), { timeout_ms: 50 }), { code: Code.DEADLINE_EXCEEDED });
+      assert.equal((await channel.call(KVService.range, request("abc"))).count, 3);
     });
 
-    test("a call sends its caller's name and token, and ends when it is aborted", async () => {
+    test("a call sends the user agent and token, and is canceled by its signal", async () => {
       const named = open(running.port, { userAgent: "kubelet" });
       const who = async (authorization?: string) =>
-        String((await named.call(KVService.range, ask("who"), { authorization })).kvs[0]!.value);
+        String((await named.call(KVService.range, request("who"), { authorization })).kvs[0]!.value);
       assert.deepEqual(
         [await who("Bearer a"), await who("Bearer b"), await who()],
         ["kubelet, Bearer a", "kubelet, Bearer b", "kubelet, "],
       );
       const gone = new AbortController();
-      const waiting = named.call(KVService.range, ask("wait"), { signal: gone.signal });
+      const waiting = named.call(KVService.range, request("wait"), { signal: gone.signal });
       gone.abort();
       await assert.rejects(waiting, { code: Code.CANCELLED });
-      await assert.rejects(named.call(KVService.range, ask("a"), { signal: gone.signal }), { code: Code.CANCELLED });
+      await assert.rejects(named.call(KVService.range, request("a"), { signal: gone.signal }), { code: Code.CANCELLED });
       named.close();
     });
 
-    test("if no server listens, the caller learns that the call was never sent, and a server that starts later is found", async () => {
+    test("without a server a call fails as unsent, and the channel connects once the server starts", async () => {
       const free = await freePort();
       const late = open(free);
       const refused = (error: unknown) => isUnsent(error) && (error as { code: Code }).code === Code.UNAVAILABLE;
-      await assert.rejects(late.call(KVService.range, ask("a")), refused);
+      await assert.rejects(late.call(KVService.range, request("a")), refused);
       await assert.rejects(late.ready(180_000), { message: `No connection established: connect ECONNREFUSED 127.0.0.1:${free}` });
       await assert.rejects(late.ready(180_000), refused);
       const { server } = await serve(`127.0.0.1:${free}`);
       await late.ready(180_000);
-      assert.equal((await late.call(KVService.range, ask("a"))).count, 1);
-      const before = asked;
-      const lost = late.call(KVService.range, ask("wait"));
-      await untilAsked(before);
+      assert.equal((await late.call(KVService.range, request("a"))).count, 1);
+      const before = requests;
+      const lost = late.call(KVService.range, request("wait"));
+      await untilRequested(before);
       server.forceShutdown();
       await assert.rejects(lost, (error) => (error as { code: Code }).code === Code.UNAVAILABLE && !isUnsent(error));
       late.close();
     });
 
-    test("a server that shuts down finishes its running calls, and new calls go to its successor", async () => {
+    test("a graceful shutdown finishes in-flight calls, and new calls go to the next server", async () => {
       const { port, server } = await serve("127.0.0.1:0");
       const leaving = open(port);
-      const before = asked;
-      const reply = leaving.call(KVService.range, ask("k".repeat(2_000_000)));
-      await untilAsked(before);
+      const before = requests;
+      const reply = leaving.call(KVService.range, request("k".repeat(2_000_000)));
+      await untilRequested(before);
       const down = new Promise<void>((resolve) => server.tryShutdown(() => resolve()));
       assert.equal((await reply).count, 2_000_000);
       await down;
-      await assert.rejects(leaving.call(KVService.range, ask("a")), isUnsent);
+      await assert.rejects(leaving.call(KVService.range, request("a")), isUnsent);
       leaving.close();
     });
 
-    test("a loop over replies gets all of them, and slows the server down while it is busy", async () => {
+    test("iterating over a server stream yields all responses and applies backpressure", async () => {
       const COUNT = 400;
       sent = 0;
       let got = 0;
@@ -177,12 +174,12 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
       const { port } = mute.address() as { port: number };
       const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
-      await assert.rejects(guarded.call(KVService.range, ask("a")), {
+      await assert.rejects(guarded.call(KVService.range, request("a")), {
         code: Code.UNAVAILABLE,
         message: "no answer to a ping within 50 ms",
       });
       const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
-      const waiting = patient.call(KVService.range, ask("wait"), { timeout_ms: 300 });
+      const waiting = patient.call(KVService.range, request("wait"), { timeout_ms: 300 });
       await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "a server that answers pings is waited for");
       for (const each of [guarded, patient]) each.close();
       for (const socket of sockets) socket.destroy();
@@ -191,10 +188,10 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
   });
 }
 
-test("a response above the limit for an untrusted server is refused", async () => {
+test("a response above the limit for an untrusted server is rejected", async () => {
   const { port, server } = await serve("127.0.0.1:0");
   const channel = new Channel(`http://127.0.0.1:${port}`, { clock: realClock, dial: grpcJsDial(1000) });
-  await assert.rejects(channel.call(KVService.range, ask("k".repeat(2000))), { code: Code.RESOURCE_EXHAUSTED });
+  await assert.rejects(channel.call(KVService.range, request("k".repeat(2000))), { code: Code.RESOURCE_EXHAUSTED });
   channel.close();
   server.forceShutdown();
 });
@@ -204,7 +201,7 @@ test("closing a grpc-js channel closes its socket, even if the server never resp
   const mute = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
   await once(mute.listen(0, "127.0.0.1"), "listening");
   const channel = new Channel(`http://127.0.0.1:${(mute.address() as AddressInfo).port}`, { clock: realClock });
-  const call = channel.call(KVService.range, ask("a"));
+  const call = channel.call(KVService.range, request("a"));
   const socket = await accepted.promise;
   channel.close();
   await assert.rejects(call, isUnsent);

@@ -2,18 +2,18 @@ import { type Clock, type Deferred, deferred } from "@flotilla/base";
 import { frame } from "../message-frames.ts";
 import type { ClientStreamMethod, Method, ServerStreamMethod, UnaryMethod } from "../method.ts";
 import { Code, RpcError } from "../rpc-error.ts";
-import { type CallEvents, type CallHead, noAnswer } from "./call.ts";
+import { type CallEvents, type CallHead, noResponseError } from "./call.ts";
 import { grpcJsDial } from "./grpc-js-connection.ts";
 import { type KeepaliveOptions, keepAlive } from "./keepalive.ts";
 import { queued } from "./queued.ts";
 import type { TlsOptions } from "./socket.ts";
-import { type Connection, type Dial, type OpenStream, Unsent } from "./stream.ts";
+import { type Connection, type Dial, type OpenStream, UnsentError } from "./stream.ts";
 
 export interface ChannelOptions {
   readonly clock: Clock;
   readonly tls?: TlsOptions | undefined;
   readonly userAgent?: string | undefined;
-  /** Sends pings, in order to notice peers that vanish without closing their connection. */
+  /** Sends keepalive pings to detect dead peers. */
   readonly keepalive?: KeepaliveOptions;
   /** Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through `hotPathDial`. */
   readonly dial?: Dial | undefined;
@@ -22,11 +22,11 @@ export interface ChannelOptions {
 export interface CallOptions {
   /** After this time the call fails with DEADLINE_EXCEEDED. */
   timeout_ms?: number;
-  /** The value of the header, such as "Bearer …". */
+  /** Value of the authorization header, such as "Bearer …". */
   authorization?: string | undefined;
   /** Replaces the channel's user agent, for callers that share a channel. */
   userAgent?: string | undefined;
-  /** Aborting this signal ends the call with CANCELLED. */
+  /** Aborting this signal fails the call with CANCELLED. */
   signal?: AbortSignal | undefined;
 }
 
@@ -69,19 +69,19 @@ export class Channel {
    */
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
     return new Promise((resolve, reject) => {
-      let answer: { response: R } | undefined;
+      let result: { response: R } | undefined;
       const events: CallEvents = {
         message: (bytes) => {
-          answer = { response: method.responseDeserialize(bytes) };
+          result = { response: method.responseDeserialize(bytes) };
         },
-        ended: (error) => (answer && !error ? resolve(answer.response) : reject(error ?? noAnswer())),
+        ended: (error) => (result && !error ? resolve(result.response) : reject(error ?? noResponseError())),
       };
       this.start(method, options, events).write(frame(method.requestSerialize(request)), true);
     });
   }
 
   /**
-   * Returns the responses to one request as they arrive. Leaving the loop over them ends the call.
+   * Yields the responses of a server-streaming call. Breaking out of the loop cancels the call.
    * @throws RpcError
    */
   replies<Q, R>(method: ServerStreamMethod<Q, R>, request: Q, options: CallOptions = {}): AsyncGenerator<R, void> {
@@ -95,10 +95,7 @@ export class Channel {
     });
   }
 
-  /**
-   * Opens a call with messages in both directions, until one side ends it. `ended` is called once, unless the caller cancels the
-   * stream.
-   */
+  /** Opens a bidirectional stream. `ended` is called once when it terminates, unless the caller cancels it. */
   stream<Q, R>(method: ClientStreamMethod<Q, R>, message: (response: R) => void, ended: (error: RpcError) => void): RequestStream<Q> {
     let cancelled = false;
     const stream = this.start(
@@ -125,7 +122,7 @@ export class Channel {
   async ready(timeout_ms: number): Promise<void> {
     const { connection, up } = this.connected();
     if (connection.established) return;
-    const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no answer within ${timeout_ms} ms`)), timeout_ms);
+    const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no response within ${timeout_ms} ms`)), timeout_ms);
     await up.promise.finally(() => timer.cancel());
   }
 
@@ -140,22 +137,21 @@ export class Channel {
     const head = this.headOf(method.path, options);
     if (timeout_ms === undefined && !signal) return connection.call(head, events);
     const heard = connection.heard;
-    let late: RpcError | undefined;
+    let deadlineError: RpcError | undefined;
     const stream = connection.call(head, {
       message: events.message,
       ended: (error) => {
         timer?.cancel();
         signal?.removeEventListener("abort", abort);
-        events.ended(late ?? error);
+        events.ended(deadlineError ?? error);
       },
     });
     const abort = () => stream.cancel();
     const expire = () => {
-      late = new RpcError(Code.DEADLINE_EXCEEDED, `no answer within ${timeout_ms} ms`);
+      deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeout_ms} ms`);
       stream.cancel();
-      // If nothing at all has arrived on this connection since the call began, the machine may be gone. So later calls get a new
-      // connection.
-      if (connection.heard === heard && !this.target.startsWith("unix:")) connection.close(late);
+      // If the connection has received nothing since the call started, the peer may be dead, so later calls get a new connection.
+      if (connection.heard === heard && !this.target.startsWith("unix:")) connection.close(deadlineError);
     };
     const timer = timeout_ms === undefined ? undefined : this.options.clock.setTimeout(expire, timeout_ms);
     signal?.addEventListener("abort", abort, { once: true });
@@ -187,15 +183,15 @@ export class Channel {
     const up = deferred<void>();
     // Only `ready` awaits this promise. Calls get the connection's error through their stream.
     up.promise.catch(() => {});
-    let rest = () => {};
+    let stopKeepalive = () => {};
     const connection = dial(this.target, tls, {
       up: () => {
-        if (keepalive) rest = keepAlive(connection, clock, keepalive);
+        if (keepalive) stopKeepalive = keepAlive(connection, clock, keepalive);
         up.resolve();
       },
       ended: (error) => {
-        rest();
-        up.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new Unsent(error) }));
+        stopKeepalive();
+        up.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new UnsentError(error) }));
       },
     });
     this.dialed = { connection, up };

@@ -15,8 +15,8 @@ const STATUS_200 = Buffer.of(0x88);
 
 type Frame = [type: number, flags: number, stream: number, payload: string];
 
-/** Connects our client to a server that sends exactly what the test wants. */
-interface Scene {
+/** Connects our client to a scripted server. */
+interface Fixture {
   readonly connection: Http2Connection;
   /** The frames that the client has sent after its preface. */
   readonly frames: Frame[];
@@ -24,7 +24,7 @@ interface Scene {
   until(what: () => unknown): Promise<unknown>;
 }
 
-async function play(scenario: (scene: Scene) => Promise<void>): Promise<void> {
+async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promise<void> {
   let socket: Socket | undefined;
   const frames: Frame[] = [];
   const server = createServer((accepted) => {
@@ -50,8 +50,8 @@ async function play(scenario: (scene: Scene) => Promise<void>): Promise<void> {
   }
 }
 
-/** Makes a request and records everything that its handler gets. */
-function ask(connection: Http2Connection) {
+/** Sends a request and records everything that its handler receives. */
+function sendRequest(connection: Http2Connection) {
   const got = { headers: [] as object[], data: "", closed: [] as (Error | undefined)[], stream: undefined as unknown as OpenStream };
   got.stream = connection.request(REQUEST, {
     headers: (headers) => void got.headers.push({ ...headers }),
@@ -66,8 +66,8 @@ const sizes = (frames: readonly Frame[], stream: number) =>
 
 for (const { what, bytes, code } of FORBIDDEN) {
   test(`the client disconnects from a server that sends ${what}`, () =>
-    play(async ({ connection, send, until }) => {
-      const call = ask(connection);
+    withServer(async ({ connection, send, until }) => {
+      const call = sendRequest(connection);
       send(settingsFrame([]), bytes);
       await until(() => call.closed.length > 0);
       assert.deepEqual(
@@ -78,8 +78,8 @@ for (const { what, bytes, code } of FORBIDDEN) {
     }));
 }
 
-test("a response is the same in one piece or many, with padding, and in several frames", () =>
-  play(async ({ connection, send, until }) => {
+test("a response is decoded identically regardless of chunking, padding and framing", () =>
+  withServer(async ({ connection, send, until }) => {
     const answer = Buffer.concat([
       settingsFrame([]),
       frameOf(FRAME.headers, FLAG.padded | FLAG.priority, 1, Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)])),
@@ -90,7 +90,7 @@ test("a response is the same in one piece or many, with padding, and in several 
       frameOf(FRAME.data, 0, 1, Buffer.from("def")),
       frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 1, encodeHeaders({ "grpc-status": "0" })),
     ]);
-    const call = ask(connection);
+    const call = sendRequest(connection);
     for (const byte of answer) {
       send(Buffer.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
@@ -101,10 +101,10 @@ test("a response is the same in one piece or many, with padding, and in several 
   }));
 
 test("a request uses its flow-control windows fully, but never exceeds them", () =>
-  play(async ({ connection, frames, send, until }) => {
+  withServer(async ({ connection, frames, send, until }) => {
     send(settingsFrame([[SETTING.initialWindowSize, 10]]));
     await until(() => frames.some(([type, flags]) => type === FRAME.settings && flags & FLAG.ack));
-    const call = ask(connection);
+    const call = sendRequest(connection);
     call.stream.write(Buffer.alloc(30), true);
     await until(() => sizes(frames, 1).length === 1);
     // A smaller window also applies to data that has been sent, so the first four bytes only compensate for that (RFC 9113,
@@ -117,9 +117,9 @@ test("a request uses its flow-control windows fully, but never exceeds them", ()
     assert.equal(frames.findLast(([type]) => type === FRAME.data)![1], FLAG.endStream);
   }));
 
-test("the client enlarges a window again as soon as half of it has been used", () =>
-  play(async ({ connection, frames, send, until }) => {
-    const call = ask(connection);
+test("the client sends WINDOW_UPDATE once half of a window is consumed", () =>
+  withServer(async ({ connection, frames, send, until }) => {
+    const call = sendRequest(connection);
     const FRAMES = 300;
     send(frameOf(FRAME.headers, FLAG.endHeaders, 1, STATUS_200));
     for (let i = 0; i < FRAMES; i++) send(frameOf(FRAME.data, 0, 1, Buffer.alloc(16_384, "x")));
@@ -136,12 +136,12 @@ test("the client enlarges a window again as soon as half of it has been used", (
     );
   }));
 
-test("requests wait until the server allows another stream, and a reset or cancelled call ends only its own stream", () =>
-  play(async ({ connection, frames, send, until }) => {
+test("requests queue at the concurrent stream limit, and a reset or canceled call closes only its own stream", () =>
+  withServer(async ({ connection, frames, send, until }) => {
     send(settingsFrame([[SETTING.maxConcurrentStreams, 1]]), frameOf(FRAME.ping, 0, 0, Buffer.from("12345678")));
     await until(() => frames.some(([type]) => type === FRAME.ping));
     assert.deepEqual(frames.at(-1), [FRAME.ping, FLAG.ack, 0, Buffer.from("12345678").toString("hex")]);
-    const calls = [ask(connection), ask(connection), ask(connection)];
+    const calls = [sendRequest(connection), sendRequest(connection), sendRequest(connection)];
     calls[1]!.stream.cancel();
     await until(() => frames.some(([type]) => type === FRAME.headers));
     send(numberFrame(FRAME.reset, 1, ERROR.refused));
@@ -154,19 +154,19 @@ test("requests wait until the server allows another stream, and a reset or cance
       frames.filter(([type]) => type === FRAME.headers).map(([, , stream]) => stream),
       [1, 3],
     );
-    // Frames for the cancelled stream that were already on their way are ignored.
+    // In-flight frames for the canceled stream are ignored.
     send(frameOf(FRAME.headers, FLAG.endHeaders, 3, STATUS_200), numberFrame(FRAME.windowUpdate, 3, 5), ackOf(FRAME.settings));
-    const next = ask(connection);
+    const next = sendRequest(connection);
     send(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 5, STATUS_200));
     await until(() => next.closed.length > 0);
     assert.deepEqual([next.headers, next.closed, calls[2]!.closed], [[{ ":status": "200" }], [undefined], [undefined]]);
     assert.deepEqual(calls[1]!.closed, [undefined]);
   }));
 
-test("a few calls wait for the end of the event loop's turn, but a group of sixteen is sent before", () =>
-  play(async ({ connection, frames, until }) => {
+test("calls are batched until the end of the event loop turn, but a batch of sixteen is flushed early", () =>
+  withServer(async ({ connection, frames, until }) => {
     const askMany = async (count: number) => {
-      for (let n = 0; n < count; n++) ask(connection);
+      for (let n = 0; n < count; n++) sendRequest(connection);
       await Promise.resolve();
     };
     await askMany(3);

@@ -1,20 +1,28 @@
 import type { Socket } from "node:net";
-import { ConnectionError, ERROR, FLAG, FRAME, frameOf, headOf, numberFrame } from "../http2/frames.ts";
+import { ConnectionError, ERROR, FLAG, FRAME, frameHeader, frameOf, numberFrame } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import { Incoming } from "../http2/incoming.ts";
 import { RECEIVE_WINDOW_BYTES, UNSENT_BYTES_MAX } from "../http2/limits.ts";
 import { creditDue, type Receiver } from "../http2/payloads.ts";
 import { DEFAULT_FRAME_BYTES_MAX, DEFAULT_WINDOW_BYTES, SETTING, type Setting, WINDOW_BYTES_MAX } from "../http2/settings.ts";
-import { writePieces } from "../http2/write-pieces.ts";
+import { writeChunks } from "../http2/write-chunks.ts";
 import { type CallEvents, type CallHead, callOverHttp2 } from "./call.ts";
-import { GREETING, INCOMING_LIMITS } from "./greeting.ts";
+import { CLIENT_PREFACE, INCOMING_LIMITS } from "./preface.ts";
 import { isSecure, type TlsOptions, urlOf, watchSocket } from "./socket.ts";
-import { ClientStream, type Connection, type ConnectionEvents, type Dial, type OpenStream, type StreamHandler, Unsent } from "./stream.ts";
+import {
+  ClientStream,
+  type Connection,
+  type ConnectionEvents,
+  type Dial,
+  type OpenStream,
+  type StreamHandler,
+  UnsentError,
+} from "./stream.ts";
 
 const STREAM_ID_MAX = 0x7fffffff;
-/** If at most this many streams are open, data is sent almost at once, because little other data could share the write. */
-const LONE_STREAMS = 2;
-/** When this many new calls have collected, they are sent at once. The peer can then work on them while this process makes the next. */
+/** With at most this many open streams, data is flushed almost immediately, because there is little to batch it with. */
+const EAGER_FLUSH_STREAMS = 2;
+/** A batch of this many new calls is flushed early, so that the peer can process it while this process prepares the next. */
 const STREAMS_PER_WRITE = 16;
 
 /**
@@ -43,7 +51,7 @@ export class Http2Connection implements Connection {
   private readonly events: ConnectionEvents;
   private readonly received: Receiver = { uncredited_bytes: 0 };
   private readonly streams = new Map<number, ClientStream>();
-  /** Streams that wait, because the peer limits the number of open streams. */
+  /** Streams queued because of the peer's SETTINGS_MAX_CONCURRENT_STREAMS. */
   private readonly waiting: ClientStream[] = [];
   private readonly pings: (() => void)[] = [];
   private nextId = 1;
@@ -56,7 +64,7 @@ export class Http2Connection implements Connection {
   /** Callbacks for when the bytes in `out` have been sent. */
   private taken: (() => void)[] = [];
   private flushing = false;
-  /** How many streams begin in `out`. */
+  /** Number of new streams in `out`. */
   private begun = 0;
   /** The reason why no further streams can be opened, or undefined if they can. */
   private endedBy: Error | undefined;
@@ -75,7 +83,7 @@ export class Http2Connection implements Connection {
     });
     this.socket.on("error", (error) => this.close(error));
     this.socket.on("close", () => this.close(new Error("the connection was lost")));
-    this.send(...GREETING);
+    this.send(...CLIENT_PREFACE);
   }
 
   get usable(): boolean {
@@ -88,29 +96,30 @@ export class Http2Connection implements Connection {
 
   request(headers: Buffer, handler: StreamHandler): OpenStream {
     const stream = new ClientStream(this, headers, handler);
-    if (this.endedBy) queueMicrotask(() => stream.close(new Unsent(this.endedBy!)));
+    const { endedBy } = this;
+    if (endedBy) queueMicrotask(() => stream.close(new UnsentError(endedBy)));
     else if (this.streams.size >= this.streamsMax) this.waiting.push(stream);
     else this.begin(stream);
     return stream;
   }
 
-  ping(answered: () => void): void {
-    this.pings.push(answered);
+  ping(onAck: () => void): void {
+    this.pings.push(onAck);
     this.send(frameOf(FRAME.ping, 0, 0, Buffer.alloc(8)));
   }
 
-  /** Closes the connection and ends all streams with `cause`. */
+  /** Closes the connection and fails all streams with `cause`. */
   close(cause = new Error("the connection was closed")): void {
     if (this.closed) return;
     this.closed = true;
     this.incoming.stop();
     this.socket.destroy();
-    const error = this.established ? cause : new Unsent(cause);
+    const error = this.established ? cause : new UnsentError(cause);
     this.end(error);
     const streams = [...this.streams.values()];
     this.streams.clear();
     for (const stream of streams) stream.close(error);
-    for (const taken of this.taken.splice(0)) taken();
+    for (const onFlushed of this.taken.splice(0)) onFlushed();
   }
 
   /** The number of bytes that have not been handed to the operating system yet. */
@@ -132,14 +141,14 @@ export class Http2Connection implements Connection {
   pump(stream: ClientStream): void {
     const { unsent } = stream;
     for (let next = unsent[0]; next; next = unsent[0]) {
-      const room = Math.min(next.bytes.length, stream.window_bytes, this.window_bytes, this.frame_bytes_max);
-      if (room <= 0 && next.bytes.length > 0) return;
-      const whole = room === next.bytes.length;
-      this.send(headOf(FRAME.data, whole && next.end ? FLAG.endStream : 0, stream.id, room), next.bytes.subarray(0, room));
-      stream.window_bytes -= room;
-      stream.unsent_bytes -= room;
-      this.window_bytes -= room;
-      if (!whole) next.bytes = next.bytes.subarray(room);
+      const allowed = Math.min(next.bytes.length, stream.window_bytes, this.window_bytes, this.frame_bytes_max);
+      if (allowed <= 0 && next.bytes.length > 0) return;
+      const fits = allowed === next.bytes.length;
+      this.send(frameHeader(FRAME.data, fits && next.end ? FLAG.endStream : 0, stream.id, allowed), next.bytes.subarray(0, allowed));
+      stream.window_bytes -= allowed;
+      stream.unsent_bytes -= allowed;
+      this.window_bytes -= allowed;
+      if (!fits) next.bytes = next.bytes.subarray(allowed);
       else {
         unsent.shift();
         if (next.taken) this.taken.push(next.taken);
@@ -147,10 +156,7 @@ export class Http2Connection implements Connection {
     }
   }
 
-  /**
-   * Counts received bytes, and once enough have collected, allows the peer to send that much more. Stream 0 is the whole
-   * connection.
-   */
+  /** Accounts for received bytes and sends a WINDOW_UPDATE when one is due. Stream 0 is the connection. */
   credit(id: number, receiver: Receiver, bytes: number): void {
     const due = creditDue(receiver, bytes, RECEIVE_WINDOW_BYTES);
     if (due > 0) this.send(numberFrame(FRAME.windowUpdate, id, due));
@@ -166,13 +172,13 @@ export class Http2Connection implements Connection {
     if (++this.begun === STREAMS_PER_WRITE) queueMicrotask(() => this.flush());
   }
 
-  /** Lets the process end while the connection is idle. */
+  /** Unrefs the socket while the connection is idle, so that the process can exit. */
   private hold(): void {
     if (this.streams.size > 0) this.socket.ref();
     else this.socket.unref();
   }
 
-  /** Queues data, so that all data of one turn of the event loop leaves in one write. With few open streams it leaves earlier. */
+  /** Buffers data, so that each event loop turn makes a single write. With few open streams it is flushed earlier. */
   private send(...pieces: Buffer[]): void {
     if (this.closed) return;
     for (const piece of pieces) {
@@ -181,22 +187,22 @@ export class Http2Connection implements Connection {
     }
     if (this.flushing) return;
     this.flushing = true;
-    if (this.streams.size <= LONE_STREAMS) queueMicrotask(() => this.flush());
+    if (this.streams.size <= EAGER_FLUSH_STREAMS) queueMicrotask(() => this.flush());
     else setImmediate(() => this.flush());
   }
 
   private flush(): void {
     this.flushing = false;
     this.begun = 0;
-    const { out, out_bytes, taken } = this;
+    const { out, out_bytes, taken: onFlushed } = this;
     if (this.closed || out.length === 0) return;
     this.out = [];
     this.out_bytes = 0;
     this.hold();
-    if (taken.length === 0) return void writePieces(this.socket, out, out_bytes);
+    if (onFlushed.length === 0) return void writeChunks(this.socket, out, out_bytes);
     this.taken = [];
-    writePieces(this.socket, out, out_bytes, () => {
-      for (const each of taken) each();
+    writeChunks(this.socket, out, out_bytes, () => {
+      for (const each of onFlushed) each();
     });
   }
 
@@ -214,7 +220,7 @@ export class Http2Connection implements Connection {
    * @throws ConnectionError if this client has never opened such a stream
    */
   private opened(id: number): ClientStream | undefined {
-    if (id >= this.nextId) throw new ConnectionError(ERROR.protocol, "an answer to nothing");
+    if (id >= this.nextId) throw new ConnectionError(ERROR.protocol, "frame on an idle stream");
     return this.streams.get(id);
   }
 
@@ -238,7 +244,7 @@ export class Http2Connection implements Connection {
     const stream = this.streams.get(id);
     if (!stream) return;
     const error = new Error(`the peer reset the stream with code ${code}`);
-    this.finish(stream, code === ERROR.refused ? new Unsent(error) : error);
+    this.finish(stream, code === ERROR.refused ? new UnsentError(error) : error);
   }
 
   private settings(settings: readonly Setting[]): void {
@@ -255,7 +261,7 @@ export class Http2Connection implements Connection {
   }
 
   private confirm(ack: Buffer): void {
-    if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "nothing is read");
+    if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
     this.send(ack);
   }
 
@@ -272,14 +278,11 @@ export class Http2Connection implements Connection {
     }
   }
 
-  /**
-   * Called when the server wants to close the connection. It still answers streams up to `last`, and later ones may be repeated
-   * elsewhere.
-   */
+  /** Handles GOAWAY. The server still completes streams up to `last`, and later ones are safe to retry. */
   private goaway(last: number): void {
-    const error = new Error("the peer asked to go away");
+    const error = new Error("the peer sent GOAWAY");
     this.end(error);
-    for (const stream of [...this.streams.values()]) if (stream.id > last) this.finish(stream, new Unsent(error));
+    for (const stream of [...this.streams.values()]) if (stream.id > last) this.finish(stream, new UnsentError(error));
     if (this.streams.size === 0) this.close(error);
   }
 
@@ -288,7 +291,8 @@ export class Http2Connection implements Connection {
     if (this.streams.size === 0) this.hold();
     stream.close(error);
     if (this.endedBy) return void (this.streams.size === 0 && this.close(this.endedBy));
-    if (this.waiting.length > 0 && this.streams.size < this.streamsMax) this.begin(this.waiting.shift()!);
+    const next = this.streams.size < this.streamsMax ? this.waiting.shift() : undefined;
+    if (next) this.begin(next);
   }
 
   /** Prevents further streams from being opened. */
@@ -296,9 +300,9 @@ export class Http2Connection implements Connection {
     if (this.endedBy) return;
     this.endedBy = error;
     this.events.ended(error);
-    for (const stream of this.waiting.splice(0)) stream.close(new Unsent(error));
+    for (const stream of this.waiting.splice(0)) stream.close(new UnsentError(error));
   }
 }
 
 /** Opens connections with this implementation. */
-export const overSocket: Dial = (target, tls, events) => new Http2Connection(target, tls, events);
+export const builtinDial: Dial = (target, tls, events) => new Http2Connection(target, tls, events);

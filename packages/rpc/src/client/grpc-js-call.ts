@@ -18,8 +18,8 @@ export interface CallOwner {
 type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
 
 /**
- * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four kinds are the same on the wire.
- * Invariant: `events.ended` and every `taken` callback are called exactly once.
+ * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four kinds are the same on the wire. Invariant:
+ * `events.ended` and every `onFlushed` callback are called exactly once.
  */
 export class GrpcJsCall implements OpenStream {
   waiting_bytes = 0;
@@ -27,7 +27,7 @@ export class GrpcJsCall implements OpenStream {
   private readonly events: CallEvents;
   private readonly owner: CallOwner;
   private stream: Stream | undefined;
-  /** What the caller did before grpc-js was loaded. */
+  /** Operations queued until grpc-js has loaded. */
   private readonly early: ((stream: Stream) => void)[] = [];
   private readonly unwritten = new Set<() => void>();
   private ended = false;
@@ -50,14 +50,14 @@ export class GrpcJsCall implements OpenStream {
     }
   }
 
-  write(framed: Buffer, end: boolean, taken?: () => void): void {
-    if (this.ended) return taken?.();
-    // A caller that passes `taken` reuses its memory, and grpc-js may still read the message after the call was canceled.
-    const message = (taken ? Buffer.from(framed) : framed).subarray(FRAME_HEADER_BYTES);
+  write(framed: Buffer, end: boolean, onFlushed?: () => void): void {
+    if (this.ended) return onFlushed?.();
+    // A caller that passes `onFlushed` reuses its buffer, and grpc-js may still read the message after the call was canceled.
+    const message = (onFlushed ? Buffer.from(framed) : framed).subarray(FRAME_HEADER_BYTES);
     const written = () => {
       if (!this.unwritten.delete(written)) return;
       this.waiting_bytes -= framed.length;
-      taken?.();
+      onFlushed?.();
     };
     this.unwritten.add(written);
     this.waiting_bytes += framed.length;
@@ -80,7 +80,7 @@ export class GrpcJsCall implements OpenStream {
     this.withStream((stream) => stream.resume());
   }
 
-  /** Ends the call at once. If it is still running, the server sees it as canceled. */
+  /** Completes the call immediately. If it is still in flight, the server sees it as canceled. */
   end(error: RpcError | undefined): void {
     if (this.ended) return;
     this.ended = true;

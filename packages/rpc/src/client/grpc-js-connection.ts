@@ -8,7 +8,7 @@ import { shortPath } from "../unix-path.ts";
 import { type CallEvents, type CallHead, RESPONSE_BYTES_MAX } from "./call.ts";
 import { GrpcJsCall } from "./grpc-js-call.ts";
 import { hostOf, isSecure, portOf, startTls, type TlsOptions, urlOf } from "./socket.ts";
-import { type Connection, type ConnectionEvents, type Dial, type OpenStream, Unsent } from "./stream.ts";
+import { type Connection, type ConnectionEvents, type Dial, type OpenStream, UnsentError } from "./stream.ts";
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   // By default, all clients of an address share one connection and its reconnect backoff.
@@ -19,7 +19,7 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   "grpc.service_config_disable_resolution": 1,
 };
 
-/** grpc-js has no API for HTTP/2 pings. Any status of this call proves as much, even UNIMPLEMENTED. */
+/** grpc-js has no API for HTTP/2 pings. Any status from this call proves liveness, even UNIMPLEMENTED. */
 const PING: CallHead = { path: "/grpc.health.v1.Health/Check", metadata: {} };
 
 /**
@@ -77,7 +77,7 @@ class GrpcJsConnection implements Connection {
       },
     });
     const { endedBy, loaded } = this;
-    if (endedBy) queueMicrotask(() => call.end(unavailable(new Unsent(endedBy))));
+    if (endedBy) queueMicrotask(() => call.end(unavailable(new UnsentError(endedBy))));
     else {
       this.calls.add(call);
       if (loaded) call.start(loaded.library, loaded.client);
@@ -85,9 +85,9 @@ class GrpcJsConnection implements Connection {
     return call;
   }
 
-  ping(answered: () => void): void {
+  ping(onAck: () => void): void {
     const ended = (error: RpcError | undefined) => {
-      if (error?.code !== Code.UNAVAILABLE) answered();
+      if (error?.code !== Code.UNAVAILABLE) onAck();
     };
     this.call(PING, { message() {}, ended }).write(frame(Buffer.alloc(0)), true);
   }
@@ -95,7 +95,7 @@ class GrpcJsConnection implements Connection {
   close(cause = new Error("the connection was closed")): void {
     if (this.closed) return;
     this.closed = true;
-    const error = this.established ? cause : new Unsent(cause);
+    const error = this.established ? cause : new UnsentError(cause);
     this.end(error);
     for (const call of [...this.calls]) call.end(unavailable(error));
     this.loaded?.client.close();
@@ -110,7 +110,7 @@ class GrpcJsConnection implements Connection {
     this.events.ended(error);
   }
 
-  /** Takes the socket that grpc-js has connected, and returns the one on which it is to speak HTTP/2. */
+  /** Wraps the socket that grpc-js has connected in TLS if needed, and returns the socket to use for HTTP/2. */
   private async adopt(socket: Socket, url: URL, tls: TlsOptions | undefined): Promise<Socket> {
     this.socket = socket;
     if (this.endedBy) {
@@ -128,12 +128,12 @@ class GrpcJsConnection implements Connection {
     const { READY, TRANSIENT_FAILURE } = library.connectivityState;
     const state = channel.getConnectivityState(false);
     if (this.established && state !== READY) {
-      // After a GOAWAY, the running calls still get their responses.
+      // After a GOAWAY, in-flight calls still get their responses.
       this.end(new Error("the connection was lost"));
       if (this.calls.size === 0) this.close();
       return;
     }
-    // grpc-js tells the reason only to calls. This one fails without being sent, and `errorOf` closes the connection.
+    // grpc-js reports the reason only to calls. This one fails without being sent, and `errorOf` closes the connection.
     if (state === TRANSIENT_FAILURE) return this.ping(() => {});
     channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => this.watchState(library, channel));
     if (state !== READY || this.established) return;
@@ -145,9 +145,9 @@ class GrpcJsConnection implements Connection {
     if (!this.established && code === Code.UNAVAILABLE) {
       const cause = connectErrorOf(details, this.target);
       this.close(cause);
-      return unavailable(new Unsent(cause));
+      return unavailable(new UnsentError(cause));
     }
-    if (NOT_PROCESSED.test(details)) return unavailable(new Unsent(new Error(details)));
+    if (NOT_PROCESSED.test(details)) return unavailable(new UnsentError(new Error(details)));
     if (INTERRUPTED.test(details)) return unavailable(new Error("the connection was lost", { cause: new Error(details) }));
     this.heard++;
     const { "content-type": _type, date: _date, ...trailers } = fromGrpcJs(metadata);

@@ -2,31 +2,28 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { Connection } from "./stream.ts";
 
 export interface KeepaliveOptions {
-  /** If the peer has been silent for this long, it gets a ping. */
+  /** Idle time after which a ping is sent. */
   idle_ms: number;
-  /** If the ping isn't answered in this time, the connection is closed. */
+  /** The connection is closed if the ping isn't acknowledged within this time. */
   timeout_ms: number;
 }
 
-/**
- * Closes the connection if the peer has vanished silently, for example after a power failure. Returns a function that stops the
- * checks.
- */
+/** Closes the connection if the peer is dead, for example after a power failure. Returns a function that stops the checks. */
 export function keepAlive(connection: Connection, clock: Clock, { idle_ms, timeout_ms }: KeepaliveOptions): () => void {
   let heard = connection.heard;
-  let waiting: Timer | undefined;
+  let timeout: Timer | undefined;
   const timer = clock.setInterval(() => {
-    const silent = connection.heard === heard;
+    const idle = connection.heard === heard;
     heard = connection.heard;
-    if (!silent || waiting) return;
-    waiting = clock.setTimeout(() => connection.close(new Error(`no answer to a ping within ${timeout_ms} ms`)), timeout_ms);
+    if (!idle || timeout) return;
+    timeout = clock.setTimeout(() => connection.close(new Error(`keepalive ping not acknowledged within ${timeout_ms} ms`)), timeout_ms);
     connection.ping(() => {
-      waiting?.cancel();
-      waiting = undefined;
+      timeout?.cancel();
+      timeout = undefined;
     });
   }, idle_ms);
   return () => {
     timer.cancel();
-    waiting?.cancel();
+    timeout?.cancel();
   };
 }

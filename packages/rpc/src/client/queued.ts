@@ -1,7 +1,7 @@
 import type { RpcError } from "../rpc-error.ts";
 import type { OpenStream } from "./stream.ts";
 
-/** If more messages than this are waiting, the server is asked to pause until they have been consumed. */
+/** Above this many buffered messages, the stream is paused until they have been consumed. */
 const WAITING_MAX = 64;
 
 export interface QueueEvents<R> {
@@ -10,8 +10,8 @@ export interface QueueEvents<R> {
 }
 
 /**
- * Turns the messages of a stream into a generator. Leaving the loop over it cancels the stream.
- * @throws RpcError if the stream ends with an error
+ * Adapts a stream to an async generator. Breaking out of the loop cancels the stream.
+ * @throws RpcError if the stream fails
  */
 export async function* queued<R>(
   start: (events: QueueEvents<R>) => Pick<OpenStream, "cancel" | "pause" | "resume">,

@@ -1,26 +1,27 @@
 import { connect as connectNet, isIP, type Socket, type TcpNetConnectOpts } from "node:net";
 import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
+import { deleteOldest } from "@flotilla/base";
 
 import { shortPath } from "../unix-path.ts";
 
 const READ_BYTES = 256 << 10;
 
-/** PEM texts: the authorities that may sign the peer's certificate, and this side's certificate with its key. */
+/** PEM data: the CA bundle that verifies the peer, and the local certificate and key. */
 export interface TlsFiles {
   ca?: Buffer | string;
   cert?: Buffer | string;
   key?: Buffer | string;
 }
 
-/** TLS settings. They also cover peers whose certificate doesn't contain the address that is dialled. */
+/** TLS settings, including those for peers whose certificate doesn't match the dialed address. */
 export type TlsOptions = Pick<
   ConnectionOptions,
   "ca" | "cert" | "key" | "minVersion" | "servername" | "rejectUnauthorized" | "checkServerIdentity"
 >;
 
 /**
- * Tells whether a connection uses TLS. A URL is "https://host:port", "http://host:port" or "unix:///path", and a unix socket uses
- * TLS if there are options for it.
+ * Whether a connection uses TLS. The URL is "https://host:port", "http://host:port" or "unix:///path". A unix socket uses TLS if TLS
+ * options are given.
  */
 export const isSecure = ({ protocol }: URL, tls: TlsOptions | undefined): boolean =>
   protocol === "https:" || (protocol === "unix:" && tls !== undefined);
@@ -35,15 +36,15 @@ const CONTEXTS_MAX = 8;
 const contexts = new Map<string, SecureContext>();
 
 /**
- * Returns the parsed certificates and keys of these settings. Connections with the same ones share them, because parsing takes as
- * much processor time as the rest of a handshake.
+ * Returns a cached SecureContext for these settings, because parsing certificates and keys takes as much CPU time as the rest of a
+ * handshake.
  */
 function contextOf({ ca, cert, key, minVersion }: TlsOptions): SecureContext {
   const id = [ca, cert, key, minVersion].map(String).join();
   const known = contexts.get(id);
   if (known) return known;
-  // Certificates are renewed from time to time, so the oldest ones make room.
-  if (contexts.size >= CONTEXTS_MAX) contexts.delete(contexts.keys().next().value!);
+  // Certificates are rotated, so the oldest context is evicted.
+  if (contexts.size >= CONTEXTS_MAX) deleteOldest(contexts);
   const context = createSecureContext({ ca, cert, key, minVersion });
   contexts.set(id, context);
   return context;
@@ -74,18 +75,18 @@ function tlsOptionsOf(url: URL, tls: TlsOptions = {}): ConnectionOptions {
   return { ...tls, secureContext: contextOf(tls), ALPNProtocols: ["h2"], servername };
 }
 
-/** Begins the TLS handshake on a socket that is connected to the URL. */
+/** Starts the TLS handshake on a socket that is connected to the URL. */
 export const startTls = (socket: Socket, url: URL, tls: TlsOptions | undefined): Socket =>
   connectTls({ ...tlsOptionsOf(url, tls), socket, host: hostOf(url) || undefined });
 
-/** Connects a socket and passes on what it receives. `take` must not keep the bytes, because their memory is reused. */
-export function watchSocket(url: URL, tls: TlsOptions | undefined, take: (chunk: Buffer) => void): Socket {
-  if (isSecure(url, tls)) return openSocket(url, tls).on("data", take);
+/** Connects a socket and calls `onData` with received data. `onData` must not retain the bytes, because the buffer is reused. */
+export function watchSocket(url: URL, tls: TlsOptions | undefined, onData: (chunk: Buffer) => void): Socket {
+  if (isSecure(url, tls)) return openSocket(url, tls).on("data", onData);
   // One buffer serves all reads. Node would allocate 64 KB for each of them, which would start the garbage collector every few
   // hundred reads.
   const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
   const callback = (size: number) => {
-    take(buffer.subarray(0, size));
+    onData(buffer.subarray(0, size));
     return true;
   };
   return openSocket(url, tls, { onread: { buffer, callback } });

@@ -8,13 +8,13 @@ import type { TlsOptions } from "./socket.ts";
 export interface Connection {
   /** True if further requests can be made. */
   readonly usable: boolean;
-  /** Grows whenever the server sends something. While it doesn't grow, `ping` can find out whether the server is still there. */
+  /** Incremented whenever the server sends something. If it stalls, `ping` can check whether the server is alive. */
   readonly heard: number;
-  /** True once the connection has been established. Before that, no request has left, so a call may safely be made elsewhere. */
+  /** True once the connection is established. Until then no request has been sent, so calls are safe to retry. */
   readonly established: boolean;
   /** Starts a call. Each write is one message with its frame header (`frame`), or is empty. */
   call(head: CallHead, events: CallEvents): OpenStream;
-  ping(answered: () => void): void;
+  ping(onAck: () => void): void;
   close(cause?: Error): void;
 }
 
@@ -35,32 +35,32 @@ export interface StreamHandler {
   headers(headers: Headers): void;
   /** Called with received data. The bytes are valid only during the call. */
   data(chunk: Buffer): void;
-  /** Called once at the end. There is no error if the peer has ended the stream normally or the caller has cancelled it. */
+  /** Called once when the stream closes. There is no error if the peer ended it normally or the caller canceled it. */
   closed(error?: Error): void;
 }
 
 /** One request and its response. */
 export interface OpenStream {
-  /** The number of written bytes that have not left this machine yet. */
+  /** Number of written bytes that are still buffered in this process. */
   readonly waiting_bytes: number;
-  /** Sends bytes. `taken` is called when their memory may be reused, because they have been sent or never will be. */
-  write(bytes: Buffer, end: boolean, taken?: () => void): void;
+  /** Sends bytes. `onFlushed` is called when the buffer may be reused, because it has been sent or never will be. */
+  write(bytes: Buffer, end: boolean, onFlushed?: () => void): void;
   cancel(): void;
-  /** Asks the peer to pause. It may still send what fits into its flow-control window, and then nothing more until `resume`. */
+  /** Applies backpressure. The peer may still fill its flow-control window, and then blocks until `resume`. */
   pause(): void;
   resume(): void;
 }
 
-/** The peer has not processed the request, so it may safely be repeated elsewhere. */
-export class Unsent extends Error {
-  override name = "Unsent";
+/** The peer has not processed the request, so it is safe to retry. */
+export class UnsentError extends Error {
+  override name = "UnsentError";
 
   constructor(cause: Error) {
-    super(`No connection established: ${cause.message}`, { cause: cause instanceof Unsent ? cause.cause : cause });
+    super(`No connection established: ${cause.message}`, { cause: cause instanceof UnsentError ? cause.cause : cause });
   }
 }
 
-const NOBODY: StreamHandler = { headers() {}, data() {}, closed() {} };
+const NOOP_HANDLER: StreamHandler = { headers() {}, data() {}, closed() {} };
 
 /** One request of an Http2Connection. */
 export class ClientStream implements OpenStream, Receiver {
@@ -71,7 +71,7 @@ export class ClientStream implements OpenStream, Receiver {
   /** How many bytes the peer's flow-control window still allows. */
   window_bytes = 0;
   uncredited_bytes = 0;
-  /** Data that waits for room in the flow-control windows. */
+  /** Data blocked by flow control. */
   readonly unsent: { bytes: Buffer; end: boolean; taken: (() => void) | undefined }[] = [];
   unsent_bytes = 0;
   private readonly connection: Http2Connection;
@@ -88,9 +88,9 @@ export class ClientStream implements OpenStream, Receiver {
     return this.unsent_bytes + this.connection.unsent_bytes;
   }
 
-  write(bytes: Buffer, end: boolean, taken?: () => void): void {
-    if (this.closed) return taken?.();
-    this.unsent.push({ bytes, end, taken });
+  write(bytes: Buffer, end: boolean, onFlushed?: () => void): void {
+    if (this.closed) return onFlushed?.();
+    this.unsent.push({ bytes, end, taken: onFlushed });
     this.unsent_bytes += bytes.length;
     if (this.id !== 0) this.connection.pump(this);
   }
@@ -118,11 +118,11 @@ export class ClientStream implements OpenStream, Receiver {
   close(error?: Error): void {
     if (this.closed) return;
     this.closed = true;
-    for (const { taken } of this.unsent.splice(0)) taken?.();
-    // V8 often keeps a closed stream until it collects the whole heap. The stream forgets its handler, so that the caller's request,
-    // to which the handler refers, can be collected sooner.
+    for (const { taken: onFlushed } of this.unsent.splice(0)) onFlushed?.();
+    // V8 often retains a closed stream until a major GC. Dropping the handler lets the caller's request, which the handler references, be
+    // collected sooner.
     const { handler } = this;
-    this.handler = NOBODY;
+    this.handler = NOOP_HANDLER;
     handler.closed(error);
   }
 }

@@ -35,9 +35,9 @@ export const ERROR = {
 
 /** The bytes that a client sends before its first frame (§3.4). */
 export const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-export const HEAD_BYTES = 9;
+export const HEADER_BYTES = 9;
 
-/** The connection can't be used any more. If the peer can still be told, GOAWAY sends it the `code`. */
+/** A fatal error of the connection. `code` is sent in a GOAWAY frame, if still possible. */
 export class ConnectionError extends Error {
   override name = "ConnectionError";
   readonly code: number;
@@ -48,38 +48,38 @@ export class ConnectionError extends Error {
   }
 }
 
-/** Writes the head of a frame. Returns the offset of its payload. */
-export function writeHead(out: Buffer, at: number, length: number, type: number, flags: number, stream: number): number {
+/** Writes a frame header. Returns the offset of the payload. */
+export function writeFrameHeader(out: Buffer, at: number, length: number, type: number, flags: number, stream: number): number {
   out[at] = length >> 16;
   out[at + 1] = length >> 8;
   out[at + 2] = length;
   out[at + 3] = type;
   out[at + 4] = flags;
   out.writeUInt32BE(stream, at + 5);
-  return at + HEAD_BYTES;
+  return at + HEADER_BYTES;
 }
 
-/** Returns only the head of a frame, so that the payload can follow without being copied. */
-export function headOf(type: number, flags: number, stream: number, length: number): Buffer {
-  const out = Buffer.allocUnsafe(HEAD_BYTES);
-  writeHead(out, 0, length, type, flags, stream);
+/** Returns only a frame header, so that the payload can follow without being copied. */
+export function frameHeader(type: number, flags: number, stream: number, length: number): Buffer {
+  const out = Buffer.allocUnsafe(HEADER_BYTES);
+  writeFrameHeader(out, 0, length, type, flags, stream);
   return out;
 }
 
 export function frameOf(type: number, flags: number, stream: number, payload: Uint8Array): Buffer {
-  const out = Buffer.allocUnsafe(HEAD_BYTES + payload.length);
-  writeHead(out, 0, payload.length, type, flags, stream);
-  out.set(payload, HEAD_BYTES);
+  const out = Buffer.allocUnsafe(HEADER_BYTES + payload.length);
+  writeFrameHeader(out, 0, payload.length, type, flags, stream);
+  out.set(payload, HEADER_BYTES);
   return out;
 }
 
 /** Returns a frame whose payload consists of 32-bit numbers: WINDOW_UPDATE, RST_STREAM or GOAWAY. */
 export function numberFrame(type: number, stream: number, ...values: number[]): Buffer {
-  const out = Buffer.allocUnsafe(HEAD_BYTES + 4 * values.length);
-  let at = writeHead(out, 0, 4 * values.length, type, 0, stream);
+  const out = Buffer.allocUnsafe(HEADER_BYTES + 4 * values.length);
+  let at = writeFrameHeader(out, 0, 4 * values.length, type, 0, stream);
   for (const value of values) at = out.writeUInt32BE(value, at);
   return out;
 }
 
-/** Returns the acknowledgement of a SETTINGS or PING frame. */
+/** Returns the ACK for a SETTINGS or PING frame. */
 export const ackOf = (type: number, payload: Uint8Array = Buffer.alloc(0)): Buffer => frameOf(type, FLAG.ack, 0, payload);

@@ -1,7 +1,7 @@
 import { ConnectionError, ERROR, FLAG, FRAME } from "./frames.ts";
 import { headersPart } from "./payloads.ts";
 
-/** What each CONTINUATION frame counts beyond its payload, because keeping it takes memory even if it is empty. */
+/** Overhead charged per CONTINUATION frame, because even an empty one takes memory. */
 const FRAME_OVERHEAD_BYTES = 64;
 
 /** Called with each complete header block, which is valid only during the call. `flags` are those of its HEADERS frame. */
@@ -33,7 +33,7 @@ export class HeaderBlocks {
   }
 
   /**
-   * Takes a HEADERS frame.
+   * Handles a HEADERS frame.
    * @throws ConnectionError
    */
   begin(flags: number, stream: number, payload: Buffer): void {
@@ -44,12 +44,12 @@ export class HeaderBlocks {
   }
 
   /**
-   * Takes a CONTINUATION frame.
+   * Handles a CONTINUATION frame.
    * @throws ConnectionError
    */
   continue(flags: number, payload: Buffer): void {
     const { open } = this;
-    if (!open) throw new ConnectionError(ERROR.protocol, "CONTINUATION of nothing");
+    if (!open) throw new ConnectionError(ERROR.protocol, "CONTINUATION without HEADERS");
     open.bytes += payload.length + FRAME_OVERHEAD_BYTES;
     this.bound(open.bytes);
     open.parts.push(Buffer.from(payload));

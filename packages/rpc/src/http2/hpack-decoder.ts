@@ -15,8 +15,8 @@ export interface DecoderLimits {
 
 const ENTRY_OVERHEAD_BYTES = 32;
 /** How many decoded blocks are cached, since most calls repeat the same few requests and responses. */
-const KNOWN_MAX = 8;
-const KNOWN_BYTES_MAX = 512;
+const CACHED_BLOCKS_MAX = 8;
+const CACHED_BLOCK_BYTES_MAX = 512;
 
 /**
  * Decodes the header blocks of one direction of a connection (RFC 7541). Each block may depend on earlier ones. Invariants:
@@ -48,12 +48,12 @@ export class HpackDecoder {
     }
     const { headers, pure } = this.read(block);
     if (!pure) this.known.length = 0;
-    else if (block.length <= KNOWN_BYTES_MAX) this.remember(block, headers);
+    else if (block.length <= CACHED_BLOCK_BYTES_MAX) this.remember(block, headers);
     return headers;
   }
 
   private remember(block: Buffer, headers: Headers): void {
-    if (this.known.length === KNOWN_MAX) this.known.pop();
+    if (this.known.length === CACHED_BLOCKS_MAX) this.known.pop();
     // The copy gets its own memory, because a slice of Node's buffer pool would keep the whole pool chunk alive.
     const copy = Buffer.allocUnsafeSlow(block.length);
     block.copy(copy);
@@ -119,7 +119,11 @@ export class HpackDecoder {
   }
 
   private evict(): void {
-    while (this.table_bytes > this.table_bytes_max) this.table_bytes -= sizeOf(this.table.shift()!);
+    while (this.table_bytes > this.table_bytes_max) {
+      const oldest = this.table.shift();
+      if (!oldest) return;
+      this.table_bytes -= sizeOf(oldest);
+    }
   }
 }
 

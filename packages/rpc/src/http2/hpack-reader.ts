@@ -55,14 +55,13 @@ export class HpackReader {
     const length = this.integer(7);
     const from = this.at;
     const to = from + length;
-    if (to > this.block.length) malformed("a string is cut short");
+    if (to > this.block.length) malformed("truncated string");
     this.at = to;
     if (!huffman) return this.block.toString("latin1", from, to);
     return decodeHuffman(this.block, from, to) ?? malformed("a string is not valid Huffman code");
   }
 
   private byte(): number {
-    if (this.done) malformed("a header block is cut short");
-    return this.block[this.at++]!;
+    return this.block[this.at++] ?? malformed("truncated header block");
   }
 }

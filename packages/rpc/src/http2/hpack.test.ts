@@ -94,15 +94,15 @@ const MALFORMED: [what: string, block: string][] = [
 ];
 
 for (const [what, block] of MALFORMED) {
-  test(`refused: ${what}`, () => assert.throws(() => decode([block]), compression));
+  test(`rejects ${what}`, () => assert.throws(() => decode([block]), compression));
 }
 
-test("a few bytes that stand for many headers are refused", () => {
+test("rejects an HPACK bomb", () => {
   const bomb = Buffer.concat([literal(LITERAL.indexed, "x", "v".repeat(4000)), Buffer.alloc(1000, indexed(FIRST_DYNAMIC))]);
   assert.throws(() => decode([bomb]), { ...compression, message: /too large/ });
 });
 
-test("any bytes lead to headers or to an error", () => {
+test("arbitrary bytes decode to headers or throw", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(0, TABLE_BYTES), (bytes, table_bytes_max) => {
       try {
@@ -122,7 +122,7 @@ test("the static table is complete", () => {
   );
 });
 
-test("encoded headers are decoded to the same ones", () => {
+test("headers survive an encode/decode round trip", () => {
   const value = fc.string({ unit: fc.integer({ min: 0x20, max: 0xff }).map((code) => String.fromCharCode(code)), maxLength: 300 });
   fc.assert(
     fc.property(fc.dictionary(fc.stringMatching(/^[a-z-]{1,20}$/), value), (headers) => {

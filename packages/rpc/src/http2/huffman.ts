@@ -28,7 +28,7 @@ function build(bits: readonly number[]): Int16Array {
   const symbols = bits.map((length, symbol) => ({ length, symbol })).sort((a, b) => a.length - b.length || a.symbol - b.symbol);
   let nodes = 1;
   let code = 0;
-  let before = symbols[0]!.length;
+  let before = SHORTEST_BITS;
   for (const { length, symbol } of symbols) {
     code *= 2 ** (length - before);
     before = length;

@@ -27,15 +27,15 @@ export interface IncomingHandler {
   windowUpdate(stream: number, more_bytes: number): void;
   /** Called when the peer accepts no more streams. It has not processed any stream after `last`. */
   goaway(last: number): void;
-  /** Called when the peer has answered a PING. */
+  /** Called for a PING ACK. */
   pong(): void;
-  /** Sends an acknowledgement. The handler must limit how many wait, because a peer could request them and read none. */
+  /** Sends an ACK. The handler must bound the queued ACKs, because a peer could request them without reading any. */
   confirm(ack: Buffer): void;
 }
 
 /**
- * The receiving part of an HTTP/2 connection (RFC 9113), which client and server share. It splits bytes into frames, refuses what
- * the protocol forbids to both ends, and passes the rest on. It also keeps the header table and incomplete header blocks.
+ * The receiving half of an HTTP/2 connection (RFC 9113), shared by client and server. It splits bytes into frames, rejects protocol
+ * violations common to both sides, and dispatches the rest. It also owns the HPACK table and incomplete header blocks.
  */
 export class Incoming {
   private readonly handler: IncomingHandler;
@@ -61,7 +61,7 @@ export class Incoming {
     this.reader.read(chunk);
   }
 
-  /** Called when the connection is over. Nothing more is passed on, not even the rest of the present chunk. */
+  /** Called when the connection closes. No more frames are dispatched, not even from the current chunk. */
   stop(): void {
     this.stopped = true;
   }
@@ -72,9 +72,9 @@ export class Incoming {
     this.blocks.check(type, stream);
     switch (type) {
       case FRAME.data:
-        return this.handler.data(ofClient(stream), flags, unpadded(flags, payload), payload.length);
+        return this.handler.data(clientStreamId(stream), flags, unpadded(flags, payload), payload.length);
       case FRAME.headers:
-        return this.blocks.begin(flags, ofClient(stream), payload);
+        return this.blocks.begin(flags, clientStreamId(stream), payload);
       case FRAME.continuation:
         return this.blocks.continue(flags, payload);
       case FRAME.reset:
@@ -110,7 +110,7 @@ export class Incoming {
  * Returns the stream's id. Since push is disabled, clients open all streams, and their ids are odd (§5.1.1).
  * @throws ConnectionError if the id is even
  */
-function ofClient(stream: number): number {
+function clientStreamId(stream: number): number {
   if (stream % 2 === 0) throw new ConnectionError(ERROR.protocol, "a stream that no client opens");
   return stream;
 }

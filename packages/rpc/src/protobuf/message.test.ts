@@ -48,7 +48,7 @@ function someMessage(message: DescMessage, random: Random, depth = 0): object {
   );
 }
 
-test("an absent field is zero, and a part of a message is completed with default values", () => {
+test("absent fields are zero, and partial messages get default values", () => {
   const config = cri.PodSandboxConfig.create({ metadata: { name: "a" }, labels: { b: "c" } });
   const read = cri.PodSandboxConfig.decode(encode(cri.PodSandboxConfig, { metadata: { name: "a" }, labels: { b: "c" } }));
   assert.deepEqual(read, config);
@@ -67,13 +67,13 @@ test("numbers beyond 2^53 are rounded, fractions are dropped, and IDs are exact"
   assert.deepEqual(decode(rpc.LeaseGrantRequest, grant), { TTL: -1, ID: "9007199254740993" });
 });
 
-test("messages that are nested too deeply are refused", () => {
+test("deeply nested messages are rejected", () => {
   let txn = rpc.TxnRequest.create();
   for (let i = 0; i < 60; i++) txn = { compare: [], failure: [], success: [{ request: { $case: "requestTxn", value: txn } }] };
   assert.throws(() => decode(rpc.TxnRequest, encode(rpc.TxnRequest, txn)), { name: "WireError", message: /recursion limit/ });
 });
 
-test("malformed messages are refused, and small ones never become large values", () => {
+test("malformed messages are rejected, and small ones never decode to large values", () => {
   const random = seededRandom(7);
   for (const message of messages) {
     const codec = codecs[message.name]!;

@@ -20,7 +20,7 @@ export class BinaryWriter extends StrictWriter {
   }
 
   override int64(value: string | number | bigint): this {
-    // Most values take the shorter way, which needs no bigint.
+    // Fast path for most values, which avoids bigint.
     if (typeof value === "number" && value >>> 0 === value) return this.uint32(value);
     return super.int64(typeof value === "number" ? toInteger(value, -(2 ** 63), INT64_MAX) : value);
   }

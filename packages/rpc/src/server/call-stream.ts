@@ -6,7 +6,7 @@ import type { Metadata } from "../rpc-error.ts";
 export interface Session {
   readonly socket: Socket;
   readonly destroyed: boolean;
-  /** Records that a caller has proven its identity, so that a flood of anonymous connections can't displace this one. */
+  /** Marks the connection as authenticated, so that a flood of anonymous connections can't evict it. */
   markAuthenticated?(): void;
 }
 
@@ -28,30 +28,30 @@ export interface CallStream {
   readonly closed: boolean;
   /** True if the response headers have been sent. */
   readonly opened: boolean;
-  /** True if the response is complete, even if a part of it still has to be sent. */
+  /** True if the response is complete, even if some of it is still buffered. */
   readonly ended: boolean;
   /** True if nothing more should be written until `onDrain` is called. */
   readonly full: boolean;
-  /** How many written bytes wait, because the client reads slowly. */
+  /** Number of written bytes buffered because the client reads slowly. */
   readonly waiting_bytes: number;
   /** Called with received data. The chunk is valid only during the call, because its memory is reused. */
   onData: (chunk: Buffer) => void;
-  /** Called when the client has sent everything. */
+  /** Called when the client half-closes the stream. */
   onEnd: () => void;
   onClose: () => void;
   onDrain: () => void;
   /** True if the length of a message is unknown until all of it has been received. Nothing is received before `openWindow`. */
   readonly deliversWholeMessages?: boolean;
-  /** Lets the client send more than an unauthenticated one may. Streams without flow control don't have it. */
+  /** Enlarges the small flow-control window of an unauthenticated caller. Absent on streams without flow control. */
   openWindow?(): void;
   open(): void;
   write(data: Buffer): void;
   /** Ends the response. Without a status, the call was successful. */
   end(status?: CallStatus): void;
-  /** Lends memory in which to build the answer, if that is faster than new memory. It is reused once the answer has been sent. */
+  /** Returns a pooled buffer for the response, if that is faster than allocating. It is reused once the response has been sent. */
   borrow?(size_bytes: number): Buffer | undefined;
   /** Sends a complete successful response with a single message. */
   answer(data: Buffer): void;
-  /** Sends a response that consists only of an error. */
+  /** Sends a Trailers-Only response with an error status. */
   refuse(status: CallStatus): void;
 }

@@ -31,24 +31,24 @@ async function serve(
   }
 }
 
-const ask = (session: ClientHttp2Session, text: string) => unary(session, "/t/echo", Buffer.from(text)).then(String);
+const echo = (session: ClientHttp2Session, text: string) => unary(session, "/t/echo", Buffer.from(text)).then(String);
 
-test("calls are answered completely, regardless of their size and the client's windows", async () => {
+test("responses are complete regardless of their size and the client's windows", async () => {
   for (const settings of [{}, { initialWindowSize: 1000 }, { headerTableSize: 0 }, { maxFrameSize: 1 << 20 }]) {
     await serve(async (session, router) => {
       router.unary("/t/echo", (request, call) => call.reply(request));
       const sizes = [0, 1, 4000, 4090, 16_384, 70_000, 1_000_000];
-      const answers = await Promise.all([...sizes, ...sizes].map((n) => ask(session, "x".repeat(n))));
+      const responses = await Promise.all([...sizes, ...sizes].map((n) => echo(session, "x".repeat(n))));
       assert.deepEqual(
-        answers.map((a) => a.length),
+        responses.map((a) => a.length),
         [...sizes, ...sizes],
       );
-      assert.equal(await ask(session, "again"), "again");
+      assert.equal(await echo(session, "again"), "again");
     }, settings);
   }
 });
 
-test("the memory of a large answer is reused, but not while a slow client still waits for it", async () => {
+test("the buffer of a large response is reused, but not while a slow client is still reading it", async () => {
   const SIZE = 200_000;
   await serve(
     async (session, router) => {
@@ -59,8 +59,8 @@ test("the memory of a large answer is reused, but not while a slow client still 
         call.replyFramed(sealFrame(memory.fill(request[0]!).subarray(0, FRAME_HEADER_BYTES + SIZE)));
       });
       for (const letters of ["abc", "def", "ghi"]) {
-        const answers = await Promise.all([...letters].map((letter) => ask(session, letter)));
-        for (const [i, answer] of answers.entries())
+        const responses = await Promise.all([...letters].map((letter) => echo(session, letter)));
+        for (const [i, answer] of responses.entries())
           assert.ok(answer === letters[i]!.repeat(SIZE), `the answer to ${letters[i]} is damaged`);
       }
       assert.ok(used.size < 9, "every answer has had new memory");
@@ -89,7 +89,7 @@ test("headers arrive as they were sent: with every character, repeated and chang
   });
 });
 
-test("errors have their code and message, whether they come instead of an answer or after one", async () => {
+test("errors keep their code and message, before or after a response message", async () => {
   await serve(async (session, router) => {
     router.unary("/t/echo", () => {
       throw new RpcError(Code.NOT_FOUND, "no: grün".repeat(30));
@@ -98,7 +98,7 @@ test("errors have their code and message, whether they come instead of an answer
       call.send(Buffer.from("first"));
       call.onMessage = () => call.fail(new RpcError(Code.ABORTED, "enough"));
     });
-    for (let i = 0; i < 3; i++) await assert.rejects(ask(session, "x"), { code: Code.NOT_FOUND, message: "no: grün".repeat(30) });
+    for (let i = 0; i < 3; i++) await assert.rejects(echo(session, "x"), { code: Code.NOT_FOUND, message: "no: grün".repeat(30) });
     await assert.rejects(unary(session, "/t/none", Buffer.alloc(1)), { code: Code.UNIMPLEMENTED });
     const got: string[] = [];
     const ended = new Promise<Error | undefined>((resolve) => {
@@ -110,7 +110,7 @@ test("errors have their code and message, whether they come instead of an answer
   });
 });
 
-test("a client that doesn't read slows the server down, and gets everything once it reads again", async () => {
+test("a client that doesn't read applies backpressure, and gets everything once it resumes", async () => {
   await serve(async (session, router) => {
     const COUNT = 400;
     let sent = 0;
@@ -134,7 +134,7 @@ test("a client that doesn't read slows the server down, and gets everything once
   });
 });
 
-test("a cancelled call is closed, and its connection stays open", async () => {
+test("a canceled call is closed, and its connection stays open", async () => {
   await serve(async (session, router) => {
     const closed = new Promise<void>((resolve) => {
       router.streaming("/t/wait", (call) => {
@@ -147,12 +147,12 @@ test("a cancelled call is closed, and its connection stays open", async () => {
     stream.on("error", () => {});
     stream.on("response", () => stream.close(constants.NGHTTP2_CANCEL));
     await closed;
-    assert.equal(await ask(session, "still here"), "still here");
+    assert.equal(await echo(session, "still here"), "still here");
     await new Promise<void>((resolve) => session.ping(() => resolve()));
   });
 });
 
-test("a silent client gets a ping, and is disconnected if it doesn't answer", async () => {
+test("an idle client is pinged, and disconnected if it doesn't respond", async () => {
   await serve(async (session, router, port, listener) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
     let left = false;
@@ -163,8 +163,8 @@ test("a silent client gets a ping, and is disconnected if it doesn't answer", as
     });
     while (!left) {
       listener.checkLife();
-      // The server has just heard from this client, so it counts as alive even if the machine is slow.
-      assert.equal(await ask(session, "here"), "here");
+      // This client was just active, so it counts as alive even on a slow host.
+      assert.equal(await echo(session, "here"), "here");
     }
   });
 });
@@ -175,7 +175,7 @@ test("plain HTTP is served on the same port", async () => {
   });
 });
 
-test("nonsense ends only the connection that it comes from", async () => {
+test("garbage closes only the connection that sent it", async () => {
   await serve(async (session, router, port) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
     const random = seededRandom(11);
@@ -190,7 +190,7 @@ test("nonsense ends only the connection that it comes from", async () => {
       socket.resume();
       await new Promise((resolve) => socket.once("close", resolve));
     }
-    assert.equal(await ask(session, "unharmed"), "unharmed");
+    assert.equal(await echo(session, "unharmed"), "unharmed");
   });
 });
 

@@ -12,7 +12,7 @@ import {
   settingsFrame,
   WINDOW_BYTES_MAX,
 } from "../http2/settings.ts";
-import { writePieces } from "../http2/write-pieces.ts";
+import { writeChunks } from "../http2/write-chunks.ts";
 import { Preface } from "./preface.ts";
 import { type Reading, readInto } from "./read-into.ts";
 import { UNAUTHENTICATED_WINDOW_BYTES } from "./request-reader.ts";
@@ -27,9 +27,9 @@ const INCOMING_LIMITS = {
   headers_bytes_max: 64 << 10,
   headers_max: 128,
 };
-/** If more than this is unsent, streams are asked to wait. */
+/** High-water mark of unsent bytes, above which streams get backpressure. */
 const UNSENT_BYTES_HIGH = 64 << 10;
-/** After this many frames, a connection lets the others have their turn. */
+/** After this many frames, a connection yields to the others. */
 const FRAMES_PER_TURN = 1024;
 
 export interface ConnectionOptions {
@@ -63,7 +63,7 @@ export class Connection {
   /** The number of received frames at which reading pauses next. */
   private pauseAt = FRAMES_PER_TURN;
   private waitsForDrain = false;
-  /** True if the present read has enlarged a window that all streams share. */
+  /** True if the current read has enlarged a window that all streams share. */
   private windowGrown = false;
   private readonly onStream: (stream: Stream) => void;
   private readonly preface = new Preface();
@@ -75,7 +75,7 @@ export class Connection {
       for (const [setting, value] of settings) this.setting(setting, value);
     },
     windowUpdate: (id, more) => this.windowUpdate(id, more),
-    goaway: () => {}, // calls that have begun are still answered
+    goaway: () => {}, // in-flight calls still complete
     pong: () => {},
     confirm: (ack) => this.confirm(ack),
   });
@@ -85,11 +85,11 @@ export class Connection {
   private lastStream = 0;
   private out: Buffer[] = [];
   private out_bytes = 0;
-  /** Called when the kernel has everything that is in `out` now. */
+  /** Callbacks for when the current contents of `out` have been written to the kernel. */
   private written: (() => void)[] | undefined;
   private scheduled = false;
   private leaving = false;
-  /** How many times in a row `checkLife` was called without anything having been received in between. */
+  /** Number of consecutive `checkKeepalive` calls without any received data. */
   private silent = 0;
   private choked = false;
   private over = false;
@@ -131,7 +131,7 @@ export class Connection {
     if (this.smallWindows) this.push(numberFrame(FRAME.windowUpdate, stream.id, RECEIVE_WINDOW_BYTES - UNAUTHENTICATED_WINDOW_BYTES));
   }
 
-  /** Tells the client that the connection ends, and closes it. Running calls are cut off. */
+  /** Sends GOAWAY and closes the connection, aborting in-flight calls. */
   close(code: number = ERROR.none): void {
     if (this.over) return;
     this.push(numberFrame(FRAME.goaway, 0, this.lastStream, code));
@@ -139,7 +139,7 @@ export class Connection {
     this.finish();
   }
 
-  /** Accepts no further calls, and closes the connection when the running ones have ended. */
+  /** Stops accepting calls, and closes the connection once in-flight calls have finished. */
   leave(): void {
     if (this.over || this.leaving) return;
     this.leaving = true;
@@ -147,10 +147,7 @@ export class Connection {
     if (this.streams.size === 0) this.close();
   }
 
-  /**
-   * Must be called at regular intervals. It sends a ping to a silent client, and closes the connection if there is still no
-   * answer at the next call.
-   */
+  /** Must be called periodically. Pings an idle client, and closes the connection if it hasn't responded by the next call. */
   checkLife(): void {
     if (this.over) return;
     this.silent++;
@@ -181,7 +178,7 @@ export class Connection {
     process.nextTick(flush, this);
   }
 
-  /** Calls `fn` when the socket doesn't need the bytes any more that have just been pushed. If the connection fails, it may not be called. */
+  /** Calls `fn` once the bytes pushed so far have been written. If the connection fails, it may never be called. */
   whenWritten(fn: () => void): void {
     this.written ??= [];
     this.written.push(fn);
@@ -194,12 +191,12 @@ export class Connection {
     this.out = [];
     this.out_bytes = 0;
     this.written = undefined;
-    const taken = writePieces(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
+    const taken = writeChunks(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
     this.choked = !taken;
     if (taken) this.release();
   }
 
-  /** Called when the stream has to wait for room in a flow-control window. */
+  /** Called when a stream is blocked by flow control. */
   blocked(stream: Stream): void {
     this.waiting.add(stream);
   }
@@ -215,7 +212,7 @@ export class Connection {
     if (this.leaving && this.streams.size === 0) this.close();
   }
 
-  /** Reads nothing more until the next turn of the event loop, or until the client has read what was sent to it. */
+  /** Pauses reading until the next event loop turn, or until the client has drained the socket. */
   private pauseReading(): void {
     this.pauseAt = this.incoming.frames + FRAMES_PER_TURN;
     this.reading.pause();
@@ -232,7 +229,7 @@ export class Connection {
     this.release();
   }
 
-  /** Tells waiting streams that they can write again. */
+  /** Calls `onDrain` on the streams that can write again. */
   private release(): void {
     if (this.starved.size === 0) return;
     for (const stream of [...this.starved]) {
@@ -292,7 +289,7 @@ export class Connection {
   }
 
   private confirm(ack: Buffer): void {
-    if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "nothing is read");
+    if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
     this.push(ack);
   }
 

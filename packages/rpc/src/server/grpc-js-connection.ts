@@ -12,15 +12,15 @@ import type { Router } from "./router.ts";
 type Stream = grpc.ServerDuplexStream<Buffer, Buffer>;
 
 export interface GrpcJsConnectionOptions {
-  /** Called when a caller has proven its identity. */
+  /** Called when a caller has authenticated. */
   readonly onAuthenticated: () => void;
   /** How often to ping the client. A client that doesn't respond within this time is disconnected. */
   readonly keepalive_ms: number | undefined;
 }
 
 /**
- * Serves a router on one accepted socket with grpc-js. Each connection has a grpc-js server of its own, because grpc-js doesn't tell
- * handlers the socket of a call, from which they learn the client's certificate.
+ * Serves a router on one accepted socket with grpc-js. Each connection has its own grpc-js server, because grpc-js doesn't expose a call's
+ * socket, which handlers need for the client certificate.
  */
 export class GrpcJsServerConnection implements Session {
   readonly socket: Socket;
@@ -54,7 +54,7 @@ export class GrpcJsServerConnection implements Session {
     return this.socket.destroyed;
   }
 
-  /** Accepts no further calls, and closes the connection when the running ones have ended. */
+  /** Stops accepting calls, and closes the connection once in-flight calls have finished. */
   leave(): void {
     this.server.tryShutdown(() => {});
   }

@@ -91,7 +91,7 @@ for (const { what, bytes, code } of FORBIDDEN) {
     }));
 }
 
-test("a preface with a wrong last byte is refused, in one piece or in two", () =>
+test("a preface with a wrong last byte is rejected, in one chunk or two", () =>
   serve(async (dial) => {
     const wrong = `${PREFACE.slice(0, -1)}x`;
     const [whole, pieces] = [dial(), dial()];
@@ -102,7 +102,7 @@ test("a preface with a wrong last byte is refused, in one piece or in two", () =
     assert.deepEqual([await whole.goaway(), await pieces.goaway()], [ERROR.protocol, ERROR.protocol]);
   }));
 
-test("a preface and a call that arrive byte by byte are answered", () =>
+test("a preface and a call that arrive byte by byte are handled", () =>
   serve(async (dial) => {
     const slow = dial();
     slow.socket.setNoDelay(true);
@@ -114,7 +114,7 @@ test("a preface and a call that arrive byte by byte are answered", () =>
     assert.deepEqual(answers(slow), ["hello"]);
   }));
 
-test("many calls that are reset at once leave nothing behind (CVE-2023-44487)", () =>
+test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
   serve(async (dial, calls) => {
     const RESETS = 20_000;
     const hasty = dial();
@@ -131,7 +131,7 @@ test("many calls that are reset at once leave nothing behind (CVE-2023-44487)", 
     hasty.send(headers(last), data(last, "still here"));
     await hasty.until(() => answers(hasty).length > 0);
     assert.deepEqual([answers(hasty), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
-    // The server has sent nothing about the cancelled calls: neither answers nor resets.
+    // The server has sent neither responses nor resets for the canceled calls.
     assert.deepEqual(
       hasty.heard.filter(({ stream }) => stream !== 0 && stream !== last),
       [],

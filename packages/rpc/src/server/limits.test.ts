@@ -1,4 +1,4 @@
-// What a client can make a server keep or do is bounded. The connections here have no real socket, so every step is deterministic.
+// Tests that the memory and work a client can cause are bounded. The connections have no real socket, so every step is deterministic.
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
@@ -78,7 +78,7 @@ test("a message takes memory as it arrives, not when it is announced, and the si
   assert.throws(() => new Deframer(10).push(frame(Buffer.alloc(11)), () => {}), /larger than max/);
 });
 
-test("a stream's window opens only for an authenticated caller, and a caller that ignores it is refused", async () => {
+test("a stream's window opens only for an authenticated caller, and a caller that exceeds it is rejected", async () => {
   const router = echoRouter(({ headers, session }) =>
     headers["user"] === "slow" ? new Promise(() => {}) : byHeader({ headers, session }),
   );
@@ -117,7 +117,7 @@ test("a server without authentication bounds unfinished messages too", async () 
   assert.ok(failures(router, Code.UNAVAILABLE)! > 0);
 });
 
-test("streams beyond the announced limit are refused, so that the client may repeat them", async () => {
+test("streams beyond the advertised limit are refused, so that the client can retry them", async () => {
   const { send, heard, streamsWith } = connect(echoRouter());
   const first = open(1);
   await send(ids(STREAMS_MAX + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
@@ -125,7 +125,7 @@ test("streams beyond the announced limit are refused, so that the client may rep
   assert.deepEqual([streamsWith(FRAME.reset), heard.at(-1)!.payload.readUInt32BE()], [[2 * STREAMS_MAX + 1], ERROR.refused]);
 });
 
-test("handlers of cancelled calls count against the limit until they end (rapid reset)", async () => {
+test("handlers of canceled calls count against the limit until they return (rapid reset)", async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   let started = 0;
   const get = async () => {
@@ -155,7 +155,7 @@ test("further requests on the stream of a watch start no further watches", async
   assert.equal(started, 1);
 });
 
-test("a flood of frames lets other connections have their turn, and isn't read while its responses aren't", async () => {
+test("a connection flooded with frames yields to others, and is paused while its responses are unread", async () => {
   const { socket, client, connection } = connect(echoRouter());
   const flood = Buffer.concat(Array(8000).fill(PING));
   await nextTurn();

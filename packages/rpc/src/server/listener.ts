@@ -29,11 +29,11 @@ export type Transport = "grpc-js" | "builtin";
 export interface ListenerOptions {
   /** By default "builtin". */
   readonly transport?: Transport;
-  /** Closes the connections of clients that have vanished silently. It isn't needed for unix sockets. */
+  /** Closes the connections of dead clients. Not needed for unix sockets. */
   readonly keepalive?: { readonly clock: Clock; readonly period_ms: number } | undefined;
 }
 
-/** The first bytes of HTTP/2 (RFC 9113 §3.4), by which gRPC without TLS is told apart from plain HTTP. */
+/** The start of the HTTP/2 preface (RFC 9113 §3.4), which distinguishes plaintext gRPC from HTTP/1. */
 const H2_PREFACE = "PRI * HTTP/2.0";
 const BACKLOG = 1024;
 
@@ -77,12 +77,12 @@ export class Listener {
     return this.bind({ path: short.path });
   }
 
-  private async bind(where: { port: number; host: string } | { path: string }): Promise<void> {
+  private async bind(address: { port: number; host: string } | { path: string }): Promise<void> {
     const { transport, keepalive } = this.options;
     if (transport === "grpc-js") this.grpcJs = await loadGrpcJs();
     await new Promise<void>((resolve, reject) => {
       this.net.once("error", reject);
-      this.net.listen({ ...where, backlog: BACKLOG }, () => {
+      this.net.listen({ ...address, backlog: BACKLOG }, () => {
         this.net.off("error", reject);
         resolve();
       });
@@ -104,7 +104,7 @@ export class Listener {
     await closed;
   }
 
-  /** Accepts no further connections and calls. Resolves when the running calls have ended. */
+  /** Stops accepting connections and calls. Resolves when in-flight calls have finished. */
   async leave(): Promise<void> {
     this.keepaliveTimer?.cancel();
     const closed = new Promise((resolve) => this.net.close(resolve));
@@ -160,7 +160,7 @@ export class Listener {
   private serveWithBuiltin(socket: Socket, first: Buffer | undefined): Connection {
     const { router } = this;
     const onStream = (stream: Stream) => {
-      // A server without authentication can only tell the clients that make calls from those that don't.
+      // Without authentication, any client that makes a call counts as authenticated.
       if (!router.authenticates) stream.connection.markAuthenticated();
       router.handle(stream);
     };

@@ -33,10 +33,7 @@ interface StreamBinding {
 const UV_EOF = -4095;
 const binding = load();
 
-/**
- * Calls `onData` for everything that the socket receives. The bytes are valid only during the call, because the next read
- * overwrites them.
- */
+/** Calls `onData` with received data. The bytes are valid only during the call, because the next read overwrites them. */
 export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Reading {
   const handle = (socket as { _handle?: Handle | null })._handle;
   if (!binding || !handle || typeof handle.useUserBuffer !== "function" || "encrypted" in socket) {
@@ -49,7 +46,7 @@ export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Readi
   handle.onread = function (this: Handle): void {
     const count = streamBaseState[kReadBytesOrError]!;
     if (count > 0) return onData(shared.subarray(0, count));
-    // The socket itself handles its end and errors.
+    // The socket itself handles EOF and errors.
     if (count === 0) return;
     before.call(this);
     if (count === UV_EOF) socket.resume();

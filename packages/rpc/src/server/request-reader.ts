@@ -7,7 +7,7 @@ import type { CallStream, Session } from "./call-stream.ts";
 import { type Failable, IncompleteRequests } from "./incomplete-requests.ts";
 import { UploadSlots } from "./upload-slots.ts";
 
-/** Returns the name of the caller's user, from the headers and the connection alone. Rejects with the call's error if there is none. */
+/** Returns the caller's user name, using only the headers and the connection. Rejects with the call's error if authentication fails. */
 export type Authenticate = (caller: { readonly headers: Headers; readonly session: Session }) => Promise<string>;
 
 /** How much a caller may send on a stream before it has been authenticated. The flow-control window makes it wait there. */
@@ -16,7 +16,7 @@ export const UNAUTHENTICATED_WINDOW_BYTES = DEFAULT_WINDOW_BYTES;
 export const UNAUTHENTICATED_BYTES_MAX = 32 << 20;
 /** The limit on other servers, where legitimate large messages count too. It is raised if it wouldn't hold two messages. */
 const INCOMPLETE_BYTES_MAX = 128 << 20;
-/** About what the objects of an open call take. */
+/** Approximate memory overhead of an open call. */
 const CALL_BYTES = 4096;
 
 /** The limits that all calls of a router share. */
@@ -74,7 +74,7 @@ export class RequestReader implements Failable {
     if (stream.deliversWholeMessages) this.authenticate(limits.authenticate);
   }
 
-  /** Takes received data. Any error, including one of the handler, fails the call. */
+  /** Handles received data. Any error, including one thrown by the handler, fails the call. */
   push(chunk: Buffer): void {
     const { deframer, limits, stream } = this;
     if (stream.ended) return;
@@ -147,7 +147,7 @@ export class RequestReader implements Failable {
   private count(): void {
     const { headers, deliversWholeMessages } = this.stream;
     let bytes = CALL_BYTES + (deliversWholeMessages ? UNAUTHENTICATED_WINDOW_BYTES : this.deframer.held_bytes);
-    for (const name in headers) bytes += name.length + headers[name]!.length;
+    for (const name in headers) bytes += name.length + (headers[name]?.length ?? 0);
     this.limits.incomplete.set(this, bytes);
   }
 }

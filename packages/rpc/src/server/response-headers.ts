@@ -21,8 +21,8 @@ export class ResponseHeaders {
   private readonly indexed: ("type" | "status")[] = [];
 
   /**
-   * Called when the client's table is smaller than the default. The table isn't used any more then, and the next block has to say
-   * so (RFC 7541, §4.2).
+   * Called when the client's table is smaller than the default. The table is no longer used, and the next block must signal that (RFC 7541,
+   * §4.2).
    */
   dropTable(): void {
     this.resize = this.mayIndex;
@@ -46,7 +46,7 @@ export class ResponseHeaders {
     return this.block(...outcome(status));
   }
 
-  /** Encodes the headers of a response that consists only of an error. */
+  /** Encodes a Trailers-Only error response. */
   refusal(status: CallStatus): Buffer {
     return this.block(this.opening(), ...outcome(status));
   }
@@ -64,7 +64,8 @@ export class ResponseHeaders {
       this.resize = false;
       parts.unshift(tableSize(0));
     }
-    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    const [first] = parts;
+    return first && parts.length === 1 ? first : Buffer.concat(parts);
   }
 }
 

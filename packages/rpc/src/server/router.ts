@@ -27,7 +27,7 @@ class Call {
     return this.stream.session;
   }
 
-  /** True if the client has cancelled the call or disconnected. */
+  /** True if the client has canceled the call or disconnected. */
   get gone(): boolean {
     return this.stream.closed;
   }
@@ -35,7 +35,7 @@ class Call {
 
 /** A call with one response. Only the first call of `reply` or `fail` has an effect. */
 export class UnaryCall extends Call {
-  /** Runs `fn` when the call is over, whether it was answered or cancelled. */
+  /** Runs `fn` when the call completes or is canceled. */
   onClose(fn: () => void): void {
     const before = this.stream.onClose;
     this.stream.onClose = () => {
@@ -44,7 +44,10 @@ export class UnaryCall extends Call {
     };
   }
 
-  /** Returns memory in which to build a large reply, or undefined if new memory is as good. It must not be used after the reply. */
+  /**
+   * Returns a pooled buffer for a large response, or undefined if allocating is just as fast. It must not be used after the response is
+   * sent.
+   */
   borrow(size_bytes: number): Buffer | undefined {
     return this.stream.borrow?.(size_bytes);
   }
@@ -53,7 +56,7 @@ export class UnaryCall extends Call {
   replyFramed(framed: Buffer): void {
     if (!this.stream.ended) {
       this.stats.send(framed);
-      this.stats.handled[Code.OK]!++;
+      this.stats.finish(Code.OK);
     }
     this.stream.answer(framed);
   }
@@ -64,18 +67,18 @@ export class UnaryCall extends Call {
 
   fail(error: unknown): void {
     if (this.stream.ended) return;
-    this.stats.handled[codeOf(error)]!++;
+    this.stats.finish(codeOf(error));
     this.stream.refuse(statusOf(error));
   }
 }
 
-/** A call with messages in both directions, or with several responses. */
+/** A server-streaming or bidirectional call. */
 export class StreamCall extends Call {
   /** Called for each message of the client. */
   onMessage: (message: Buffer) => void = () => {};
-  /** Called when the client has sent everything. */
+  /** Called when the client half-closes the stream. */
   onEnd: () => void = () => {};
-  /** Called when the call is over, whichever side has ended it. */
+  /** Called when either side has closed the call. */
   onClose: () => void = () => {};
   /** Called when `writable` is true again. */
   onDrain: () => void = () => {};
@@ -85,7 +88,7 @@ export class StreamCall extends Call {
     return !stream.closed && !stream.ended && !stream.full;
   }
 
-  /** How many bytes of messages wait, because the client reads slowly. */
+  /** Number of message bytes buffered because the client reads slowly. */
   get waiting_bytes(): number {
     return this.stream.waiting_bytes;
   }
@@ -105,13 +108,13 @@ export class StreamCall extends Call {
   }
 
   end(): void {
-    if (!this.stream.ended) this.stats.handled[Code.OK]!++;
+    if (!this.stream.ended) this.stats.finish(Code.OK);
     this.stream.end();
   }
 
   fail(error: unknown): void {
     const { stream } = this;
-    if (!stream.ended) this.stats.handled[codeOf(error)]!++;
+    if (!stream.ended) this.stats.finish(codeOf(error));
     if (stream.opened) stream.end(statusOf(error));
     else stream.refuse(statusOf(error));
   }
@@ -128,7 +131,7 @@ export class Router {
   readonly stats = new Map<string, CallStats>();
   private readonly limits: RequestLimits;
 
-  /** @param authenticate is asked before a large message is received. It is for methods with one request, not for client streams */
+  /** @param authenticate called before a large message is received. Only for methods with a single request, not for client streams */
   constructor(message_bytes_max: number, authenticate?: Authenticate) {
     this.limits = new RequestLimits(message_bytes_max, authenticate);
   }
@@ -199,7 +202,7 @@ export class Router {
     stream.onDrain = () => guarded(() => call.onDrain());
     stream.onClose = () => {
       reader.close();
-      if (!stream.ended) stats.handled[Code.CANCELLED]!++;
+      if (!stream.ended) stats.finish(Code.CANCELLED);
       call.onClose();
     };
     guarded(() => handler(call));

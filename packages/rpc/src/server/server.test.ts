@@ -27,12 +27,12 @@ const EVENTS = 300;
 
 for (const transport of ["grpc-js", "builtin"] as const) {
   describe(`a server on ${transport}`, () => {
-    const folder = mkdtempSync(join(tmpdir(), "rpc-"));
-    const address = `unix://${folder}/test.sock`;
+    const dir = mkdtempSync(join(tmpdir(), "rpc-"));
+    const address = `unix://${dir}/test.sock`;
     const running = Promise.withResolvers<void>();
     const release = Promise.withResolvers<void>();
 
-    /** Answers depending on the key: "refuse" gets an error, and "wait" waits for the test. Others get the key's length. */
+    /** Responds depending on the key: "refuse" fails, and "wait" blocks until the test releases it. Other keys return their length. */
     async function range({ key }: RangeRequest): Promise<RangeResponse> {
       if (key.toString() === "refuse") throw apiErrorToGrpc({ code: 409, message: "größer 😀" });
       if (key.toString() === "wait") {
@@ -53,8 +53,8 @@ for (const transport of ["grpc-js", "builtin"] as const) {
           },
         }),
         bind(LeaseService, {
-          leaseKeepAlive(conversation) {
-            conversation.onRequest = ({ ID }) => conversation.send(LeaseKeepAliveResponse.create({ ID, TTL: 7 }));
+          leaseKeepAlive(bidi) {
+            bidi.onRequest = ({ ID }) => bidi.send(LeaseKeepAliveResponse.create({ ID, TTL: 7 }));
           },
         }),
       ];
@@ -62,21 +62,21 @@ for (const transport of ["grpc-js", "builtin"] as const) {
     });
     after(async () => {
       await server.stop();
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     });
 
     const kv = () => grpcJsClient(KVService, address);
-    const ask = (client: ReturnType<typeof kv>, key: string) =>
+    const request = (client: ReturnType<typeof kv>, key: string) =>
       new Promise<number>((resolve, reject) =>
         client.range(RangeRequest.create({ key: Buffer.from(key) }), (error, response) =>
           error ? reject(error) : resolve(response.count),
         ),
       );
 
-    test("grpc-js gets answers, even large ones, and errors with their metadata", async () => {
+    test("a grpc-js client gets responses, even large ones, and errors with their metadata", async () => {
       const client = kv();
-      assert.deepEqual(await Promise.all([ask(client, "abc"), ask(client, "k".repeat(2_000_000))]), [3, 2_000_000]);
-      const error: ServiceError = await ask(client, "refuse").then(
+      assert.deepEqual(await Promise.all([request(client, "abc"), request(client, "k".repeat(2_000_000))]), [3, 2_000_000]);
+      const error: ServiceError = await request(client, "refuse").then(
         () => assert.fail("it was answered"),
         (error) => error,
       );
@@ -87,7 +87,7 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       client.close();
     });
 
-    test("grpc-js gets all replies in order, and can send and receive on one stream", async () => {
+    test("a grpc-js client gets streamed responses in order, and can use a bidirectional stream", async () => {
       const api = grpcJsClient(ApiService, address);
       const types: string[] = [];
       for await (const { events } of api.watch(WatchRequest.create())) types.push(events[0].type);
@@ -102,20 +102,20 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       for (const client of [api, leases]) client.close();
     });
 
-    test("a server that stops finishes running calls and accepts no new ones", async () => {
+    test("a stopping server finishes in-flight calls and accepts no new ones", async () => {
       const client = kv();
-      const waiting = ask(client, "wait");
+      const waiting = request(client, "wait");
       await running.promise;
       const stopped = server.stop(10_000);
       release.resolve();
       assert.equal(await waiting, 4);
       await stopped;
-      await assert.rejects(ask(client, "abc"), { code: Code.UNAVAILABLE });
+      await assert.rejects(request(client, "abc"), { code: Code.UNAVAILABLE });
       client.close();
     });
 
-    test("a unix socket may be deeper in the file system than the kernel accepts, and its path is no URL", async () => {
-      const deep = join(folder, "%41 #?", "a-long-name-for-a-folder/".repeat(6));
+    test("a unix socket path may exceed the kernel's length limit, and isn't parsed as a URL", async () => {
+      const deep = join(dir, "%41 #?", "a-long-name-of-directory/".repeat(6));
       mkdirSync(deep, { recursive: true });
       const other = `unix://${join(deep, "test.sock")}`;
       const second = await startServer({ address: other, services: [bind(KVService, { range })], transport });

@@ -4,7 +4,7 @@ import type { Authenticate } from "./request-reader.ts";
 import { Router } from "./router.ts";
 import { type Handlers, serve } from "./service.ts";
 
-/** The default for the longest request, as containerd's. Responses aren't limited. */
+/** Default maximum request size, as in containerd. Responses aren't limited. */
 const REQUEST_BYTES_MAX = 16 << 20;
 
 /** A service of the generated code together with its handlers, for `startServer`. */
@@ -24,9 +24,11 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
   /** Without it, the server uses no TLS. */
   readonly tls?: ServerTls | undefined;
   readonly services: readonly ServiceBinding[];
-  /** The longest request. By default 16 MiB. */
+  /** Maximum request size. Defaults to 16 MiB. */
   readonly request_bytes_max?: number;
-  /** Is asked before a request of more than 64 KiB is received, and on grpc-js before every request. The services must have no client streams. */
+  /**
+   * Called before a request of more than 64 KiB is received, and on grpc-js before every request. The services must have no client streams.
+   */
   readonly authenticate?: Authenticate;
   /** By default "grpc-js". */
   readonly transport?: Transport;
@@ -34,7 +36,7 @@ export interface ServerOptions extends Pick<ListenerOptions, "keepalive"> {
 
 export interface RunningServer {
   readonly port: number;
-  /** Refuses new calls, and cuts off those that still run after `grace_ms`. */
+  /** Rejects new calls, and aborts those still in flight after `grace_ms`. */
   stop(grace_ms?: number): Promise<void>;
 }
 

@@ -9,16 +9,16 @@ export type Handler<M> =
   M extends Method<infer Q, infer R, false, false>
     ? (request: Q, call: UnaryCall) => R | Promise<R>
     : M extends Method<infer Q, infer R, false, true>
-      ? (request: Q, replies: Replies<R>) => void | Promise<void>
+      ? (request: Q, replies: ResponseStream<R>) => void | Promise<void>
       : M extends Method<infer Q, infer R, true, boolean>
-        ? (conversation: Conversation<Q, R>) => void
+        ? (bidi: BidiStream<Q, R>) => void
         : never;
 
 /** The handlers of a service. Calls of a method without a handler fail with UNIMPLEMENTED. */
 export type Handlers<S> = { readonly [K in keyof S]?: Handler<S[K]> };
 
-/** Sends the responses of a call that has several. */
-export class Replies<R> {
+/** The sending side of a streaming call. */
+export class ResponseStream<R> {
   readonly call: StreamCall;
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   private readonly method: Method<any, R>;
@@ -42,8 +42,8 @@ export class Replies<R> {
   }
 }
 
-/** A call with several requests. */
-export class Conversation<Q, R> extends Replies<R> {
+/** A client-streaming or bidirectional call. */
+export class BidiStream<Q, R> extends ResponseStream<R> {
   onRequest: (request: Q) => void = () => {};
 }
 
@@ -53,7 +53,7 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
     const handler = handlers[name];
     if (!handler) continue;
     // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-    if (method.requestStream) router.streaming(method.path, converse(method, handler as Handler<Method<any, any, true>>));
+    if (method.requestStream) router.streaming(method.path, bidiStream(method, handler as Handler<Method<any, any, true>>));
     else if (method.responseStream) router.streaming(method.path, stream(method, handler as never), "server_stream");
     else router.unary(method.path, unary(method, handler as never));
   }
@@ -62,12 +62,12 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
 /** @throws WireError */
 const requestOf = <Q>(method: Method<Q, unknown>, bytes: Buffer): Q => decode({ decode: method.requestDeserialize }, bytes);
 
-/** How many handlers are running for each connection, including those whose call was cancelled. */
+/** Number of running handlers per connection, including those of canceled calls. */
 const running = new WeakMap<Session, number>();
 
 /**
- * Runs a handler, and fails the call with its error. A cancelled call frees its stream at once, but its handler goes on. So handlers
- * are counted as well, or a client could start any number of them by resetting its streams (rapid reset, CVE-2023-44487).
+ * Runs a handler, and fails the call if it throws. A canceled call frees its stream immediately, but its handler keeps running. Handlers
+ * are therefore counted too, or a client could start any number of them by resetting its streams (rapid reset, CVE-2023-44487).
  * @throws RpcError RESOURCE_EXHAUSTED
  */
 function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): void {
@@ -75,7 +75,7 @@ function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): 
   const count = running.get(session) ?? 0;
   if (count >= STREAMS_MAX) throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
   running.set(session, count + 1);
-  const finished = () => void running.set(session, running.get(session)! - 1);
+  const finished = () => void running.set(session, (running.get(session) ?? 1) - 1);
   handle().then(finished, (error) => {
     finished();
     call.fail(error);
@@ -86,12 +86,12 @@ const unary =
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
     (method: Method<any, any>, handler: Handler<Method<any, any, false, false>>) =>
     (bytes: Buffer, call: UnaryCall): void => {
-      // This is outside of the promise, so that a malformed request is refused at once.
+      // Decoded outside the promise, so that a malformed request is rejected synchronously.
       const request = requestOf(method, bytes);
-      runHandler(call, () => answer(method, handler, request, call));
+      runHandler(call, () => respond(method, handler, request, call));
     };
 
-async function answer(
+async function respond(
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
   method: Method<any, any>,
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
@@ -107,19 +107,19 @@ const stream =
     (method: Method<any, any>, handler: Handler<Method<any, any, false, true>>) =>
     (call: StreamCall): void => {
       call.onMessage = (bytes) => {
-        const replies = new Replies(call, method);
+        const replies = new ResponseStream(call, method);
         const request = requestOf(method, bytes);
         runHandler(call, async () => handler(request, replies));
       };
     };
 
-const converse =
+const bidiStream =
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
     (method: Method<any, any>, handler: Handler<Method<any, any, true>>) =>
     (call: StreamCall): void => {
       // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-      const conversation = new Conversation<any, any>(call, method);
-      call.onMessage = (bytes) => conversation.onRequest(requestOf(method, bytes));
+      const bidi = new BidiStream<any, any>(call, method);
+      call.onMessage = (bytes) => bidi.onRequest(requestOf(method, bytes));
       call.onEnd = () => call.end();
-      handler(conversation);
+      handler(bidi);
     };

@@ -15,6 +15,10 @@ export class CallStats {
     this.type = type;
   }
 
+  finish(code: number): void {
+    this.handled[code] = (this.handled[code] ?? 0) + 1;
+  }
+
   receive(message: Uint8Array): void {
     this.received++;
     this.received_bytes += message.length;

@@ -1,17 +1,17 @@
-import { ERROR, FLAG, FRAME, frameOf, HEAD_BYTES, headOf, writeHead } from "../http2/frames.ts";
+import { ERROR, FLAG, FRAME, frameHeader, frameOf, HEADER_BYTES, writeFrameHeader } from "../http2/frames.ts";
 import type { Headers } from "../http2/hpack-decoder.ts";
 import type { Receiver } from "../http2/payloads.ts";
-import { AnswerMemory } from "./answer-memory.ts";
 import type { CallStatus, CallStream } from "./call-stream.ts";
 import type { Connection } from "./connection.ts";
+import { ResponseBufferPool } from "./response-buffer-pool.ts";
 
 /** A response up to this size is copied into one buffer together with its headers and trailers. */
-const WHOLE_BYTES_MAX = 4096;
-/** The data of a longer frame is sent from where it is. Copying it behind the frame's head would cost more than a further piece. */
+const SINGLE_BUFFER_BYTES_MAX = 4096;
+/** Larger payloads are sent without copying, because copying them behind the frame header costs more than an extra chunk. */
 const COPIED_BYTES_MAX = 4096;
 
 const ignore = () => {};
-const memory = new AnswerMemory();
+const pool = new ResponseBufferPool();
 
 /**
  * The server's side of one call's stream (RFC 9113, §5). It keeps written data that doesn't fit into the flow-control windows
@@ -31,9 +31,9 @@ export class Stream implements CallStream, Receiver {
   /** The client's window updates minus the data that was sent. */
   credit_bytes = 0;
   uncredited_bytes = 0;
-  /** True if the client has sent everything. */
+  /** True if the client has half-closed the stream. */
   remoteEnded = false;
-  /** True if the response is complete, even if a part of it still has to be sent. */
+  /** True if the response is complete, even if some of it is still buffered. */
   ended = false;
   closed = false;
   opened = false;
@@ -94,15 +94,15 @@ export class Stream implements CallStream, Receiver {
   }
 
   borrow(size_bytes: number): Buffer | undefined {
-    this.borrowed = memory.take(size_bytes);
+    this.borrowed = pool.take(size_bytes);
     return this.borrowed;
   }
 
-  /** Sends a complete response. If it is small, as most responses are, it is sent in one piece. */
+  /** Sends a complete response. Most responses are small and are sent as a single buffer. */
   answer(data: Buffer): void {
     const { connection, id } = this;
     const { length } = data;
-    if (this.opened || length > WHOLE_BYTES_MAX || length > Math.min(this.window_bytes, connection.window_bytes)) {
+    if (this.opened || length > SINGLE_BUFFER_BYTES_MAX || length > Math.min(this.window_bytes, connection.window_bytes)) {
       this.write(data);
       return this.end();
     }
@@ -111,12 +111,12 @@ export class Stream implements CallStream, Receiver {
     this.ended = true;
     const head = connection.responses.opening();
     const tail = connection.responses.ok();
-    const out = Buffer.allocUnsafe(3 * HEAD_BYTES + head.length + length + tail.length);
-    let at = writeHead(out, 0, head.length, FRAME.headers, FLAG.endHeaders, id);
+    const out = Buffer.allocUnsafe(3 * HEADER_BYTES + head.length + length + tail.length);
+    let at = writeFrameHeader(out, 0, head.length, FRAME.headers, FLAG.endHeaders, id);
     out.set(head, at);
-    at = writeHead(out, at + head.length, length, FRAME.data, 0, id);
+    at = writeFrameHeader(out, at + head.length, length, FRAME.data, 0, id);
     out.set(data, at);
-    at = writeHead(out, at + length, tail.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, id);
+    at = writeFrameHeader(out, at + length, tail.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, id);
     out.set(tail, at);
     this.credit_bytes -= length;
     connection.window_bytes -= length;
@@ -136,16 +136,15 @@ export class Stream implements CallStream, Receiver {
   /** Sends as much as the flow-control windows allow. */
   pump(): void {
     const { connection, queue } = this;
-    while (queue.length > 0) {
-      const first = queue[0]!;
-      const room = Math.min(this.window_bytes, connection.window_bytes, connection.frame_bytes_max);
-      if (first.length > 0 && room <= 0) return connection.blocked(this);
-      const length = Math.min(first.length, room);
-      const part = length === first.length ? first : first.subarray(0, length);
-      if (length <= COPIED_BYTES_MAX) connection.push(frameOf(FRAME.data, 0, this.id, part));
+    for (let first = queue[0]; first; first = queue[0]) {
+      const allowed = Math.min(this.window_bytes, connection.window_bytes, connection.frame_bytes_max);
+      if (first.length > 0 && allowed <= 0) return connection.blocked(this);
+      const length = Math.min(first.length, allowed);
+      const chunk = length === first.length ? first : first.subarray(0, length);
+      if (length <= COPIED_BYTES_MAX) connection.push(frameOf(FRAME.data, 0, this.id, chunk));
       else {
-        connection.push(headOf(FRAME.data, 0, this.id, length));
-        connection.push(part);
+        connection.push(frameHeader(FRAME.data, 0, this.id, length));
+        connection.push(chunk);
       }
       this.credit_bytes -= length;
       this.waiting_bytes -= length;
@@ -160,7 +159,7 @@ export class Stream implements CallStream, Receiver {
     this.finish();
   }
 
-  /** Called when both sides are done, or one of them has given up. */
+  /** Called when both sides have finished, or one has reset the stream. */
   close(): void {
     if (this.closed) return;
     this.closed = true;
@@ -169,10 +168,10 @@ export class Stream implements CallStream, Receiver {
     this.onClose();
   }
 
-  /** Called when the response has been sent. If the client is still sending, it is asked to stop (§8.1). */
+  /** Called when the response has been sent. If the client is still sending, the stream is reset (§8.1). */
   private finish(): void {
     const { borrowed } = this;
-    if (borrowed) this.connection.whenWritten(() => memory.giveBack(borrowed));
+    if (borrowed) this.connection.whenWritten(() => pool.giveBack(borrowed));
     if (!this.remoteEnded) this.connection.reset(this.id, ERROR.none);
     this.close();
   }

@@ -11,15 +11,15 @@ interface Uploads {
 }
 
 /**
- * Lets each user send a few large messages at a time, while further ones wait in order. What a caller may do is known only from its
- * message, so without this limit a user without any permissions could fill the server's memory.
+ * Limits each user to a few concurrent large messages and queues the rest. Authorization needs the complete message, so without this limit
+ * a user without any permissions could exhaust the server's memory.
  */
 export class UploadSlots {
   private readonly byUser = new Map<string, Uploads>();
 
   /**
-   * Calls `start` when it is this upload's turn, which may be at once.
-   * @throws RpcError RESOURCE_EXHAUSTED if too many uploads of the user are waiting
+   * Calls `start` when a slot is free, which may be immediately.
+   * @throws RpcError RESOURCE_EXHAUSTED if the user has too many queued uploads
    */
   acquire(user: string, start: () => void): void {
     const uploads = this.byUser.get(user) ?? { running: new Set(), waiting: new Set() };
@@ -29,7 +29,7 @@ export class UploadSlots {
     startNext(uploads);
   }
 
-  /** Ends the upload that was acquired with `start`, whether it has started or not. */
+  /** Releases the upload that was acquired with `start`, whether it has started or not. */
   release(user: string, start: () => void): void {
     const uploads = this.byUser.get(user);
     if (!uploads) return;

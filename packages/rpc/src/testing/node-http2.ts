@@ -41,12 +41,12 @@ export function unary(
   headers: Record<string, string> = {},
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    let answer: Buffer | undefined;
-    const take = (message: Buffer) => {
-      answer = message;
+    let response: Buffer | undefined;
+    const onMessage = (message: Buffer) => {
+      response = message;
     };
-    const stream = startCall(session, path, headers, take, (error) =>
-      error || !answer ? reject(error ?? new Error("no answer")) : resolve(answer),
+    const stream = startCall(session, path, headers, onMessage, (error) =>
+      error || !response ? reject(error ?? new Error("no response")) : resolve(response),
     );
     stream.end(frame(request));
   });

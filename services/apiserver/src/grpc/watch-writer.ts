@@ -1,5 +1,5 @@
 import type { ResourceDefinition, Status } from "@flotilla/api";
-import type { Replies } from "@flotilla/rpc";
+import type { ResponseStream } from "@flotilla/rpc";
 import type { WatchEvent, WatchReply } from "@flotilla/rpc/api";
 import { apiVersionOf } from "../http/render.ts";
 import type { WatchSink, WatchSource } from "../request/reply.ts";
@@ -14,7 +14,7 @@ const EVENTS_MAX = 500;
  * Events that are caused by the same change are sent in one message.
  */
 export function writeWatch(
-  replies: Replies<WatchReply>,
+  replies: ResponseStream<WatchReply>,
   def: ResourceDefinition,
   source: WatchSource,
   signal: AbortSignal,

@@ -9,7 +9,7 @@ import {
   HpackDecoder,
   type OpenStream,
   type StreamHandler,
-  Unsent,
+  UnsentError,
 } from "@flotilla/rpc/transport";
 
 /**
@@ -85,7 +85,7 @@ export class SimConnection implements Connection {
     const headers = new HpackDecoder({ table_bytes_max: 0, headers_bytes_max: HEADERS_BYTES_MAX }).decode(block);
     const client = new ClientEnd(this.wire, headers, handler, this.serverSide);
     if (this.closed) {
-      queueMicrotask(() => client.over(new Unsent(new Error("connect ECONNREFUSED"))));
+      queueMicrotask(() => client.over(new UnsentError(new Error("connect ECONNREFUSED"))));
       return client;
     }
     this.open.add(client);
@@ -109,7 +109,7 @@ export class SimConnection implements Connection {
     this.closed = true;
     this.onClosed();
     const { caller, callee } = this.wire;
-    const error = this.established ? cause : new Unsent(cause);
+    const error = this.established ? cause : new UnsentError(cause);
     caller(() => this.onClose(error));
     for (const client of [...this.open]) {
       caller(() => client.over(error));

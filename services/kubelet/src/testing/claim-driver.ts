@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { bind, type Replies, startServer } from "@flotilla/rpc";
+import { bind, type ResponseStream, startServer } from "@flotilla/rpc";
 import { type Claim, type Device, DRAPluginService } from "@flotilla/rpc/dra";
 import { DRAResourceHealthService, type HealthStatus } from "@flotilla/rpc/dra-health";
 import { RegistrationService } from "@flotilla/rpc/plugin-registration";
@@ -22,8 +22,8 @@ export async function startClaimDriver(root: string, name: string, fails: (call:
     nodePrepareResources: ({ claims }: { claims: Claim[] }) => handler("prepare", claims, [device]),
     nodeUnprepareResources: ({ claims }: { claims: Claim[] }) => handler("unprepare", claims, []),
   };
-  const watchers = new Set<Replies<any>>();
-  const health = { nodeWatchResources: (_request: object, replies: Replies<any>) => void watchers.add(replies) };
+  const watchers = new Set<ResponseStream<any>>();
+  const health = { nodeWatchResources: (_request: object, replies: ResponseStream<any>) => void watchers.add(replies) };
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}${instance}-reg.sock`);

@@ -1,16 +1,16 @@
 import { join } from "node:path";
-import { bind, Channel, type Replies, type RunningServer, startServer } from "@flotilla/rpc";
+import { bind, Channel, type ResponseStream, type RunningServer, startServer } from "@flotilla/rpc";
 import { DevicePluginService, RegistrationService } from "@flotilla/rpc/device-plugin";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
 /** Starts a minimal device plug-in. Each device adds a variable, a mount, a device file and an annotation to its container. */
 export async function startDevicePlugin(dir: string, resourceName: string, devices: Record<string, string>) {
   const calls: string[] = [];
-  const watchers = new Set<Replies<any>>();
+  const watchers = new Set<ResponseStream<any>>();
   const list = () => ({ devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })) });
   const handlers = {
     getDevicePluginOptions: () => ({ preStartRequired: true, getPreferredAllocationAvailable: true }),
-    listAndWatch(_request: object, replies: Replies<any>) {
+    listAndWatch(_request: object, replies: ResponseStream<any>) {
       watchers.add(replies);
       replies.send(list());
     },

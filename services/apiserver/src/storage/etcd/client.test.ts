@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { createClusterCas, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { bind, type Conversation, startServer } from "@flotilla/rpc";
+import { type BidiStream, bind, startServer } from "@flotilla/rpc";
 import {
   KVService,
   type LeaseKeepAliveRequest,
@@ -37,7 +37,7 @@ test("connects with mutual TLS", async () => {
 });
 
 test("keeps a lease alive over a stream, and then closes the stream", async () => {
-  const leaseKeepAlive = (stream: Conversation<LeaseKeepAliveRequest, LeaseKeepAliveResponse>) => {
+  const leaseKeepAlive = (stream: BidiStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>) => {
     stream.onRequest = ({ ID }) => stream.send(LeaseKeepAliveResponse.create({ ID, TTL: 42 }));
   };
   const server = await startServer({ address: "127.0.0.1:0", services: [bind(LeaseService, { leaseKeepAlive })] });

@@ -3,8 +3,7 @@ import type { Balancer } from "./balancer.ts";
 /** An open listening socket. */
 export interface Listening {
   /**
-   * Called after the backends have changed. Established TCP connections to removed endpoints continue, while UDP flows to them
-   * end.
+   * Called after the backends have changed. Established TCP connections to removed endpoints continue, while UDP flows to them are dropped.
    */
   changed(): void;
   /** Stops accepting connections. Established ones continue. */
@@ -12,32 +11,32 @@ export interface Listening {
 }
 
 /**
- * Returns what a listener binds to, in a form that `listen` of net.Server and `bind` of dgram.Socket take: options with an address,
- * or the handle of a socket that is bound already.
+ * Returns the argument for net.Server's `listen` or dgram.Socket's `bind`: options with an address, or the handle of an already bound
+ * socket.
  */
 export type Bind = (protocol: "TCP" | "UDP", address: string, port: number) => Promise<object>;
 
-/** An open connection between a client and an endpoint. Whoever forwards it sets `cut` and calls `ended` at its end. */
+/** An open connection between a client and an endpoint. The relay sets `cut`, and calls `ended` when the connection closes. */
 export interface TrackedConnection {
-  /** Ends the connection. */
+  /** Aborts the connection. */
   cut: () => void;
   ended(): void;
 }
 
-/** Decides which clients may use which endpoints (as "ip:port"). NetworkPolicies are enforced by it. */
+/** Decides which clients may connect to which endpoints ("ip:port"). This is the hook for NetworkPolicy enforcement. */
 export interface Gate {
-  /** False while everything is allowed. Then nobody needs to know the clients' addresses. */
+  /** False while all traffic is allowed, in which case client IPs needn't be looked up. */
   readonly active: boolean;
   allows(protocol: "TCP" | "UDP", client: string, backend: string): boolean;
-  /** Notes a new connection. It is cut if it is forbidden later. */
+  /** Tracks a new connection, which is aborted if a later policy denies it. */
   opened(protocol: "TCP" | "UDP", client: () => string, backend: string): TrackedConnection;
 }
 
-/** Lets endpoints see a client's own address instead of this machine's. */
+/** Preserves the client's source IP, which endpoints see instead of the node's address. */
 export interface SourceAddresses {
   /**
-   * Calls `done` with the local address from which to connect for a client. Undefined means any address of this machine, which the
-   * endpoint then sees.
+   * Calls `done` with the local address to bind when connecting on behalf of a client. Undefined means any node address, which the endpoint
+   * then sees as the source.
    */
   of(client: string, done: (address: string | undefined) => void): void;
 }

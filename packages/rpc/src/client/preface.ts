@@ -14,8 +14,8 @@ const SETTINGS = settingsFrame([
   [SETTING.maxFrameSize, INCOMING_LIMITS.frame_bytes_max],
 ]);
 
-/** What a client sends first on each connection: the preface, its settings, and a larger receive window. */
-export const GREETING: readonly Buffer[] = [
+/** The client connection preface: the magic string and SETTINGS, followed by a WINDOW_UPDATE for the connection. */
+export const CLIENT_PREFACE: readonly Buffer[] = [
   Buffer.from(PREFACE),
   SETTINGS,
   numberFrame(FRAME.windowUpdate, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES),
