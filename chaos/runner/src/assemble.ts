@@ -4,8 +4,8 @@ import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import { type BasePorts, type Component, thisMachine } from "@flotilla/process";
-import { noteRunning } from "@flotilla/process/running-notes.ts";
+import { type BaseDeps, type Component, hostCpus } from "@flotilla/process";
+import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { filesIn } from "./experiment/files.ts";
 import { readExperiment } from "./experiment/read.ts";
 import { EXIT_CODES } from "./measure/verdict.ts";
@@ -44,7 +44,7 @@ const LOG_LIMIT_MS = 10_000;
 /** After ten seconds, the process would end with the exit code of a failure. */
 const STOP_LIMIT_MS = 9000;
 
-export interface ChaosPorts extends BasePorts {
+export interface ChaosPorts extends BaseDeps {
   print: (text: string) => void;
   exit: (code: number) => void;
 }
@@ -92,7 +92,7 @@ interface ClusterConnection {
 }
 
 /** Makes the objects of Chaos Mesh's kinds work, until it is stopped. */
-export async function createChaosController(ports: BasePorts, access: ClusterAccess): Promise<Component> {
+export async function createChaosController(ports: BaseDeps, access: ClusterAccess): Promise<Component> {
   return createControllers({ ...ports, ...connectCluster(ports.clock, access, {}) });
 }
 
@@ -113,11 +113,11 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
         code = EXIT_CODES.aborted;
         break;
       }
-      const withdraw = noteRunning(config.running, { experiment: experiment.metadata.name, since: rfc3339(clock.now()) });
+      const withdraw = publishProcessRecord(config.running, { experiment: experiment.metadata.name, since: rfc3339(clock.now()) });
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
-        const outcome = await runAll(experiment, { ...ports, ...cluster, processors: thisMachine, print, signal: stopped.signal });
+        const outcome = await runAll(experiment, { ...ports, ...cluster, processors: hostCpus, print, signal: stopped.signal });
         const seed = outcome.runs[0]?.seed ?? 0;
         const replay = `${config.command} ${file} --seed ${seed} --runs ${experiment.spec.runs}`;
         print(`${summary(outcome)}Report: ${writeReport(config.reports, outcome, replay, rfc3339(clock.now()))}\n`);

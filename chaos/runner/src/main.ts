@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { rfc3339 } from "@flotilla/base";
-import { type BasePorts, runMain } from "@flotilla/process";
+import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./assemble.ts";
 import { findApps } from "./create/app.ts";
 import { AnswerError, type Ask, create, type Given } from "./create/ask.ts";
@@ -18,7 +18,7 @@ const environment = Object.fromEntries(
 const print = (text: string) => void process.stdout.write(text);
 
 /** Compares two reports, and writes the page about it into `folder`. */
-function compareReports(files: readonly string[], folder: string, { clock }: BasePorts): void {
+function compareReports(files: readonly string[], folder: string, { clock }: BaseDeps): void {
   const [a, b] = files.map((file) => JSON.parse(readFileSync(file, "utf8")) as Result);
   const names = [basename(files[0]!, ".json"), basename(files[1]!, ".json")] as const;
   const page = join(folder, `compare-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}.html`);
@@ -42,7 +42,7 @@ async function showReports(folder: string, experiment: string, open: boolean, js
 }
 
 /** Asks in the terminal for what the flags leave open, and writes the experiment into a file. */
-async function createExperiment(file: string, given: Given, kubeconfig: string, command: string, { clock }: BasePorts): Promise<void> {
+async function createExperiment(file: string, given: Given, kubeconfig: string, command: string, { clock }: BaseDeps): Promise<void> {
   const terminal = process.stdin.isTTY ? createInterface({ input: process.stdin, output: process.stdout }) : undefined;
   const ask: Ask = terminal && ((question) => terminal.question(question));
   const apps = (namespace: string) => {

@@ -1,9 +1,9 @@
 import type { ApiClient, ClientConfig } from "@flotilla/client";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { HostLayout } from "./layout.ts";
 import type { Terminal } from "./output.ts";
 
-export interface HostDeps extends BasePorts {
+export interface HostDeps extends BaseDeps {
   terminal: Terminal;
   connect(config: ClientConfig): ApiClient;
   /** The directory with the component bundles. */

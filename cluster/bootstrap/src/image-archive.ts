@@ -4,8 +4,8 @@ import { join, resolve } from "node:path";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { bundleOf, componentEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { ADDON_COMPONENTS, componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
-import { copyProgram } from "@flotilla/oci/copy-program.ts";
-import { packImages } from "@flotilla/oci/pack-folder.ts";
+import { copyBinary } from "@flotilla/oci/copy-binary.ts";
+import { packImages } from "@flotilla/oci/pack-directory.ts";
 import { removeTree } from "@flotilla/process";
 import type { HostDeps } from "./dependencies.ts";
 
@@ -31,8 +31,8 @@ export async function saveImages({ dist, path, terminal }: HostDeps, archive: st
   const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
   try {
     for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST]) mkdirSync(join(root, dir), { recursive: true });
-    for (const program of BINARIES) await copyProgram(root, programIn(path, program));
-    await copyProgram(root, process.execPath);
+    for (const program of BINARIES) await copyBinary(root, programIn(path, program));
+    await copyBinary(root, process.execPath);
     for (const component of ADDON_COMPONENTS) {
       for (const extension of ["js", "mjs"]) {
         const file = `${bundleOf(component)}.${extension}`;

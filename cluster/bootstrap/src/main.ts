@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { fileURLToPath } from "node:url";
 import { createClient } from "@flotilla/client";
-import { type BasePorts, createLogger, runMain, systemClock, systemRandom } from "@flotilla/process";
+import { type BaseDeps, createLogger, runMain, systemClock, systemRandom } from "@flotilla/process";
 import { CommanderError, InvalidArgumentError } from "commander";
 import { hostCommands } from "./commands.ts";
 import type { HostDeps } from "./dependencies.ts";
@@ -24,7 +24,7 @@ const terminal: Terminal = {
   },
 };
 
-function hostDeps(base: BasePorts): HostDeps {
+function hostDeps(base: BaseDeps): HostDeps {
   const { env } = process;
   return {
     ...base,

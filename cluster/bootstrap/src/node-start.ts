@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { retry } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type BasePorts, replaceFile } from "@flotilla/process";
+import { type BaseDeps, replaceFile } from "@flotilla/process";
 import type { HostDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
 import { hostInstall, installProgram } from "./install.ts";
@@ -71,7 +71,7 @@ Its log is ${logs}/kubelet.log
 `;
 
 /** Waits until the kubelet's /healthz succeeds. */
-export async function waitForKubelet({ logs }: HostLayout, { clock }: BasePorts, terminal: Terminal): Promise<void> {
+export async function waitForKubelet({ logs }: HostLayout, { clock }: BaseDeps, terminal: Terminal): Promise<void> {
   const url = "http://127.0.0.1:10248/healthz";
   terminal.print(`[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`);
   const since_ms = clock.monotonic();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import type { DashboardOptions } from "@flotilla/dashboard-server";
-import { type BasePorts, type Component, replaceFile } from "@flotilla/process";
+import { type BaseDeps, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
 import { readRecord, Supervised, terminateProcess, writeRecord } from "@flotilla/supervisor";
@@ -45,7 +45,7 @@ WantedBy=multi-user.target
 const HOST_SOCKET = "/run/flotilla/control.sock";
 
 /** Supervises the node's processes. They survive this process, and the next supervisor adopts them. */
-export function createSupervisor(layout: HostLayout, node: string, deps: BasePorts, dashboardOptions: DashboardOptions = {}): Component {
+export function createSupervisor(layout: HostLayout, node: string, deps: BaseDeps, dashboardOptions: DashboardOptions = {}): Component {
   mkdirSync(layout.run, { recursive: true });
   mkdirSync(layout.logs, { recursive: true });
   for (const spec of nodeProcesses(layout)) new Supervised(spec, deps).start();
@@ -82,7 +82,7 @@ export async function startSupervisor(layout: HostLayout): Promise<string | unde
 }
 
 /** Stops the supervisor and then the kubelet. Pods and the container runtime keep running. */
-export async function stopKubelet(layout: HostLayout, deps: BasePorts): Promise<void> {
+export async function stopKubelet(layout: HostLayout, deps: BaseDeps): Promise<void> {
   if (existsSync(UNIT_FILE)) {
     await run(["systemctl", "disable", "--now", UNIT]);
     rmSync(UNIT_FILE);
@@ -93,7 +93,7 @@ export async function stopKubelet(layout: HostLayout, deps: BasePorts): Promise<
   await stopProcess("kubelet", layout, deps);
 }
 
-export const stopRuntime = (layout: HostLayout, deps: BasePorts): Promise<void> => stopProcess("container-runtime", layout, deps);
+export const stopRuntime = (layout: HostLayout, deps: BaseDeps): Promise<void> => stopProcess("container-runtime", layout, deps);
 
 async function stopProcess(component: string, layout: HostLayout, { clock }: { clock: Clock }): Promise<void> {
   const running = readRecord(join(layout.run, `${component}.json`));

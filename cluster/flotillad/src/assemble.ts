@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync } from "node:fs";
 import type { Install } from "@flotilla/cluster-spec";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 import { serveCluster } from "./control/index.ts";
 import { acquireSingletonLock, createWatchdog, removeCluster, singletonLockName } from "./daemon/index.ts";
 import { HostLink, UserModeNetwork } from "./egress/index.ts";
@@ -33,12 +33,12 @@ export interface FlotilladConfig {
   command: readonly string[];
 }
 
-export interface FlotilladDeps extends BasePorts {
+export interface FlotilladDeps extends BaseDeps {
   exit: () => void;
 }
 
 /** Deletes the cluster in a state directory. @throws Error that says what remains */
-export function deleteCluster(deps: BasePorts, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
+export function deleteCluster(deps: BaseDeps, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot
     ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, deps).outside().net, deps.log)

@@ -1,6 +1,6 @@
 import type { ApiClient } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
-import type { BasePorts, HealthCheck } from "@flotilla/process";
+import type { BaseDeps, HealthCheck } from "@flotilla/process";
 import { startClassroomController } from "./controller.ts";
 import { ClusterLocator } from "./door/cluster-locator.ts";
 import { DashboardProxy } from "./door/dashboard-proxy.ts";
@@ -24,7 +24,7 @@ export interface ClassroomService {
 }
 
 /** Starts the Classroom controller, the reverse proxy for the dashboards, and the results collector. */
-export async function createClassroomService(deps: BasePorts & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
+export async function createClassroomService(deps: BaseDeps & { client: ApiClient }, config: ClassroomConfig): Promise<ClassroomService> {
   const { clock, client, log } = deps;
   const { namespace, template, key } = config;
   const manager = new Manager(deps);

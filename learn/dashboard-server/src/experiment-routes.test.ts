@@ -11,7 +11,7 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { experimentRoutes } from "./experiment-routes.ts";
 import type { HtmlPage } from "./http/handler.ts";
 
-const RUNNING_DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/running-notes.ts");
+const RUNNING_DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/process-records.ts");
 const LIMIT_MS = 60_000;
 const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
 after(() => rmSync(dir, { recursive: true }));

@@ -6,7 +6,7 @@ import type { Install, Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { run } from "@flotilla/process/command.ts";
 import { signal } from "@flotilla/process/proc.ts";
-import { readRunning } from "@flotilla/process/running-notes.ts";
+import { readProcessRecords } from "@flotilla/process/process-records.ts";
 import type { ActionReply, ExperimentFile, ExperimentReport, ExperimentRequest, ExperimentRun } from "@flotilla/recording";
 import { parse } from "yaml";
 import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
@@ -34,7 +34,7 @@ export interface ExperimentDeps {
 export function experimentRoutes({ clock, layout, install, formatCommand }: ExperimentDeps): Record<string, RouteHandler> {
   const examples = join(install.dist, "../examples/chaos");
   const runningDir = join(layout.run, "experiments");
-  const running = () => readRunning<Running>(runningDir);
+  const running = () => readProcessRecords<Running>(runningDir);
   /** An experiment that was just spawned and hasn't yet written the record that `running` reads. */
   let starting: Running | undefined;
   const flotilla = () => ({ command: cliWrapper(layout, install), env: hostEnvironment(layout, install) });

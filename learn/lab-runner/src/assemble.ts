@@ -1,12 +1,12 @@
 import type { Readable } from "node:stream";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 import { COMMANDS } from "./commands/index.ts";
 import type { TutorConfig } from "./config.ts";
 import { TutorError } from "./errors.ts";
 import { MachineDesk } from "./machine/machine-desk.ts";
 import { Screen } from "./screen/screen.ts";
 
-export interface TutorPorts extends BasePorts {
+export interface TutorPorts extends BaseDeps {
   print: (text: string) => void;
   input: Readable;
   exit: (code: number) => void;

@@ -4,13 +4,12 @@ import { readStat } from "@flotilla/process/proc.ts";
 import { run } from "./exec.ts";
 import { tool } from "./tools.ts";
 
-const RESIZE_TRIES = 50;
+const RESIZE_ATTEMPTS_MAX = 50;
 const RESIZE_WAIT_MS = 20;
 
 /**
- * Returns a command line that runs a command in a terminal (pty) of its own. What is written to its standard input is typed there,
- * and its standard output is what the terminal shows. Node can't create terminals, but script(1) can.
- * Run it with SHELL=/bin/sh.
+ * Returns a command line that runs a command in a new pty, with stdin and stdout connected to the pty master. Node can't allocate a pty,
+ * but script(1) can. Run it with SHELL=/bin/sh.
  */
 export const inTerminal = (argv: readonly string[]): string[] => [
   tool("script"),
@@ -21,7 +20,7 @@ export const inTerminal = (argv: readonly string[]): string[] => [
 
 /** Sets the window size of the terminal that script(1) has created. */
 export async function resizeTerminal(clock: Clock, scriptPid: number, columns: number, rows: number): Promise<void> {
-  for (let tries = 0; tries < RESIZE_TRIES; tries++) {
+  for (let tries = 0; tries < RESIZE_ATTEMPTS_MAX; tries++) {
     const terminal = terminalOf(scriptPid);
     if (terminal) {
       // The command may have just exited, and a wrong size only affects the layout.
@@ -33,9 +32,9 @@ export async function resizeTerminal(clock: Clock, scriptPid: number, columns: n
 }
 
 /**
- * Returns the terminal that script(1) has created. Its other end tells the number. The processes in the terminal aren't asked: they belong
- * to a container, which could name any terminal of the machine (CVE-2025-52565).
- * @param pid the process of script(1), or its child
+ * Returns the path of the pty that script(1) has allocated, using the index of its master. The processes on the pty aren't consulted: they
+ * belong to a container, which could point at any terminal on the node (CVE-2025-52565).
+ * @param pid the PID of script(1), or of its child
  */
 function terminalOf(pid: number): string | undefined {
   for (const holder of [pid, readStat(pid)?.ppid]) {
@@ -46,7 +45,7 @@ function terminalOf(pid: number): string | undefined {
         if (index) return `/dev/pts/${index[1]}`;
       }
     } catch {
-      // the process has ended, or closes a file just now
+      // the process has exited, or is closing a file descriptor
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-/** Converts milliseconds to CRI's times: nanoseconds since the Unix epoch, as decimal strings. No time becomes "0". */
+/** Converts milliseconds to a CRI timestamp: nanoseconds since the Unix epoch, as a decimal string. An unset time becomes "0". */
 export function nanos(epoch_ms: number): string {
   if (!(epoch_ms > 0)) return "0";
   const whole = Math.trunc(epoch_ms);

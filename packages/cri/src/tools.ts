@@ -1,23 +1,23 @@
 import { accessSync, constants } from "node:fs";
 import { criErrors } from "./errors.ts";
 
-const FOLDERS = ["/usr/bin", "/bin", "/usr/sbin", "/sbin", "/usr/local/bin", "/usr/local/sbin"];
-/** The environment of the programs that the adapter uses. They don't get the adapter's own environment. */
-export const TOOL_ENV = { PATH: FOLDERS.join(":"), LC_ALL: "C" };
+const BIN_DIRS = ["/usr/bin", "/bin", "/usr/sbin", "/sbin", "/usr/local/bin", "/usr/local/sbin"];
+/** The environment for helper binaries, which don't inherit the runtime's. */
+export const TOOL_ENV = { PATH: BIN_DIRS.join(":"), LC_ALL: "C" };
 
 const found = new Map<string, string>();
 
-/** Returns the path of a program of util-linux, coreutils or iproute2. @throws CriError if it isn't installed */
+/** Returns the path of a binary from util-linux, coreutils or iproute2. @throws CriError if it isn't installed */
 export function tool(name: string): string {
-  const before = found.get(name);
-  if (before) return before;
-  for (const folder of FOLDERS) {
-    const path = `${folder}/${name}`;
+  const cached = found.get(name);
+  if (cached) return cached;
+  for (const dir of BIN_DIRS) {
+    const path = `${dir}/${name}`;
     if (!isExecutable(path)) continue;
     found.set(name, path);
     return path;
   }
-  throw criErrors.failed(`program "${name}" not found`, `looked in ${FOLDERS.join(", ")}; it is part of util-linux, coreutils or iproute2`);
+  throw criErrors.failed(`binary "${name}" not found`, `searched ${BIN_DIRS.join(", ")}; it is part of util-linux, coreutils or iproute2`);
 }
 
 export function isExecutable(path: string): boolean {

@@ -20,12 +20,12 @@ test("limits become values of cgroup files, and a limit of zero isn't set", () =
   }
 });
 
-test("containers can have limits in a v2 cgroup that another program has created without them", () => {
+test("containers get limits in a v2 cgroup that another process created without enabling controllers", () => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cgroups-"));
   writeFileSync(join(root, "cgroup.controllers"), "cpu memory");
   writeFileSync(join(root, "cgroup.subtree_control"), "cpu io memory");
   mkdirSync(join(root, "cluster"));
-  const enabled = (folder: string) => readFileSync(join(root, folder, "cgroup.subtree_control"), "utf8");
+  const enabled = (dir: string) => readFileSync(join(root, dir, "cgroup.subtree_control"), "utf8");
   try {
     assert.equal(openCgroups("cluster", root).problem, undefined);
     assert.equal(enabled("cluster"), "+cpu +memory");

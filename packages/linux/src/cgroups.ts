@@ -11,35 +11,32 @@ export interface CgroupResources {
 
 export const NO_LIMITS: CgroupResources = { cpuShares: 0, cpuPeriod: 0, cpuQuota: 0, memoryLimitInBytes: 0 };
 
-/**
- * Places where the cgroup file systems may be. `ip netns exec` mounts a new /sys that hides them, but they can still be reached
- * through process 1.
- */
-const ROOTS = ["/sys/fs/cgroup", "/proc/1/root/sys/fs/cgroup"];
+/** Candidate cgroup mount points. `ip netns exec` mounts a new /sys that hides them, but they are still reachable through PID 1. */
+const ROOTS = ["/sys/fs/cgroup", "/proc/1/root/sys/fs/cgroup"] as const;
 const V1_CONTROLLERS = ["cpu", "cpuacct", "memory"] as const;
 const V2_CONTROLLERS = ["cpu", "memory"] as const;
 
 export interface Cgroups {
-  /** Says why CPU and memory limits can't be enforced. Undefined if they can. */
+  /** The reason why CPU and memory limits can't be enforced, or undefined if they can. */
   problem: string | undefined;
   /**
-   * Creates the cgroups of a container, or of a pod whose sandbox has resources, and returns their folders. Returns an empty list
-   * if cgroups aren't writable.
-   * @param pod the folders of the pod's own cgroups, if it has any
+   * Creates the cgroups of a container, or of a pod whose sandbox has resources, and returns their directories. Returns an empty list if
+   * cgroups aren't writable.
+   * @param pod the directories of the pod-level cgroups, if any
    */
   create(id: string, resources: CgroupResources | undefined, pod?: readonly string[]): string[];
-  update(folders: string[], resources: CgroupResources): void;
-  usage(folders: string[]): { cpu_ns: number; memory_bytes: number } | undefined;
-  /** Whether the kernel has killed one of the processes because the memory limit was reached. */
-  outOfMemory(folders: string[]): boolean;
-  processes(folders: string[]): number[];
+  update(dirs: string[], resources: CgroupResources): void;
+  usage(dirs: string[]): { cpu_ns: number; memory_bytes: number } | undefined;
+  /** Whether the OOM killer has killed a process in these cgroups. */
+  outOfMemory(dirs: string[]): boolean;
+  processes(dirs: string[]): number[];
   /** Removes the cgroups. Returns false if a process is still in one of them. */
-  remove(folders: string[]): boolean;
+  remove(dirs: string[]): boolean;
 }
 
 /**
- * Returns the name of a pod's own cgroup. It begins like upstream's, because programs find the cgroup of a pod by its UID. It ends with
- * the sandbox's id, because a pod may still have an old sandbox, whose removal must not affect the new one.
+ * Returns the name of a pod-level cgroup. It has upstream's prefix, because tools find a pod's cgroup by its UID. It ends with the sandbox
+ * ID, because removing a pod's old sandbox must not affect the new one.
  */
 export const podCgroupName = (uid: string, sandboxId: string): string => `pod${uid.replace(/[^\w-]/g, "_")}-${sandboxId}`;
 
@@ -54,21 +51,20 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
       if (problem) return [];
       prepare(v2, root, bases); // the parents may have been removed together with the last container
       if (v2 && pod[0]) enableControllers(root, pod[0]);
-      const folders = (pod.length > 0 ? pod : bases).map((base) => join(base, id));
-      for (const folder of folders) mkdirSync(folder, { recursive: true });
-      if (resources) apply(v2, folders, resources);
-      return folders;
+      const dirs = (pod.length > 0 ? pod : bases).map((base) => join(base, id));
+      for (const dir of dirs) mkdirSync(dir, { recursive: true });
+      if (resources) apply(v2, dirs, resources);
+      return dirs;
     },
-    update: (folders, resources) => apply(v2, folders, resources),
-    usage: (folders) => (folders.length === 0 ? undefined : usage(v2, folders)),
-    outOfMemory: (folders) =>
-      folders.some((folder) => /^oom_kill [1-9]/m.test(read(join(folder, v2 ? "memory.events" : "memory.oom_control")))),
-    processes: (folders) => (folders[0] ? withInner(folders[0]).flatMap((folder) => numbers(read(join(folder, "cgroup.procs")))) : []),
-    remove(folders) {
+    update: (dirs, resources) => apply(v2, dirs, resources),
+    usage: (dirs) => (dirs.length === 0 ? undefined : usage(v2, dirs)),
+    outOfMemory: (dirs) => dirs.some((dir) => /^oom_kill [1-9]/m.test(read(join(dir, v2 ? "memory.events" : "memory.oom_control")))),
+    processes: (dirs) => (dirs[0] ? withDescendants(dirs[0]).flatMap((dir) => numbers(read(join(dir, "cgroup.procs")))) : []),
+    remove(dirs) {
       let empty = true;
-      for (const folder of folders) {
+      for (const dir of dirs) {
         try {
-          for (const inner of withInner(folder).reverse()) rmdirSync(inner);
+          for (const inner of withDescendants(dir).reverse()) rmdirSync(inner);
         } catch (error) {
           if ((error as NodeJS.ErrnoException).code !== "ENOENT") empty = false;
         }
@@ -79,15 +75,15 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
   };
 }
 
-/** Returns the folder of a cgroup and those of the cgroups that its processes have made inside of it, the outer ones first. */
-function withInner(folder: string): string[] {
-  if (!existsSync(folder)) return [];
-  const inner = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return [folder, ...inner.flatMap(({ name }) => withInner(join(folder, name)))];
+/** Returns a cgroup's directory and those of all its descendants, parents first. */
+function withDescendants(dir: string): string[] {
+  if (!existsSync(dir)) return [];
+  const inner = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return [dir, ...inner.flatMap(({ name }) => withDescendants(join(dir, name)))];
 }
 
 function findRoot(): string {
-  return ROOTS.find((root) => existsSync(join(root, "cgroup.controllers")) || existsSync(join(root, "memory"))) ?? ROOTS[0]!;
+  return ROOTS.find((root) => existsSync(join(root, "cgroup.controllers")) || existsSync(join(root, "memory"))) ?? ROOTS[0];
 }
 
 function probe(v2: boolean, root: string, bases: string[]): string | undefined {
@@ -100,7 +96,7 @@ function probe(v2: boolean, root: string, bases: string[]): string | undefined {
   }
 }
 
-/** Creates the parent folders. In v2 each level also has to enable the controllers for the level below it. */
+/** Creates the parent cgroups. In v2 each level also has to enable the controllers for its children. */
 function prepare(v2: boolean, root: string, bases: string[]): void {
   for (const base of bases) {
     mkdirSync(base, { recursive: true });
@@ -109,25 +105,25 @@ function prepare(v2: boolean, root: string, bases: string[]): void {
 }
 
 /**
- * Lets the cgroups inside of `folder` (v2) have limits for CPU and memory. Another program may have created the folder without it, and
- * the kernel has no files for limits then.
+ * Enables the cpu and memory controllers for the children of `dir` (v2). Another process may have created the cgroup without them, in which
+ * case the limit files don't exist.
  */
-function enableControllers(root: string, folder: string): void {
+function enableControllers(root: string, dir: string): void {
   const isEnabled = (level: string) => {
     const enabled = read(join(level, "cgroup.subtree_control")).split(" ");
     return V2_CONTROLLERS.every((controller) => enabled.includes(controller));
   };
-  const names = relative(root, folder).split("/");
+  const names = relative(root, dir).split("/");
   const levels = [root, ...names.map((_, depth) => join(root, ...names.slice(0, depth + 1)))];
   for (const level of levels) {
     if (!isEnabled(level)) writeFileSync(join(level, "cgroup.subtree_control"), V2_CONTROLLERS.map((name) => `+${name}`).join(" "));
   }
 }
 
-/** Removes the parent folders if no container is left in them, so that nothing remains of a deleted cluster. */
-function removeEmpty(folder: string, levels: number): void {
+/** Removes the parent cgroups if they are empty, so that a deleted cluster leaves nothing behind. */
+function removeEmpty(dir: string, levels: number): void {
   try {
-    for (let path = folder, left = levels; left > 0; left--, path = dirname(path)) rmdirSync(path);
+    for (let path = dir, left = levels; left > 0; left--, path = dirname(path)) rmdirSync(path);
   } catch {
     // other cgroups are still in there
   }
@@ -155,11 +151,11 @@ export function settings(v2: boolean, r: CgroupResources): [string, string][] {
 }
 
 /**
- * Writes the limits twice, because the kernel may refuse one until another is raised. Example (v1): the memory limit can't be
- * above the limit for memory and swap together.
+ * Writes the limits twice, because the kernel may reject one until another is raised. For example, in v1 the memory limit can't exceed the
+ * memory+swap limit.
  */
-function apply(v2: boolean, folders: string[], resources: CgroupResources): void {
-  const files = settings(v2, resources).flatMap(([file, value]) => folders.map((folder) => [join(folder, file), value] as const));
+function apply(v2: boolean, dirs: string[], resources: CgroupResources): void {
+  const files = settings(v2, resources).flatMap(([file, value]) => dirs.map((dir) => [join(dir, file), value] as const));
   const writes = files.filter(([path]) => existsSync(path));
   for (const [path, value] of writes) {
     try {
@@ -177,8 +173,8 @@ export function readUsage(path: string, root = findRoot()): { cpu_ns: number; me
   return usage(v2, v2 ? [join(root, path)] : V1_CONTROLLERS.map((c) => join(root, c, path)));
 }
 
-function usage(v2: boolean, folders: string[]): { cpu_ns: number; memory_bytes: number } | undefined {
-  const find = (file: string) => folders.map((folder) => read(join(folder, file))).find((text) => text !== "") ?? "";
+function usage(v2: boolean, dirs: string[]): { cpu_ns: number; memory_bytes: number } | undefined {
+  const find = (file: string) => dirs.map((dir) => read(join(dir, file))).find((text) => text !== "") ?? "";
   if (v2) {
     const usec = /^usage_usec (\d+)/m.exec(find("cpu.stat"));
     if (!usec) return undefined;

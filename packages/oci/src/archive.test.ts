@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { loadArchive } from "./archive.ts";
-import { packFolder } from "./pack-folder.ts";
+import { packDirectory } from "./pack-directory.ts";
 import { locate } from "./stack.ts";
 import { ImageStore } from "./store.ts";
 import { digestOf, imageOf, layerOf, type TestEntry } from "./testing/images.ts";
@@ -43,18 +43,18 @@ test("archives of docker save (with files or links) and OCI layouts become image
   assert.equal(readFileSync(locate(store.layersOf(store.find("layout:2")!), "/app")!, "utf8"), "text");
 });
 
-test("a folder becomes an archive with an image", { skip }, async () => {
+test("a directory is packed into an image archive", { skip }, async () => {
   const folder = join(dir, "root");
   mkdirSync(join(folder, "bin"), { recursive: true });
   writeFileSync(join(folder, "bin/app"), "text");
   const archive = join(dir, "packed.tar");
-  await packFolder(folder, { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } }, archive, process.arch);
+  await packDirectory(folder, { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } }, archive, process.arch);
   const [image] = await loadArchive(store, archive, process.arch);
   assert.deepEqual([image!.name, image!.config.cmd, image!.config.env], ["packed:3", ["/bin/app"], ["A=b"]]);
   assert.equal(readFileSync(locate(store.layersOf(image!), "/bin/app")!, "utf8"), "text");
 });
 
-test("a file that isn't an archive of images is refused, and links in it can't read other files", { skip }, async () => {
+test("a file that isn't an image archive is rejected, and its symlinks can't read other files", { skip }, async () => {
   await assert.rejects(load(["bin/sh"]), /is no archive of images; a file system without layers becomes one by: flotilla image add/);
   const saved = JSON.stringify([{ Config: "c.json", RepoTags: ["x"], Layers: [] }]);
   await assert.rejects(

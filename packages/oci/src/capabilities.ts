@@ -25,8 +25,8 @@ export function capabilityText(attribute: Buffer): string | undefined {
 }
 
 /**
- * Sets file capabilities with setcap(8). Without that program or without root the files get none. That makes no difference
- * to containers that run as root.
+ * Sets file capabilities with setcap(8). Without setcap or without root, the files get none, which makes no difference to containers that
+ * run as root.
  */
 export function setCapabilities(pairs: readonly string[][]): void {
   if (pairs.length === 0) return;

@@ -16,15 +16,17 @@ export function parseChallenges(header: string): Challenge[] {
   const challenges: Challenge[] = [];
   for (let rest = header.replace(/^[\s,]+/, ""); rest !== ""; rest = rest.replace(/^[\s,]+/, "")) {
     const parameter = PARAMETER.exec(rest);
+    const [, name, quoted, token] = parameter ?? [];
+    const value = quoted?.replace(/\\(.)/g, "$1") ?? token;
     const current = challenges.at(-1);
-    if (parameter && current) {
-      current.parameters[parameter[1]!.toLowerCase()] = parameter[2]?.replace(/\\(.)/g, "$1") ?? parameter[3]!;
+    if (parameter && current && name !== undefined && value !== undefined) {
+      current.parameters[name.toLowerCase()] = value;
       rest = rest.slice(parameter[0].length);
       continue;
     }
     const scheme = SCHEME.exec(rest);
     if (!scheme) return challenges; // the rest is malformed
-    challenges.push({ scheme: scheme[1]!.toLowerCase(), parameters: {} });
+    challenges.push({ scheme: scheme[0].toLowerCase(), parameters: {} });
     rest = rest.slice(scheme[0].length);
   }
   return challenges;

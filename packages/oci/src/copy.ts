@@ -5,16 +5,17 @@ import { run } from "@flotilla/process/command.ts";
 import { locate, namesIn } from "./stack.ts";
 
 /**
- * Copies the files that a stack of layers shows together, the topmost first, into the empty folder `target`. This takes the place of
- * an overlay mount where there can't be one. Disks that can share the contents of files do so.
+ * Copies the merged view of a layer stack (topmost first) into the empty directory `target`. This is the fallback where overlayfs can't be
+ * mounted. Uses reflinks if the file system supports them.
  */
 export async function copyStack(layers: readonly string[], target: string): Promise<void> {
-  /** The first copy of each file that has several names, by device and inode. */
+  /** The first copy of each hard-linked file, by device and inode. */
   const copies = new Map<string, string>();
-  const copyFolder = async (folder: string): Promise<void> => {
-    for (const name of namesIn(layers, folder)) {
-      const path = join(folder, name);
-      const from = locate(layers, path)!;
+  const copyDirectory = async (dir: string): Promise<void> => {
+    for (const name of namesIn(layers, dir)) {
+      const path = join(dir, name);
+      const from = locate(layers, path);
+      if (from === undefined) throw new Error(`${path} was removed from the image's layers`);
       const to = join(target, path);
       const stats = await lstat(from);
       const key = `${stats.dev} ${stats.ino}`;
@@ -25,17 +26,17 @@ export async function copyStack(layers: readonly string[], target: string): Prom
       }
       if (stats.isDirectory()) {
         await mkdir(to);
-        await copyFolder(path);
+        await copyDirectory(path);
       } else if (stats.isSymbolicLink()) await symlink(await readlink(from), to);
-      // Reading a named pipe would wait for somebody who writes to it.
+      // Reading a named pipe would block until it has a writer.
       else if (stats.isFIFO()) await run(["mkfifo", to]);
       else await copyFile(from, to, constants.COPYFILE_FICLONE);
       if (stats.nlink > 1) copies.set(key, to);
       await lchown(to, stats.uid, stats.gid);
-      // This comes after the change of owner, which removes the setuid bit.
+      // Must follow chown, which clears the setuid bit.
       if (!stats.isSymbolicLink()) await chmod(to, stats.mode & 0o7777);
       await lutimes(to, stats.atime, stats.mtime);
     }
   };
-  await copyFolder("/");
+  await copyDirectory("/");
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { dockerCredentials } from "./registries.ts";
 
-test("credential helpers are asked as Docker asks them, and logins in the file are used if they have none", async () => {
+test("credential helpers are invoked as Docker does, with the config file's auths as the fallback", async () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-helper-"));
   const path = process.env["PATH"];
   const answer = `read -r server; case $server in

@@ -1,21 +1,21 @@
 import { run } from "@flotilla/process/command.ts";
 import type { Credentials } from "./docker-config.ts";
 
-/** A helper may ask its user for a password, but a pull can't wait for ever. */
+/** A helper may prompt for a password, but a pull can't wait forever. */
 const TIMEOUT_MS = 30_000;
-const ANSWER_BYTES_MAX = 64 * 1024;
+const OUTPUT_BYTES_MAX = 64 * 1024;
 
 /**
- * Asks a credential helper of Docker for the login at a registry. The helper is a program `docker-credential-<name>` on the PATH.
- * It gets the registry's address as its input, and answers with JSON. Returns undefined if it has no login or can't be run.
+ * Gets registry credentials from a Docker credential helper: a binary `docker-credential-<name>` on the PATH that reads the registry
+ * address on stdin and prints JSON. Returns undefined if it has no credentials or can't be run.
  */
-export async function askHelper(name: string, server: string): Promise<Credentials | undefined> {
+export async function credentialsFromHelper(name: string, server: string): Promise<Credentials | undefined> {
   if (!/^[\w.-]+$/.test(name)) return undefined;
-  const options = { stdin: server, timeout_ms: TIMEOUT_MS, output_bytes_max: ANSWER_BYTES_MAX };
-  return run([`docker-credential-${name}`, "get"], options).then(parseAnswer, () => undefined);
+  const options = { stdin: server, timeout_ms: TIMEOUT_MS, output_bytes_max: OUTPUT_BYTES_MAX };
+  return run([`docker-credential-${name}`, "get"], options).then(parseOutput, () => undefined);
 }
 
-function parseAnswer(text: string): Credentials | undefined {
+function parseOutput(text: string): Credentials | undefined {
   try {
     const { Username, Secret } = JSON.parse(text) as { Username?: string; Secret?: string };
     if (!Secret) return undefined;

@@ -6,10 +6,10 @@ import { createGunzip, createZstdDecompress } from "node:zlib";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
-/** Each piece of output is made by another thread. On a busy machine, many small ones would take several times as long. */
+/** Each output chunk is a round trip to the thread pool. On a busy host, many small ones would take several times as long. */
 const OUTPUT_BYTES = 1024 * 1024;
 
-/** Opens a file and decompresses it if necessary. Its first bytes tell the format, because media types aren't always right. */
+/** Opens a file and decompresses it if necessary. The format is detected from the magic bytes, because media types aren't always right. */
 export async function openArchive(file: string): Promise<Readable> {
   const handle = await open(file);
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(4), 0, 4, 0);

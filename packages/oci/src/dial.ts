@@ -7,11 +7,11 @@ import { type Proxies, proxyFor } from "./proxy.ts";
 
 /**
  * Connects to a port of a host.
- * @param secure whether the caller will use TLS on the connection, which decides about the proxy
+ * @param secure whether the caller will use TLS on the connection, which selects the proxy
  */
 export type Dial = (host: string, port: number, secure: boolean) => Promise<Duplex>;
 
-const CONNECT_LIMIT_MS = 15_000;
+const CONNECT_TIMEOUT_MS = 15_000;
 
 /** Connects directly, or through the proxies that the environment names. */
 export function dialDirectly(proxies: Proxies): Dial {
@@ -24,23 +24,20 @@ export function dialDirectly(proxies: Proxies): Dial {
     const headers: Record<string, string> = proxy.username
       ? { "proxy-authorization": `Basic ${Buffer.from(login).toString("base64")}` }
       : {};
-    return opened(socket, proxy.protocol === "https:" ? "secureConnect" : "connect").then((open) => through(open, host, port, headers));
+    return opened(socket, proxy.protocol === "https:" ? "secureConnect" : "connect").then((open) => openTunnel(open, host, port, headers));
   };
 }
 
 /**
- * Lets another process make the connections, for machines whose own network can't reach registries.
+ * Tunnels connections through another process, for nodes whose network can't reach registries.
  * @param unixSocket the socket on which the other process runs `serveDial`
  */
 export function dialThrough(unixSocket: string): Dial {
   return (host, port, secure) =>
-    opened(connect(unixSocket), "connect").then((socket) => through(socket, host, port, { "flotilla-secure": String(secure) }));
+    opened(connect(unixSocket), "connect").then((socket) => openTunnel(socket, host, port, { "flotilla-secure": String(secure) }));
 }
 
-/**
- * Returns a Dial whose connections are closed as soon as the signal aborts. After that it makes no new ones, so that a pull ends
- * instead of trying again.
- */
+/** Returns a Dial whose connections are closed when the signal aborts. Later dials fail, so that a pull stops instead of retrying. */
 export function untilAborted(dial: Dial, signal: AbortSignal): Dial {
   const cancelled = () => new ImageError("unavailable", "context canceled");
   return async (host, port, secure) => {
@@ -56,7 +53,7 @@ export function untilAborted(dial: Dial, signal: AbortSignal): Dial {
 
 function opened(socket: Socket, event: "connect" | "secureConnect"): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    socket.setTimeout(CONNECT_LIMIT_MS, () => socket.destroy(new Error("the connection was not made in time")));
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error("connection timed out")));
     socket.once("error", reject);
     socket.once(event, () => {
       socket.setTimeout(0);
@@ -66,8 +63,8 @@ function opened(socket: Socket, event: "connect" | "secureConnect"): Promise<Soc
   });
 }
 
-/** Asks a proxy for a connection with HTTP's method CONNECT (RFC 9110, section 9.3.6). */
-function through(socket: Socket, host: string, port: number, headers: Record<string, string>): Promise<Duplex> {
+/** Opens a tunnel through a proxy with HTTP CONNECT (RFC 9110, section 9.3.6). */
+function openTunnel(socket: Socket, host: string, port: number, headers: Record<string, string>): Promise<Duplex> {
   const target = `${host.includes(":") ? `[${host}]` : host}:${port}`;
   return new Promise((resolve, reject) => {
     const call = request({ method: "CONNECT", path: target, headers: { host: target, ...headers }, createConnection: () => socket });

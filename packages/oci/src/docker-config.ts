@@ -10,7 +10,7 @@ export interface DockerAuth {
   registrytoken?: string;
 }
 
-/** The login at a registry. A missing value is "". */
+/** Registry credentials. A missing value is "". */
 export interface Credentials {
   username: string;
   password: string;
@@ -20,7 +20,7 @@ export interface Credentials {
   registryToken: string;
 }
 
-/** Returns the entries whose registry and path fit an image, the most specific one first. */
+/** Returns the entries whose registry and path match an image, the most specific one first. */
 export function matchingAuths(image: string, auths: readonly (readonly [server: string, auth: DockerAuth])[]) {
   const reference = parseImageReference(image);
   if (!reference) return [];

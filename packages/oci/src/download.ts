@@ -2,22 +2,22 @@ import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import type { Clock } from "@flotilla/base";
-import { ImageError, PassingError } from "./errors.ts";
-import type { HttpReply } from "./http.ts";
+import { ImageError, TransientError } from "./errors.ts";
+import type { HttpResponse } from "./http.ts";
 import type { Descriptor } from "./manifest.ts";
 import { retrying } from "./retry.ts";
 
-const TRIES = 5;
-/** Received data is written in pieces of this size. On a busy machine, each single write may have to wait for the processor. */
-const PIECE_BYTES = 1024 * 1024;
+const ATTEMPTS_MAX = 5;
+/** Received data is written in batches of this size. On a busy host, every write may have to wait for the CPU. */
+const BATCH_BYTES = 1024 * 1024;
 
 /**
- * Downloads a blob to `file`, and continues where an earlier attempt stopped, even one of another process. When this resolves,
- * the file is complete and its digest has been checked. @throws ImageError
+ * Downloads a blob to `file`, resuming an earlier attempt, even by another process. When this resolves, the file is complete and its digest
+ * has been verified. @throws ImageError
  */
 export async function download(
   clock: Clock,
-  open_: (offset: number) => Promise<HttpReply>,
+  open_: (offset: number) => Promise<HttpResponse>,
   { digest, size }: Descriptor,
   file: string,
   onBytes: (count: number) => void,
@@ -26,7 +26,7 @@ export async function download(
   try {
     let state = await resume(handle, file, size);
     onBytes(state.offset);
-    await retrying(clock, TRIES, async (progressed) => {
+    await retrying(clock, ATTEMPTS_MAX, async (progressed) => {
       if (state.offset === size) return;
       const reply = await open_(state.offset);
       if (reply.status !== 206 && state.offset > 0) {
@@ -36,29 +36,29 @@ export async function download(
       }
       if (reply.status === 416) {
         reply.body.destroy();
-        throw new PassingError(`${digest}: the registry has less of it than it says`);
+        throw new TransientError(`${digest}: the blob is shorter than its declared size`);
       }
       const before = state.offset;
       try {
-        for await (const piece of inPieces(reply.body as AsyncIterable<Buffer>)) {
-          if (state.offset + piece.length > size)
+        for await (const batch of inBatches(reply.body as AsyncIterable<Buffer>)) {
+          if (state.offset + batch.length > size)
             throw new ImageError("invalid", `${digest} is larger than the ${size} bytes it should have`);
-          state.hash.update(piece);
-          await handle.appendFile(piece);
-          state.offset += piece.length;
-          onBytes(piece.length);
+          state.hash.update(batch);
+          await handle.appendFile(batch);
+          state.offset += batch.length;
+          onBytes(batch.length);
         }
       } catch (error) {
         if (state.offset > before) progressed();
-        if (error instanceof ImageError || isDisk(error)) throw error;
-        throw new PassingError(`failed to copy ${digest}: ${(error as Error).message}`, undefined, { cause: error });
+        if (error instanceof ImageError || isDiskError(error)) throw error;
+        throw new TransientError(`failed to copy ${digest}: ${(error as Error).message}`, undefined, { cause: error });
       }
-      if (state.offset < size) throw new PassingError(`failed to copy ${digest}: unexpected EOF`);
+      if (state.offset < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
     });
     const found = `sha256:${state.hash.digest("hex")}`;
     if (found !== digest) throw new ImageError("invalid", `unexpected commit digest ${found}, expected ${digest}: failed precondition`);
   } catch (error) {
-    // A file with wrong content is removed, while a file that is only incomplete can be continued later.
+    // A corrupt file is removed, while an incomplete one can be resumed later.
     if (error instanceof ImageError && error.kind === "invalid") await rm(file, { force: true });
     throw error;
   } finally {
@@ -66,8 +66,8 @@ export async function download(
   }
 }
 
-/** Joins small chunks to pieces. If the source fails, the data before the failure still comes as a piece. */
-async function* inPieces(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+/** Coalesces small chunks into batches. If the source fails, the data received so far is yielded first. */
+async function* inBatches(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let chunks: Buffer[] = [];
   let bytes = 0;
   let failure: { error: unknown } | undefined;
@@ -75,7 +75,7 @@ async function* inPieces(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> 
     for await (const chunk of source) {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes < PIECE_BYTES) continue;
+      if (bytes < BATCH_BYTES) continue;
       yield Buffer.concat(chunks, bytes);
       chunks = [];
       bytes = 0;
@@ -98,5 +98,5 @@ async function resume(handle: FileHandle, file: string, size: number): Promise<{
   return { offset, hash };
 }
 
-/** Whether the disk has caused an error. Another attempt wouldn't help then. */
-const isDisk = (error: unknown): boolean => ["ENOSPC", "EDQUOT", "EIO", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");
+/** Whether this is a disk error, which a retry wouldn't fix. */
+const isDiskError = (error: unknown): boolean => ["ENOSPC", "EDQUOT", "EIO", "EROFS"].includes((error as NodeJS.ErrnoException).code ?? "");

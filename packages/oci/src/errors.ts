@@ -1,4 +1,4 @@
-/** What has gone wrong, so that callers can decide what to do. The errors' messages are those of containerd. */
+/** The error category, for callers to act on. The error messages match containerd's. */
 export type ImageErrorKind = "not-found" | "denied" | "invalid" | "unavailable";
 
 export class ImageError extends Error {
@@ -11,9 +11,9 @@ export class ImageError extends Error {
   }
 }
 
-/** An error that may not occur at the next attempt, such as status 429, 5xx, or a broken connection. */
-export class PassingError extends ImageError {
-  /** The time to wait that the registry has asked for (header Retry-After). */
+/** A retriable error, such as status 429 or 5xx, or a broken connection. */
+export class TransientError extends ImageError {
+  /** The delay from the registry's Retry-After header. */
   readonly retryAfter_ms: number | undefined;
 
   constructor(message: string, retryAfter_ms?: number, options?: ErrorOptions) {

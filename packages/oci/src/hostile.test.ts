@@ -19,8 +19,8 @@ import { imageOf, layerOf } from "./testing/images.ts";
 import { startRegistry } from "./testing/registry.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
-/** A clock whose timers fire at once, so that nobody waits between attempts. */
-const impatient: Clock = {
+/** A clock whose timers fire immediately, so that retries don't wait. */
+const instantClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
   setTimeout(fn) {
@@ -43,10 +43,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Lists all files below a folder without following links. Node's own recursive readdir follows them. */
-function filesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+/** Lists all files under a directory without following symlinks, unlike Node's recursive readdir. */
+function filesIn(dir: string): string[] {
+  return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(dir, entry.name);
     return entry.isDirectory() ? [path, ...filesIn(path)] : [path];
   });
 }
@@ -61,7 +61,7 @@ function seen(): unknown {
 }
 
 for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
-  test(`a layer stays inside: ${name}`, { skip }, async () => {
+  test(`a layer can't escape its directory: ${name}`, { skip }, async () => {
     const before = seen();
     const archive = await layerOf(...entries(outside));
     const unpacking = unpackLayer(Readable.from([archive]), join(dir, "layer"));
@@ -93,8 +93,8 @@ for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
     writeFileSync(registriesFile, `mirrors: {${REGISTRY}: {endpoint: ["http://${REGISTRY}"]}}`);
     const config = { registriesFile, dockerConfigFile: join(dir, "config.json"), arch: process.arch };
     const secret = { username: "me", password: "secret", identityToken: "", registryToken: "" };
-    const store = new ImageStore(join(dir, "store"), impatient);
-    await assert.rejects(pullImage(store, { clock: impatient, dial }, config, `${REGISTRY}/app:1`, secret), refused);
+    const store = new ImageStore(join(dir, "store"), instantClock);
+    await assert.rejects(pullImage(store, { clock: instantClock, dial }, config, `${REGISTRY}/app:1`, secret), refused);
     registry.close();
     assert.deepEqual(
       [...hosts].filter((host) => host !== REGISTRY && host !== OTHER),

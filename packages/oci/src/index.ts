@@ -1,10 +1,10 @@
 export { loadArchive } from "./archive.ts";
-export { COLLECTION_RULES, type CollectionRules, collectByDiskUse, prune } from "./collect.ts";
 export { copyStack } from "./copy.ts";
 export { type Dial, dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
 export { type Credentials, matchingAuths } from "./docker-config.ts";
 export { ImageError, type ImageErrorKind } from "./errors.ts";
-export { programImage } from "./made-image.ts";
+export { collectByDiskUse, DEFAULT_IMAGE_GC_POLICY, type ImageGCPolicy, prune } from "./image-gc.ts";
+export { imageFromBinary } from "./in-memory-image.ts";
 export { serveMirror } from "./mirror.ts";
 export { type Proxies, proxiesOf } from "./proxy.ts";
 export { type PullConfig, type PullProgress, pullImage } from "./pull.ts";

@@ -1,8 +1,8 @@
 import { ImageError } from "./errors.ts";
 
 /**
- * What an entry of a layer's archive means (OCI image layer specification). A file `.wh.name` deletes `name` from the layers
- * below. A file `.wh..wh..opq` hides everything that the layers below have in its folder.
+ * The meaning of an entry in a layer archive (OCI image layer specification). `.wh.name` deletes `name` from the lower layers.
+ * `.wh..wh..opq` hides the lower layers' contents of its directory.
  */
 export type EntryRole =
   | { kind: "file"; path: string }
@@ -15,9 +15,7 @@ const OPAQUE = ".wh..wh..opq";
 const NAME_BYTES_MAX = 255;
 const PATH_BYTES_MAX = 4096;
 
-/**
- * Returns what an entry means. Its path begins with "/", the image's root. @throws ImageError if the path leads out of the image
- */
+/** Classifies an entry. Its path is absolute within the image. @throws ImageError if the path escapes the image */
 export function roleOf(name: string): EntryRole {
   const path = pathInside(name);
   const at = path.lastIndexOf("/");
@@ -30,7 +28,7 @@ export function roleOf(name: string): EntryRole {
   return { kind: "whiteout", path: `${path.slice(0, at)}/${removed}` };
 }
 
-/** Normalizes a path: "./usr//bin/" becomes "/usr/bin". @throws ImageError if it is invalid or leads out of the image */
+/** Normalizes a path: "./usr//bin/" becomes "/usr/bin". @throws ImageError if it is invalid or escapes the image */
 export function pathInside(name: string): string {
   const parts: string[] = [];
   for (const part of name.split("/")) {
@@ -40,7 +38,7 @@ export function pathInside(name: string): string {
   }
   const path = `/${parts.join("/")}`;
   if (path.includes("\0") || path.length > PATH_BYTES_MAX || parts.some((part) => Buffer.byteLength(part) > NAME_BYTES_MAX)) {
-    throw new ImageError("invalid", `"${name.slice(0, 100)}" is no path that a file can have`);
+    throw new ImageError("invalid", `"${name.slice(0, 100)}" is not a valid path`);
   }
   return path;
 }

@@ -51,11 +51,11 @@ test("unpacked files have the owners, permissions, times and links of the archiv
   assert.equal(readFileSync(at("twice"), "utf8"), "new");
 });
 
-test("a hostile layer can't write outside of its folder, and can't create devices", { skip }, async () => {
+test("a hostile layer can't write outside its directory or create devices", { skip }, async () => {
   const outside = join(dir, "outside");
   mkdirSync(outside);
   writeFileSync(join(outside, "victim"), "safe");
-  // Links to the outside are followed as if the layer's folder were "/".
+  // Symlinks to the outside are resolved relative to the layer's root.
   await unpack([
     [{ name: "out", type: "symlink", linkname: outside }],
     ["out/victim", "overwritten"],
@@ -83,14 +83,14 @@ test("unpacking stops before an archive fills the disk", { skip }, async () => {
   await assert.rejects(unpack([["a"]], { ...UNPACK_LIMITS, free_bytes_min: Number.MAX_SAFE_INTEGER }), /no space left on device/);
 });
 
-test("stacked layers show replaced files, and hide deleted files and the contents of opaque folders", { skip }, async () => {
+test("stacked layers show replaced files, and hide deleted files and the contents of opaque directories", { skip }, async () => {
   const store = new ImageStore(join(dir, "store"), {} as never);
   const layers = [
     await layerOf(["a/old", "1"], ["a/keep", "1"], ["etc/x/deep", "1"], ["etc/x/deeper/y", "1"], ["d/inside", "1"]),
     await layerOf(["a/.wh.old"], ["etc/x/new", "2"], ["etc/x/.wh..wh..opq"], [".wh.d"], ["d/other", "2"]),
     await layerOf([{ name: "link", type: "symlink", linkname: "/etc/x/../x" }]),
   ];
-  for (const layer of layers) await store.ensureLayer(digestOf(layer), (folder) => unpackLayer(Readable.from([layer]), folder));
+  for (const layer of layers) await store.ensureLayer(digestOf(layer), (dir) => unpackLayer(Readable.from([layer]), dir));
   const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(digestOf));
   const tree = stack.map((name) => join(store.dir, "layers", name));
   assert.deepEqual([namesIn(tree, "/").sort(), namesIn(tree, "/a"), namesIn(tree, "/etc/x"), namesIn(tree, "/d")], [

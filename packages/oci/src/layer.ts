@@ -7,11 +7,11 @@ import { pipeline } from "node:stream/promises";
 import { extract, type Header } from "tar-stream";
 import { capabilityText, setCapabilities } from "./capabilities.ts";
 import { ImageError } from "./errors.ts";
-import { linksOf, lstatIfThere, realFolders, resolveInside } from "./inside.ts";
 import { pathInside, roleOf } from "./layer-rules.ts";
 import { Owners } from "./owners.ts";
+import { linksOf, lstatIfExists, realDirChecker, resolveInside } from "./symlinks.ts";
 
-/** Limits for unpacking, so that neither a hostile archive nor a big one fills the machine. */
+/** Limits for unpacking, so that a hostile or oversized archive can't fill the disk. */
 export interface UnpackLimits {
   entries_max: number;
   /** The disk space that has to stay free. */
@@ -22,7 +22,7 @@ export const UNPACK_LIMITS: UnpackLimits = { entries_max: 2_000_000, free_bytes_
 
 export interface Unpacked {
   size_bytes: number;
-  /** Folders that hide everything that the layers below have in them. */
+  /** Directories that hide the lower layers' contents. */
   opaque: string[];
 }
 
@@ -40,18 +40,15 @@ const CHECK_ENTRIES = 10_000;
  */
 const LINKS_MAX = 60_000;
 const CAPABILITIES_MAX = 500;
-/** A program creates each pipe, which takes a few milliseconds. */
+/** Each FIFO costs a mkfifo process, which takes a few milliseconds. */
 const PIPES_MAX = 100;
 const CAPABILITY = "SCHILY.xattr.security.capability";
 
 /**
- * Unpacks a layer's archive in the form that overlayfs needs for a lower layer. `root` is an empty folder that no other process
- * writes to. Invariants:
- * 1. No file of the archive is written outside of `root`. Links are followed as if `root` were "/", and no file is written
- *    through a link.
- * 2. Folders get their permissions and times last, because nothing could be written to a read-only folder.
- * 3. A later entry may replace a folder by a link. So whatever is done last is only done to files that can still be reached without
- *    following a link.
+ * Unpacks a layer archive as an overlayfs lower layer. `root` is an empty directory that no other process writes to. Invariants:
+ * 1. No file is written outside `root`. Symlinks are resolved as if `root` were "/", and no file is written through one.
+ * 2. Directories get their permissions and times last, because a read-only directory couldn't be populated.
+ * 3. A later entry may replace a directory with a symlink, so the final steps only touch files still reachable without following one.
  * @throws ImageError
  */
 export async function unpackLayer(source: Readable, root: string, limits = UNPACK_LIMITS): Promise<Unpacked> {
@@ -70,8 +67,8 @@ class Unpacker {
   private readonly linkOf: (path: string) => string | undefined;
   private readonly folders = new Map<string, Header>();
   private readonly opaque = new Set<string>();
-  /** File capabilities, which give a program rights without root. Each entry has the text for setcap(8) and the path. */
-  private readonly capabilities: string[][] = [];
+  /** File capabilities to set. Each entry is the text for setcap(8) and the path. */
+  private readonly capabilities: [text: string, path: string][] = [];
   private readonly owners = new Owners();
   private readonly whiteout: string;
   private whiteouts = 0;
@@ -79,7 +76,7 @@ class Unpacker {
   private entries = 0;
   private size_bytes = 0;
   private sinceCheck = { bytes: 0, entries: 0 };
-  /** The parent folder of the last entry. It is kept, because most entries are in the same folder as the one before. */
+  /** Caches the previous entry's parent directory, since most consecutive entries share it. */
   private parent = { given: "", real: "" };
 
   constructor(root: string, limits: UnpackLimits) {
@@ -102,16 +99,16 @@ class Unpacker {
 
   async finish(): Promise<Unpacked> {
     rmSync(this.whiteout, { force: true });
-    const isReal = realFolders(this.root);
-    const isInRealFolder = (full: string) => isReal(dirname(full.slice(this.root.length)));
-    const folders = [...this.folders].filter(([path]) => isReal(path));
-    const programs = this.capabilities.filter(([, full]) => isInRealFolder(full!) && lstatIfThere(full!)?.isFile());
-    for (const [path, header] of folders.reverse()) {
+    const isReal = realDirChecker(this.root);
+    const isInRealDir = (full: string) => isReal(dirname(full.slice(this.root.length)));
+    const dirs = [...this.folders].filter(([path]) => isReal(path));
+    const binaries = this.capabilities.filter(([, full]) => isInRealDir(full) && lstatIfExists(full)?.isFile());
+    for (const [path, header] of dirs.reverse()) {
       this.owners.set(this.at(path), header);
       utimesSync(this.at(path), timeOf(header), timeOf(header));
     }
-    await this.owners.finish(isInRealFolder);
-    setCapabilities(programs);
+    await this.owners.finish(isInRealDir);
+    setCapabilities(binaries);
     return { size_bytes: this.size_bytes, opaque: [...this.opaque] };
   }
 
@@ -132,7 +129,7 @@ class Unpacker {
     }
   }
 
-  /** Resolves the links in a path's parent folders, and creates the parent if it is missing. */
+  /** Resolves the symlinks in a path's parent directories, and creates the parent if it is missing. */
   private place(path: string): string {
     const given = dirname(path);
     if (given !== this.parent.given) {
@@ -141,7 +138,7 @@ class Unpacker {
       try {
         mkdirSync(this.at(real), { recursive: true });
       } catch (error) {
-        throw new ImageError("invalid", `"${path}" lies in something that is no folder (${(error as Error).message})`, { cause: error });
+        throw new ImageError("invalid", `"${path}" has a parent that is not a directory (${(error as Error).message})`, { cause: error });
       }
       this.parent = { given, real };
     }
@@ -149,19 +146,19 @@ class Unpacker {
   }
 
   /**
-   * Turns whiteouts on the way to `folder` into folders. This is needed if a layer deletes a folder of the layers below and then
-   * creates it again.
+   * Turns whiteouts on the path to `dir` into directories. This is needed if a layer deletes a lower layer's directory and then recreates
+   * it.
    */
-  private replaceWhiteouts(folder: string): void {
-    for (let end = folder.indexOf("/", 1); ; end = folder.indexOf("/", end + 1)) {
-      const part = end < 0 ? folder : folder.slice(0, end);
-      const there = lstatIfThere(this.at(part));
-      if (there && isWhiteout(there)) {
+  private replaceWhiteouts(dir: string): void {
+    for (let end = dir.indexOf("/", 1); ; end = dir.indexOf("/", end + 1)) {
+      const part = end < 0 ? dir : dir.slice(0, end);
+      const existing = lstatIfExists(this.at(part));
+      if (existing && isWhiteout(existing)) {
         rmSync(this.at(part));
         mkdirSync(this.at(part));
         this.opaque.add(part);
       }
-      if (!there || end < 0) return;
+      if (!existing || end < 0) return;
     }
   }
 
@@ -172,10 +169,10 @@ class Unpacker {
 
   private addWhiteout(path: string): void {
     const real = this.place(path);
-    const there = lstatIfThere(this.at(real));
+    const existing = lstatIfExists(this.at(real));
     // Whiteouts only delete files of the layers below, whatever the order of the entries. Files of this layer stay.
-    if (there?.isDirectory()) this.opaque.add(real);
-    if (there) return;
+    if (existing?.isDirectory()) this.opaque.add(real);
+    if (existing) return;
     if (this.whiteouts++ % LINKS_MAX === 0) {
       rmSync(this.whiteout, { force: true });
       execFileSync("mknod", [this.whiteout, "c", "0", "0"], { stdio: "pipe" });
@@ -187,10 +184,10 @@ class Unpacker {
     if (path === "/") return void (header.type === "directory" && this.folders.set("/", header));
     const real = this.place(path);
     const full = this.at(real);
-    const there = lstatIfThere(full);
-    if (there && !(there.isDirectory() && header.type === "directory")) {
-      // The folder replaces a deleted one, so it must not show what the layers below have in it.
-      if (isWhiteout(there) && header.type === "directory") this.opaque.add(real);
+    const existing = lstatIfExists(full);
+    if (existing && !(existing.isDirectory() && header.type === "directory")) {
+      // The directory replaces a deleted one, so it must hide the lower layers' contents.
+      if (isWhiteout(existing) && header.type === "directory") this.opaque.add(real);
       this.remove(real);
     }
     switch (header.type) {
@@ -216,7 +213,7 @@ class Unpacker {
         if (++this.pipes > PIPES_MAX) throw new ImageError("invalid", `a layer has more than ${PIPES_MAX} named pipes`);
         execFileSync("mkfifo", [full], { stdio: "pipe" });
         return this.owners.set(full, header);
-      default: // devices are skipped, since a container gets them from the machine
+      default: // devices are skipped, since a container gets them from the node
         return;
     }
   }
@@ -224,8 +221,8 @@ class Unpacker {
   private addLink(header: Header, full: string): void {
     const target = pathInside(header.linkname ?? "");
     const real = join(this.resolve(dirname(target)), target.slice(target.lastIndexOf("/") + 1));
-    const there = lstatIfThere(this.at(real));
-    if (!there || there.isDirectory() || isWhiteout(there)) {
+    const existing = lstatIfExists(this.at(real));
+    if (!existing || existing.isDirectory() || isWhiteout(existing)) {
       throw new ImageError("invalid", `"${header.name}" is a link to "${header.linkname}", which its layer does not have`);
     }
     linkSync(this.at(real), full);

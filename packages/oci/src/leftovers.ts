@@ -2,43 +2,42 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } f
 import { join } from "node:path";
 import { removeTree } from "@flotilla/process";
 
-/** Downloads and half-written records are kept for a day, so that a download can be continued. */
-const LIFE_MS = 24 * 60 * 60 * 1000;
+/** Partial downloads and half-written records are kept for a day, so that a download can be resumed. */
+const TTL_MS = 24 * 60 * 60 * 1000;
 
 /**
- * Removes all layers except the needed ones, and whatever killed processes have left beside them. This process may be killed as well, so
- * the file that says "complete" goes first, and a folder has another name before its first file goes. Returns the size of the removed
- * layers in bytes.
- * @param folder the store's folder `layers`, in which no other process works now
+ * Removes unreferenced layers and any leftovers of killed processes. To be crash-safe, the completion record is removed first, and a
+ * directory is renamed before it is deleted. Returns the size of the removed layers in bytes.
+ * @param dir the store's `layers` directory, which no other process may be using
  */
-export async function removeLayers(folder: string, needed: ReadonlySet<string>): Promise<number> {
-  const names = readdirSync(folder).filter((name) => !needed.has(name.replace(/\.json$/, "")));
+export async function removeLayers(directory: string, needed: ReadonlySet<string>): Promise<number> {
+  const names = readdirSync(directory).filter((name) => !needed.has(name.replace(/\.json$/, "")));
   const records = names.filter((name) => /^[^.]+\.json$/.test(name));
   let freed_bytes = 0;
   for (const name of records) {
-    freed_bytes += sizeIn(join(folder, name));
-    rmSync(join(folder, name), { force: true });
+    freed_bytes += sizeIn(join(directory, name));
+    rmSync(join(directory, name), { force: true });
   }
   const isLayer = (name: string) => !name.includes(".");
-  for (const name of names) if (!isLayer(name)) await removeTree(join(folder, name));
+  for (const name of names) if (!isLayer(name)) await removeTree(join(directory, name));
   for (const name of names.filter(isLayer)) {
-    const gone = join(folder, `${name}.gone`);
-    renameSync(join(folder, name), gone);
-    await removeTree(gone);
+    const trash = join(directory, `${name}.gone`);
+    renameSync(join(directory, name), trash);
+    await removeTree(trash);
   }
   return freed_bytes;
 }
 
-/** Removes old downloads, archives that a killed process was loading, and records that were never finished. `dir` is the store's folder. */
+/** Removes old downloads, archives that a killed process was loading, and unfinished records. `dir` is the store's root. */
 export async function removeLeftovers(dir: string, now_ms: number): Promise<void> {
   const filesIn = (kind: string) => {
-    const folder = join(dir, kind);
-    return existsSync(folder) ? readdirSync(folder).map((name) => ({ name, file: join(folder, name) })) : [];
+    const directory = join(dir, kind);
+    return existsSync(directory) ? readdirSync(directory).map((name) => ({ name, file: join(directory, name) })) : [];
   };
   const records = [...filesIn("images"), ...filesIn("uses")].filter(({ name }) => name.startsWith("."));
   for (const { file } of [...filesIn("partial"), ...records]) {
     const changed_ms = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? now_ms;
-    if (changed_ms < now_ms - LIFE_MS) rmSync(file, { force: true });
+    if (changed_ms < now_ms - TTL_MS) rmSync(file, { force: true });
   }
   for (const name of readdirSync(dir)) if (name.startsWith("load-")) await removeTree(join(dir, name));
 }
@@ -47,6 +46,6 @@ function sizeIn(record: string): number {
   try {
     return JSON.parse(readFileSync(record, "utf8")).size_bytes ?? 0;
   } catch {
-    return 0; // it was only written in part
+    return 0; // it was only partially written
   }
 }

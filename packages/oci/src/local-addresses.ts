@@ -7,8 +7,8 @@ LOCAL.addAddress("::1", "ipv6");
 LOCAL.addSubnet("fe80::", 10, "ipv6");
 
 /**
- * Whether a URL names this machine itself or its link, where clouds have their metadata service. Programs there trust whoever can connect,
- * so a registry must not send us there, unless it is at such an address itself.
+ * Whether a URL points to a loopback or link-local address, where cloud metadata services live. Such services trust any client, so a
+ * registry must not redirect there (SSRF) unless it has such an address itself.
  */
 export function isLocal({ hostname }: URL): boolean {
   const host = hostname.replace(/^\[|\]$/g, "");

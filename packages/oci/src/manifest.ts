@@ -53,9 +53,9 @@ const invalid = (why: string) => new ImageError("invalid", why);
 export function parseManifest(text: string): { kind: "manifest"; manifest: Manifest } | { kind: "index"; manifests: Descriptor[] } {
   const json = parseObject(text, "manifest");
   if (json["schemaVersion"] === 1) {
-    throw invalid("the registry has this image in Docker's schema 1 only, which nobody should use any more; push it again");
+    throw invalid("the registry has this image in Docker's schema 1 only, which is deprecated; push it again");
   }
-  // Two programs could see different images in it, one of which was never checked (CVE-2021-41190).
+  // Different clients could see different images in it, one of which was never checked (CVE-2021-41190).
   if (json["manifests"] && (json["layers"] || json["config"])) throw invalid("the manifest is ambiguous: it is both an image and an index");
   if (Array.isArray(json["manifests"])) return { kind: "index", manifests: json["manifests"].map((d) => descriptor(d, "index")) };
   if (!Array.isArray(json["layers"])) throw invalid("the manifest has no layers");
@@ -76,7 +76,7 @@ export function mediaTypeOf(text: string): string {
  */
 export function choosePlatform(manifests: readonly Descriptor[], { os, architecture }: Platform): Descriptor {
   const fitting = manifests.filter(({ platform: p }) => p?.os === os && p.architecture === architecture);
-  // If there are several variants (v8 and v9 of arm64, v2 and v3 of amd64), the lowest one runs on all machines.
+  // Of several variants (v8 and v9 of arm64, v2 and v3 of amd64), the lowest one runs on every CPU.
   fitting.sort((a, b) => (a.platform?.variant ?? "").localeCompare(b.platform?.variant ?? ""));
   const only = manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
   const chosen = fitting[0] ?? only;
@@ -104,7 +104,7 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
   };
 }
 
-/** @param arch the processor in Node's words */
+/** @param arch the CPU architecture, as in `process.arch` */
 export const platformOf = (arch: string): Platform => ({ os: "linux", architecture: goArchitecture(arch) });
 
 const word = (value: unknown): string => (typeof value === "string" ? value : "");

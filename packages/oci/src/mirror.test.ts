@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, beforeEach, test } from "node:test";
 import { dialDirectly } from "./dial.ts";
-import { programImage } from "./made-image.ts";
+import { imageFromBinary } from "./in-memory-image.ts";
 import { serveMirror } from "./mirror.ts";
 import { proxiesOf } from "./proxy.ts";
 import { digestOf, imageOf, layerOf } from "./testing/images.ts";
@@ -17,7 +17,7 @@ let mirror: ReturnType<typeof serveMirror>;
 before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
-  const made = new Map([["made.example/pause", await programImage("/pause", Buffer.from("program"), process.arch)]]);
+  const made = new Map([["made.example/pause", await imageFromBinary("/pause", Buffer.from("program"), process.arch)]]);
   mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), config, made });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });
@@ -28,42 +28,42 @@ after(() => {
 });
 beforeEach(() => Object.assign(registry, { requests: [], login: { kind: "none", user: "" } }));
 
-const ask = (path: string, init: RequestInit = {}, ns = registry.host) =>
+const get = (path: string, init: RequestInit = {}, ns = registry.host) =>
   fetch(`http://127.0.0.1:${(mirror.address() as AddressInfo).port}/v2/${path}?ns=${ns}`, init);
 
-test("manifests and blobs of another registry are passed on, and a manifest is only fetched once", async () => {
+test("manifests and blobs are proxied from the upstream registry, and a manifest is fetched only once", async () => {
   const image = imageOf([await layerOf(["bin/sh", "shell"])]);
   registry.push("web:1", image);
-  const head = await ask("web/manifests/1", { method: "HEAD" });
+  const head = await get("web/manifests/1", { method: "HEAD" });
   const digest = digestOf(image.manifest);
   assert.deepEqual([head.status, head.headers.get("docker-content-digest")], [200, digest]);
   assert.equal(head.headers.get("content-type"), "application/vnd.oci.image.manifest.v1+json");
-  assert.equal(await (await ask(`web/manifests/${digest}`)).text(), image.manifest);
+  assert.equal(await (await get(`web/manifests/${digest}`)).text(), image.manifest);
   assert.equal(registry.requests.filter((request) => request.includes("manifests")).length, 1);
   const blob = image.blobs.get(image.id)!;
-  const rest = await ask(`web/blobs/${image.id}`, { headers: { range: "bytes=5-" } });
+  const rest = await get(`web/blobs/${image.id}`, { headers: { range: "bytes=5-" } });
   assert.deepEqual([rest.status, await rest.text()], [206, blob.subarray(5).toString()]);
 });
 
-test("a missing image is 404", async () => assert.equal((await ask("none/manifests/1")).status, 404));
+test("a missing image is 404", async () => assert.equal((await get("none/manifests/1")).status, 404));
 
-test("credentials are asked for only if the registry wants them", async () => {
+test("credentials are requested only if the upstream registry requires them", async () => {
   registry.push("secret:1", imageOf([await layerOf(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
-  const refused = await ask("secret/manifests/1");
+  const refused = await get("secret/manifests/1");
   assert.deepEqual([refused.status, refused.headers.get("www-authenticate")], [401, 'Basic realm="registry"']);
   const login = (text: string) => ({ headers: { authorization: `Basic ${Buffer.from(text).toString("base64")}` } });
-  assert.equal((await ask("secret/manifests/1", login("me:wrong"))).status, 403);
-  assert.equal((await ask("secret/manifests/1", login("me:word"))).status, 200);
+  assert.equal((await get("secret/manifests/1", login("me:wrong"))).status, 403);
+  assert.equal((await get("secret/manifests/1", login("me:word"))).status, 200);
 });
 
 test("an image that no registry has is served with its layer", async () => {
-  const manifest = (await (await ask("pause/manifests/any", {}, "made.example")).json()) as { layers: { digest: string }[] };
-  const layer = await ask(`pause/blobs/${manifest.layers[0]!.digest}`, {}, "made.example");
+  const manifest = (await (await get("pause/manifests/any", {}, "made.example")).json()) as { layers: { digest: string }[] };
+  const layer = await get(`pause/blobs/${manifest.layers[0]!.digest}`, {}, "made.example");
   assert.match(await layer.text(), /^pause\0.*program/s);
 });
 
-test("if a mirror dies, the next one is asked, and a change of registries.yaml counts at once", async () => {
+test("a dead mirror fails over to the next one, and changes to registries.yaml apply immediately", async () => {
   const mirrors = [await startRegistry(), await startRegistry()];
   const image = imageOf([await layerOf(["bin/sh", "shell"])]);
   for (const one of mirrors) one.push("app:1", image);
@@ -72,7 +72,7 @@ test("if a mirror dies, the next one is asked, and a change of registries.yaml c
       join(dir, "registries.yaml"),
       JSON.stringify({ mirrors: { "far.example": { endpoint: order.map(({ host }) => `http://${host}`) } } }),
     );
-  const blob = async () => (await ask(`app/blobs/${image.id}`, {}, "far.example")).status;
+  const blob = async () => (await get(`app/blobs/${image.id}`, {}, "far.example")).status;
   const [first, second] = mirrors as [TestRegistry, TestRegistry];
   use(first, second);
   assert.equal(await blob(), 200);

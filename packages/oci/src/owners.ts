@@ -1,7 +1,7 @@
 import { chmodSync, lchownSync } from "node:fs";
 import { runMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import type { Header } from "tar-stream";
-import { lstatIfThere } from "./inside.ts";
+import { lstatIfExists } from "./symlinks.ts";
 
 const SET_IDS = 0o6000;
 
@@ -10,9 +10,8 @@ const modeOf = (header: Header): number => (header.mode ?? 0o755) & 0o7777;
 /**
  * Sets the owners and permissions of a layer's files.
  *
- * An ordinary user can only do this in a user namespace. Containers of that user run in such a namespace, too, so what matters is
- * the owner that they see there. `flotilla image pull` unpacks layers outside of it, and collects the files of other users until
- * `finish`.
+ * An unprivileged user can only do this in a user namespace. Rootless containers run in such a namespace too, so what matters is the owner
+ * they see there. `flotilla image pull` unpacks layers outside of it, and defers files owned by other users until `finish`.
  */
 export class Owners {
   /** The files that still need their owner, by their paths. */
@@ -30,16 +29,16 @@ export class Owners {
       if (code !== "EPERM" && code !== "EINVAL") throw error;
       if (this.canWait && (uid !== 0 || gid !== 0)) this.later.set(path, header);
     }
-    // This comes after the change of owner, which removes the setuid bit.
+    // Must follow chown, which clears the setuid bit.
     if (header.type !== "symlink") chmodSync(path, modeOf(header));
   }
 
-  /** @param isInRealFolder says whether the way to a file leads through no link, which a later entry may have put there */
-  async finish(isInRealFolder: (path: string) => boolean): Promise<void> {
+  /** @param isInRealDir whether the path to a file is free of symlinks, which a later entry may have added */
+  async finish(isInRealDir: (path: string) => boolean): Promise<void> {
     const files = [...this.later].filter(([path, { type }]) => {
       // A later entry may also have removed the file itself, or replaced it by a link, which chmod(1) would follow.
-      const there = isInRealFolder(path) ? lstatIfThere(path) : undefined;
-      return there !== undefined && there.isSymbolicLink() === (type === "symlink");
+      const stats = isInRealDir(path) ? lstatIfExists(path) : undefined;
+      return stats !== undefined && stats.isSymbolicLink() === (type === "symlink");
     });
     const owners = Map.groupBy(files, ([, { uid, gid }]) => `${uid}:${gid}`);
     for (const [owner, some] of owners) await onAll(["chown", "-h", owner], some);

@@ -17,7 +17,7 @@ export function proxiesOf(env: Readonly<Record<string, string | undefined>>): Pr
   return { https: value("HTTPS_PROXY"), http: value("HTTP_PROXY"), no: value("NO_PROXY") };
 }
 
-/** Returns the address of the proxy for a connection, or undefined if no proxy is used. The rules are those of Go programs. */
+/** Returns the proxy URL for a connection, or undefined for a direct one. Follows Go's rules. */
 export function proxyFor(host: string, port: number, secure: boolean, proxies: Proxies): URL | undefined {
   const proxy = secure ? proxies.https : proxies.http;
   const name = host.toLowerCase().replace(/^\[|\]$/g, "");
@@ -31,7 +31,7 @@ function isExempt(entry: string, name: string, port: number): boolean {
   if (entry === "*") return true;
   const range = captures(/^(.+)\/(\d+)$/, entry, 2);
   if (range) return isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]));
-  const [, address = "", wantedPort] = /^(.*?)(?::(\d+))?$/.exec(entry)!;
+  const [, address = "", wantedPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
   if (isIP(entry) === 6) return entry === name;
   if (wantedPort !== undefined && Number(wantedPort) !== port) return false;
   if (isIP(address)) return address === name;

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { zstdCompressSync } from "node:zlib";
 import type { Clock } from "@flotilla/base";
-import { collectByDiskUse, prune } from "./collect.ts";
 import { dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
+import { collectByDiskUse, prune } from "./image-gc.ts";
 import { proxiesOf } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { locate } from "./stack.ts";
@@ -49,7 +49,7 @@ const pull = (name: string, credentials?: Credentials, through = dial) => {
 const login = (username: string, password: string): Credentials => ({ username, password, identityToken: "", registryToken: "" });
 const count = (pattern: RegExp) => registry.requests.filter((request) => pattern.test(request)).length;
 
-test("the image for this machine is chosen from an index, and its unpacked layers are shared with the next image", { skip }, async () => {
+test("the image for this platform is chosen from an index, and its unpacked layers are shared with the next image", { skip }, async () => {
   const base = await layerOf(["bin/sh", "shell"]);
   const own = imageOf([base, await layerOf(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
   const foreign = imageOf([await layerOf(["x"])], {}, { architecture: "s390x" });
@@ -74,7 +74,7 @@ test("the image for this machine is chosen from an index, and its unpacked layer
   assert.equal(store.find(image.repoDigest)?.id, own.id);
 });
 
-test("several pulls at the same time download each layer once", { skip }, async () => {
+test("concurrent pulls download each layer once", { skip }, async () => {
   registry.push("busy:1", imageOf([await layerOf(["a", "1"]), await layerOf(["b", "2"])]));
   await Promise.all([1, 2, 3].map(() => pull("busy:1")));
   const layers = imageOf([await layerOf(["a", "1"]), await layerOf(["b", "2"])])
@@ -113,7 +113,7 @@ test("a blob on another host is fetched without the registry's credentials", { s
   for (const request of elsewhere.requests) assert.match(request, /^GET \S+$/);
 });
 
-test("a download that breaks off is continued", { skip }, async () => {
+test("an interrupted download is resumed", { skip }, async () => {
   const noise = Buffer.from(Array.from({ length: 300_000 }, (_, i) => (i * i * 31) % 251));
   const image = imageOf([await layerOf(["noise", noise])], {}, { compress: (data) => data });
   registry.push("big:1", image);
@@ -133,7 +133,7 @@ test("a download that breaks off is continued", { skip }, async () => {
   assert.match(ranges[1]!, /^bytes=[1-9]\d*-$/);
 });
 
-test("wrong answers of a registry lead to clear errors, and leave no layer behind", { skip }, async () => {
+test("invalid registry responses cause clear errors and leave no layer behind", { skip }, async () => {
   const good = await layerOf(["a", "1"]);
   const image = imageOf([good]);
   const blob = [...image.blobs.keys()].at(-1)!;
@@ -163,7 +163,7 @@ test("wrong answers of a registry lead to clear errors, and leave no layer behin
   assert.deepEqual(readdirSync(join(store.dir, "layers")), []);
 });
 
-test("a request is repeated if the registry is busy", { skip }, async () => {
+test("a request is retried if the registry is busy", { skip }, async () => {
   registry.push("busy:2", imageOf([await layerOf(["a"])]));
   let refusals = 2;
   registry.misbehave = (_request, response) => {
@@ -174,7 +174,7 @@ test("a request is repeated if the registry is busy", { skip }, async () => {
   await pull("busy:2");
 });
 
-test("a cancelled pull closes its connections and makes no new ones", { skip }, async () => {
+test("a canceled pull closes its connections and opens no new ones", { skip }, async () => {
   registry.push("slow:1", imageOf([await layerOf(["a"])]));
   const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   registry.misbehave = (request, response) => {
@@ -203,7 +203,7 @@ test("connections can be made by another process on a unix socket", { skip }, as
   server.closeAllConnections();
 });
 
-test("used images stay, and others are removed until there is room, those unused for the longest time first", { skip }, async () => {
+test("images in use are kept, and others are removed, least recently used first, until enough space is free", { skip }, async () => {
   const base = await layerOf(["base", "x"]);
   for (const name of ["one", "two", "three"]) registry.push(`${name}:1`, imageOf([base, await layerOf([name, name])]));
   const [one, two, three] = [await pull("one:1"), await pull("two:1"), await pull("three:1")];
@@ -222,7 +222,7 @@ test("used images stay, and others are removed until there is room, those unused
   assert.deepEqual(readdirSync(join(store.dir, "layers")), []);
 });
 
-test("a mirror can have the images under other names, and the configuration of * holds for all registries", { skip }, async () => {
+test("a mirror can rewrite image names, and the configuration for * applies to all registries", { skip }, async () => {
   registry.push("proxy/hub/library/web:1", imageOf([await layerOf(["a"])]));
   registry.login = { kind: "basic", user: "me:word" };
   const file = (endpoint: string, rewrite: string) => `

@@ -5,7 +5,7 @@ import { hashed, openArchive } from "./decompress.ts";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { download } from "./download.ts";
-import { ImageError, PassingError } from "./errors.ts";
+import { ImageError, TransientError } from "./errors.ts";
 import { textOf } from "./http.ts";
 import { type Unpacked, unpackLayer } from "./layer.ts";
 import { choosePlatform, type Descriptor, type Manifest, parseImageConfig, parseManifest, platformOf } from "./manifest.ts";
@@ -15,7 +15,7 @@ import { Repository } from "./registry.ts";
 import { retrying } from "./retry.ts";
 import type { ImageStore, StoredImage } from "./store.ts";
 
-export interface PullPorts {
+export interface PullDeps {
   clock: Clock;
   dial: Dial;
 }
@@ -25,7 +25,7 @@ export interface PullConfig {
   registriesFile: string;
   /** Path of Docker's config.json. "" means that there is none. */
   dockerConfigFile: string;
-  /** The processor in Node's words, such as "x64". */
+  /** The CPU architecture, as in `process.arch`. */
   arch: string;
 }
 
@@ -34,16 +34,16 @@ export interface PullProgress {
   total_bytes: number;
 }
 
-const MANIFEST_TRIES = 3;
+const MANIFEST_ATTEMPTS_MAX = 3;
 /** The number of layers that are downloaded at the same time. Docker's --max-concurrent-downloads has the same default. */
-const LAYERS_AT_ONCE = 3;
+const CONCURRENT_DOWNLOADS_MAX = 3;
 const INDEX_DEPTH_MAX = 3;
 const CONFIG_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Pulls an image from its registry into the store. @throws ImageError with containerd's messages */
 export async function pullImage(
   store: ImageStore,
-  ports: PullPorts,
+  deps: PullDeps,
   config: PullConfig,
   image: string,
   credentials?: Credentials,
@@ -54,13 +54,13 @@ export async function pullImage(
   const release = await store.holdLayers();
   try {
     const registries = readRegistries(config.registriesFile);
-    const own = credentials ?? (await dockerCredentials(config.dockerConfigFile, image));
-    const endpoints = endpointsOf(reference.registry, registries, own);
-    const found = await resolve(ports, endpoints, reference);
+    const auth = credentials ?? (await dockerCredentials(config.dockerConfigFile, image));
+    const endpoints = endpointsOf(reference.registry, registries, auth);
+    const found = await resolve(deps, endpoints, reference);
     const repoDigest = `${familiarName(reference)}@${found.digest}`;
     const before = store.find(image);
     if (before?.repoDigest === repoDigest && store.isComplete(before)) return adopt(store, before, image);
-    return await bring(store, ports, config, { image, repoDigest, ...found }, onProgress);
+    return await fetchImage(store, deps, config, { image, repoDigest, ...found }, onProgress);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
     throw new ImageError(error.kind, `failed to pull and unpack image "${fullName(reference)}": ${error.message}`, { cause: error });
@@ -81,10 +81,10 @@ interface Found {
   digest: string;
 }
 
-/** Asks the mirrors for the manifest, then the registry. If all fail, the user gets the error of the last one. */
-async function resolve({ clock, dial }: PullPorts, endpoints: readonly Endpoint[], reference: ImageReference): Promise<Found> {
+/** Fetches the manifest from the mirrors, then from the registry. If all fail, the last error is reported. */
+async function resolve({ clock, dial }: PullDeps, endpoints: readonly Endpoint[], reference: ImageReference): Promise<Found> {
   try {
-    return await retrying(clock, MANIFEST_TRIES, async () => {
+    return await retrying(clock, MANIFEST_ATTEMPTS_MAX, async () => {
       let failure: unknown;
       for (const endpoint of endpoints) {
         const repository = new Repository(dial, endpoint, reference);
@@ -92,7 +92,7 @@ async function resolve({ clock, dial }: PullPorts, endpoints: readonly Endpoint[
           return { repository, ...(await repository.manifest(reference.digest ?? reference.tag ?? "latest")) };
         } catch (error) {
           failure = error;
-          // The registry itself has answered. Its other addresses could only hide the reason.
+          // The registry itself has responded. Trying its other endpoints could only hide the reason.
           if (!endpoint.mirror && error instanceof ImageError && ["denied", "not-found"].includes(error.kind)) break;
         }
       }
@@ -105,9 +105,9 @@ async function resolve({ clock, dial }: PullPorts, endpoints: readonly Endpoint[
   }
 }
 
-async function bring(
+async function fetchImage(
   store: ImageStore,
-  { clock }: PullPorts,
+  { clock }: PullDeps,
   config: PullConfig,
   { image, repository, text, repoDigest }: Found & { image: string; repoDigest: string },
   onProgress: (progress: PullProgress) => void,
@@ -125,26 +125,26 @@ async function bring(
   if (diffIds.length !== manifest.layers.length) {
     throw new ImageError("invalid", `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`);
   }
-  const wanted = manifest.layers.map((layer, at) => ({ layer, diffId: diffIds[at]!, done_bytes: 0 }));
+  const wanted = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, done_bytes: 0 }));
   const missing = wanted.filter(({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId));
   const total_bytes = missing.reduce((sum, { layer }) => sum + layer.size, 0);
-  const tell = () => onProgress({ done_bytes: missing.reduce((sum, part) => sum + part.done_bytes, 0), total_bytes });
-  tell();
-  await inParallel(missing, LAYERS_AT_ONCE, async (part) => {
-    const { layer, diffId } = part;
-    await store.ensureLayer(diffId, async (folder) => {
+  const reportProgress = () => onProgress({ done_bytes: missing.reduce((sum, item) => sum + item.done_bytes, 0), total_bytes });
+  reportProgress();
+  await inParallel(missing, CONCURRENT_DOWNLOADS_MAX, async (item) => {
+    const { layer, diffId } = item;
+    await store.ensureLayer(diffId, async (dir) => {
       const file = store.partialFile(layer.digest, diffId);
       const open = (offset: number) => repository.blob(layer.digest, offset);
       await download(clock, open, layer, file, (count) => {
-        part.done_bytes += count;
-        tell();
+        item.done_bytes += count;
+        reportProgress();
       });
-      const unpacked = await unpackChecked(file, diffId, folder);
+      const unpacked = await unpackChecked(file, diffId, dir);
       await rm(file, { force: true });
       return unpacked;
     });
-    part.done_bytes = layer.size; // another pull may have downloaded it
-    tell();
+    item.done_bytes = layer.size; // another pull may have downloaded it
+    reportProgress();
   });
   const stored = { name: canonicalName(image), id: manifest.config.digest, repoDigest, config: settings, ...store.stackOf(diffIds) };
   store.save(stored);
@@ -152,11 +152,11 @@ async function bring(
 }
 
 /** Unpacks the blob of a layer, and checks the digest of the uncompressed archive (`diffId`). @throws ImageError */
-export async function unpackChecked(file: string, diffId: string, folder: string): Promise<Unpacked> {
+export async function unpackChecked(file: string, diffId: string, dir: string): Promise<Unpacked> {
   const { stream, digest } = hashed(await openArchive(file));
   let unpacked: Unpacked;
   try {
-    unpacked = await unpackLayer(stream, folder);
+    unpacked = await unpackLayer(stream, dir);
   } catch (error) {
     if (error instanceof ImageError) throw error;
     throw new ImageError("invalid", `failed to extract layer ${diffId}: ${(error as Error).message}`, { cause: error });
@@ -177,25 +177,25 @@ async function manifestFor(
     const parsed = parseManifest(text);
     if (parsed.kind === "manifest") return parsed.manifest;
     const { digest } = choosePlatform(parsed.manifests, platform);
-    text = (await retrying(clock, MANIFEST_TRIES, () => repository.manifest(digest))).text;
+    text = (await retrying(clock, MANIFEST_ATTEMPTS_MAX, () => repository.manifest(digest))).text;
   }
-  throw new ImageError("invalid", "the image's index leads to further and further indexes");
+  throw new ImageError("invalid", "the image's indexes are nested too deeply");
 }
 
 function configText(clock: Clock, repository: Repository, { digest, size }: Descriptor): Promise<string> {
   if (size > CONFIG_BYTES_MAX) throw new ImageError("invalid", `the image configuration has ${size} bytes`);
-  return retrying(clock, MANIFEST_TRIES, async () => {
+  return retrying(clock, MANIFEST_ATTEMPTS_MAX, async () => {
     const text = await textOf(await repository.blob(digest, 0));
     const found = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (found === digest) return text;
-    if (Buffer.byteLength(text) < size) throw new PassingError(`failed to copy ${digest}: unexpected EOF`);
+    if (Buffer.byteLength(text) < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
     throw new ImageError("invalid", `unexpected commit digest ${found}, expected ${digest}: failed precondition`);
   });
 }
 
 /**
- * Works on `width` items at the same time. After a failure no new item is started, and the error is thrown when the running ones
- * have ended.
+ * Processes up to `width` items concurrently. After a failure no new item is started, and the error is thrown once the in-flight ones have
+ * finished.
  */
 async function inParallel<T>(items: readonly T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
   const waiting = [...items];
@@ -208,7 +208,7 @@ async function inParallel<T>(items: readonly T[], width: number, work: (item: T)
       });
     }
   };
-  const ends = await Promise.allSettled(Array.from({ length: width }, worker));
-  const failure = ends.find((end) => end.status === "rejected");
+  const results = await Promise.allSettled(Array.from({ length: width }, worker));
+  const failure = results.find((result) => result.status === "rejected");
   if (failure) throw failure.reason;
 }

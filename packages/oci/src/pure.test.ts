@@ -49,7 +49,7 @@ test("paths in a layer stay inside of the image, and whiteouts are recognized", 
   assert.throws(() => pathInside("x".repeat(256)), /no path that a file can have/);
 });
 
-test("the image for the machine's own platform is chosen from an index, and the lowest variant of it", () => {
+test("the lowest variant for the host's platform is chosen from an index", () => {
   const entry = (architecture: string, variant = "", os = "linux") => ({
     digest: DIGEST,
     size: 1,
@@ -70,7 +70,7 @@ test("the image for the machine's own platform is chosen from an index, and the 
   );
 });
 
-test("a text that isn't a manifest is refused with the reason", () => {
+test("an invalid manifest is rejected with the reason", () => {
   const layer = { digest: DIGEST, size: 1 };
   const refused = (json: unknown, why: RegExp) =>
     assert.throws(() => parseManifest(typeof json === "string" ? json : JSON.stringify(json)), why);
@@ -83,7 +83,7 @@ test("a text that isn't a manifest is refused with the reason", () => {
   assert.throws(() => parseImageConfig(JSON.stringify({ rootfs: { diff_ids: ["x"] } })), /no list of its layers/);
 });
 
-test("mirrors come before the registry, and plain HTTP is only used if configured or on this machine", () => {
+test("mirrors come before the registry, and plain HTTP is only used if configured or on localhost", () => {
   const config = parseRegistries(`
 mirrors:
   docker.io: { endpoint: ["https://mirror.example/hub/"] }
@@ -123,7 +123,7 @@ test("a proxy is used, except for the hosts in NO_PROXY", () => {
   }
 });
 
-test("a program's capabilities are translated to the notation of setcap", () => {
+test("file capabilities are translated to setcap notation", () => {
   const attribute = Buffer.alloc(20);
   attribute.writeUInt32LE(0x02000001, 0);
   attribute.writeUInt32LE((1 << 10) | (1 << 13), 4);

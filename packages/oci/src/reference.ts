@@ -13,15 +13,15 @@ const PATTERN =
 
 /** Parses an image's name. Returns undefined if it isn't valid, such as "UPPER", "a::b" or "". */
 export function parseImageReference(image: string): ImageReference | undefined {
-  const match = PATTERN.exec(image);
-  if (!match) return undefined;
-  const host = match[1]?.slice(0, -1);
+  const [, prefix, name, tag, digest] = PATTERN.exec(image) ?? [];
+  if (name === undefined) return undefined;
+  const host = prefix?.slice(0, -1);
   const isHost = host !== undefined && (/[.:]/.test(host) || host === "localhost");
   if (host !== undefined && !isHost && host !== host.toLowerCase()) return undefined;
-  const path = host !== undefined && !isHost ? `${host}/${match[2]}` : match[2]!;
+  const path = host !== undefined && !isHost ? `${host}/${name}` : name;
   const registry = isHost ? host : DEFAULT_REGISTRY;
   const repository = registry === DEFAULT_REGISTRY && !path.includes("/") ? `library/${path}` : path;
-  return { registry, repository, tag: match[3], digest: match[4] };
+  return { registry, repository, tag, digest };
 }
 
 /** Adds the tag "latest" to a name that has neither a tag nor a digest. */

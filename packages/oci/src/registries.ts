@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { parse } from "yaml";
-import { askHelper } from "./credential-helper.ts";
+import { credentialsFromHelper } from "./credential-helper.ts";
 import { type Credentials, type DockerAuth, matchingAuths, toCredentials } from "./docker-config.ts";
 import { ImageError } from "./errors.ts";
 import { parseImageReference } from "./reference.ts";
@@ -10,7 +10,7 @@ import { parseImageReference } from "./reference.ts";
 export interface Endpoint {
   /** Scheme, host, port, and for some mirrors a path. */
   url: string;
-  /** Whether this is a mirror. A mirror is told which registry is meant, and never gets that registry's credentials. */
+  /** Whether this is a mirror. A mirror gets the upstream registry's name, but never its credentials. */
   mirror: boolean;
   /** Regular expressions for the names of repositories, and what replaces them at this mirror. */
   rewrites?: Record<string, string>;
@@ -45,14 +45,14 @@ export function parseRegistries(text: string): RegistriesConfig {
   for (const [name, config] of Object.entries(json.configs ?? {})) onlyFields(config, ` in configs.${name}`, ["auth", "tls"]);
   for (const [name, mirror] of Object.entries(json.mirrors ?? {})) {
     onlyFields(mirror, ` in mirrors.${name}`, ["endpoint", "rewrite"]);
-    for (const pattern of Object.keys(mirror?.rewrite ?? {})) new RegExp(pattern); // throws if it is none
+    for (const pattern of Object.keys(mirror?.rewrite ?? {})) new RegExp(pattern); // throws if it is invalid
     const wrong = (mirror?.endpoint ?? []).find((url) => !/^https?:\/\/[^/]/.test(url));
-    if (wrong !== undefined) throw new Error(`mirrors.${name}.endpoint: "${wrong}" is no address such as https://mirror.example`);
+    if (wrong !== undefined) throw new Error(`mirrors.${name}.endpoint: "${wrong}" is not a URL such as https://mirror.example`);
   }
   return { mirrors: json.mirrors ?? {}, configs: json.configs ?? {} };
 }
 
-/** Refuses other fields, because a setting that is ignored would only show at the next pull. */
+/** Rejects unknown fields, because an ignored setting would only be noticed at the next pull. */
 function onlyFields(given: object | null, where: string, fields: readonly string[]): void {
   const unknown = Object.keys(given ?? {}).find((key) => !fields.includes(key));
   if (unknown) throw new Error(`unknown field "${unknown}"${where}; there are ${fields.join(" and ")}`);
@@ -69,19 +69,16 @@ export function repositoryAt({ rewrites = {} }: Endpoint, repository: string): s
 
 const isLocal = (host: string): boolean => /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);
 
-/**
- * Returns the addresses of a registry's mirrors, then its own. A registry on this machine is also tried with plain HTTP, as
- * Docker does.
- */
-export function endpointsOf(registry: string, config: RegistriesConfig, own: Credentials | undefined): Endpoint[] {
+/** Returns the endpoints of a registry's mirrors, then its own. A registry on localhost is also tried with plain HTTP, as Docker does. */
+export function endpointsOf(registry: string, config: RegistriesConfig, registryCredentials: Credentials | undefined): Endpoint[] {
   const { endpoint: mirrors = [], rewrite } = config.mirrors[registry] ?? config.mirrors["*"] ?? {};
   const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
-  const itself = isLocal(host) ? [`https://${host}`, `http://${host}`] : [`https://${host}`];
+  const registryUrls = isLocal(host) ? [`https://${host}`, `http://${host}`] : [`https://${host}`];
   const endpoint = (url: string, mirror: boolean): Endpoint => {
     const known = config.configs[new URL(url).host] ?? (mirror ? undefined : config.configs[registry]) ?? config.configs["*"];
     const { identity_token, ...auth } = known?.auth ?? {};
     const configured = known?.auth && toCredentials({ ...auth, identitytoken: identity_token });
-    const credentials = (mirror ? undefined : own) ?? configured;
+    const credentials = (mirror ? undefined : registryCredentials) ?? configured;
     return {
       url: url.replace(/\/+$/, ""),
       mirror,
@@ -94,7 +91,7 @@ export function endpointsOf(registry: string, config: RegistriesConfig, own: Cre
   return [
     // A registry may be configured as its own mirror, to say that it uses plain HTTP ("http://registry.example:5000").
     ...mirrors.map((url) => endpoint(url, new URL(url).host !== host)),
-    ...itself.filter(() => !named.has(host)).map((url) => endpoint(url, false)),
+    ...registryUrls.filter(() => !named.has(host)).map((url) => endpoint(url, false)),
   ];
 }
 
@@ -103,7 +100,7 @@ export function endpointsOf(registry: string, config: RegistriesConfig, own: Cre
  * @throws ImageError if it is malformed
  */
 export function readRegistries(file: string): RegistriesConfig {
-  const text = readIfThere(file);
+  const text = readIfExists(file);
   try {
     return parseRegistries(text ?? "");
   } catch (error) {
@@ -118,7 +115,7 @@ interface DockerConfig {
   credsStore?: string;
 }
 
-/** The name under which Docker keeps the login at Docker Hub. */
+/** The key under which Docker stores Docker Hub credentials. */
 const DOCKER_HUB = "https://index.docker.io/v1/";
 
 /**
@@ -128,16 +125,18 @@ const DOCKER_HUB = "https://index.docker.io/v1/";
 export async function dockerCredentials(file: string, image: string): Promise<Credentials | undefined> {
   let config: DockerConfig;
   try {
-    config = JSON.parse(readIfThere(file) ?? "{}");
+    config = JSON.parse(readIfExists(file) ?? "{}");
   } catch {
     return undefined; // the file is malformed or unreadable, so the pull is tried without credentials
   }
   const registry = parseImageReference(image)?.registry ?? "";
   const server = registry === "docker.io" ? DOCKER_HUB : registry;
   const helper = config.credHelpers?.[server] ?? config.credHelpers?.[registry] ?? config.credsStore;
-  return (helper && (await askHelper(helper, server))) || matchingAuths(image, Object.entries(config.auths ?? {}))[0]?.credentials;
+  return (
+    (helper && (await credentialsFromHelper(helper, server))) || matchingAuths(image, Object.entries(config.auths ?? {}))[0]?.credentials
+  );
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   return file ? unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(file, "utf8")) : undefined;
 }

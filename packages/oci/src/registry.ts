@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { parseChallenges } from "./challenge.ts";
 import type { Dial } from "./dial.ts";
-import { ImageError, PassingError } from "./errors.ts";
-import { type HttpReply, send, textOf } from "./http.ts";
+import { ImageError, TransientError } from "./errors.ts";
+import { type HttpResponse, send, textOf } from "./http.ts";
 import { isLocal } from "./local-addresses.ts";
 import { ACCEPTED } from "./manifest.ts";
 import { fullName, type ImageReference } from "./reference.ts";
@@ -33,22 +33,22 @@ export class Repository {
     const text = await textOf(reply);
     const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest) {
-      throw new ImageError("invalid", `the registry sent ${digest} when asked for ${tagOrDigest}`);
+      throw new ImageError("invalid", `the registry sent ${digest} instead of ${tagOrDigest}`);
     }
     return { text, digest };
   }
 
   /**
-   * Fetches a blob from `offset` on. A registry that doesn't support ranges answers with status 200 and sends the whole blob.
+   * Fetches a blob starting at `offset`. A registry without range support responds with 200 and the whole blob.
    * @throws ImageError
    */
-  async blob(digest: string, offset: number): Promise<HttpReply> {
+  async blob(digest: string, offset: number): Promise<HttpResponse> {
     const reply = await this.get(`blobs/${digest}`, offset > 0 ? { range: `bytes=${offset}-` } : {});
     if (reply.status !== 200 && reply.status !== 206 && reply.status !== 416) throw await this.refusal(reply);
     return reply;
   }
 
-  private async get(path: string, headers: Record<string, string>): Promise<HttpReply> {
+  private async get(path: string, headers: Record<string, string>): Promise<HttpResponse> {
     const base = this.endpoint.url;
     // The address of a mirror may contain the API's own path already: https://mirror.example/v2/docker-hub
     const api = /\/v2(\/|$)/.test(base) ? base : `${base}/v2`;
@@ -58,19 +58,20 @@ export class Repository {
     // Another host to which the registry has redirected us doesn't get the credentials (CVE-2020-15157).
     if (reply.status !== 401 || reply.url.origin !== url.origin) return reply;
     const challenge = String(reply.headers["www-authenticate"] ?? "");
-    const answer = await this.answer(challenge);
-    if (!answer || answer === this.authorization) return reply;
+    const authorization = await this.answer(challenge);
+    if (!authorization || authorization === this.authorization) return reply;
     reply.body.destroy();
-    this.authorization = answer;
+    this.authorization = authorization;
     return this.follow(url, headers);
   }
 
   /** Sends a request and follows redirects, which are common for blobs. Another host doesn't get the credentials. */
-  private async follow(first: URL, headers: Record<string, string>): Promise<HttpReply> {
+  private async follow(first: URL, headers: Record<string, string>): Promise<HttpResponse> {
     let url = first;
     for (let hops = 0; hops <= REDIRECTS_MAX; hops++) {
-      const own: Record<string, string> = url.origin === first.origin && this.authorization ? { authorization: this.authorization } : {};
-      const reply = await send(this.dial, url, { headers: { ...headers, ...own }, tls: this.endpoint.tls });
+      const authHeader: Record<string, string> =
+        url.origin === first.origin && this.authorization ? { authorization: this.authorization } : {};
+      const reply = await send(this.dial, url, { headers: { ...headers, ...authHeader }, tls: this.endpoint.tls });
       if (![301, 302, 303, 307, 308].includes(reply.status) || !reply.headers.location) return reply;
       reply.body.destroy();
       url = new URL(reply.headers.location, url);
@@ -83,10 +84,10 @@ export class Repository {
 
   private refuseLocal(url: URL): void {
     if (!isLocal(url) || isLocal(new URL(this.endpoint.url))) return;
-    throw new ImageError("invalid", `the registry ${this.endpoint.url} sends us to ${url.origin}, which is this machine itself`);
+    throw new ImageError("invalid", `the registry ${this.endpoint.url} redirects to ${url.origin}, which is a local address`);
   }
 
-  /** Returns the Authorization header that a challenge asks for, or undefined if there are no credentials for it. */
+  /** Returns the Authorization header for a challenge, or undefined if there are no credentials for it. */
   private async answer(header: string): Promise<string | undefined> {
     const { credentials } = this.endpoint;
     const challenges = parseChallenges(header);
@@ -109,12 +110,12 @@ export class Repository {
     this.refuseLocal(url);
     const { credentials, tls } = this.endpoint;
     const wanted = scope ?? `repository:${this.name}:pull`;
-    // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an attacker who changes the
-    // challenge on its way could get the password.
+    // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an attacker who tampers with the challenge
+    // could steal it.
     const safe = url.protocol === "https:" || this.endpoint.url.startsWith("http:");
     if (credentials?.username && !safe)
       throw new ImageError("denied", `failed to authorize: ${url.origin} wants a password without encryption`);
-    let reply: HttpReply;
+    let reply: HttpResponse;
     if (credentials?.identityToken) {
       const form = { grant_type: "refresh_token", service, client_id: "flotilla", scope: wanted, refresh_token: credentials.identityToken };
       const headers = { "content-type": "application/x-www-form-urlencoded" };
@@ -130,7 +131,7 @@ export class Repository {
     const text = await textOf(reply);
     if (reply.status !== 200) {
       const why = `failed to authorize: failed to fetch oauth token: unexpected status from ${url.origin}${url.pathname}: ${reply.status} ${reply.statusText}`;
-      throw reply.status === 429 || reply.status >= 500 ? new PassingError(why) : new ImageError("denied", why);
+      throw reply.status === 429 || reply.status >= 500 ? new TransientError(why) : new ImageError("denied", why);
     }
     const { token, access_token } = parseJson(text) as { token?: string; access_token?: string };
     const granted = token || access_token;
@@ -138,21 +139,21 @@ export class Repository {
     return granted;
   }
 
-  /** Turns an unexpected answer into an error with containerd's message. */
-  private async refusal(reply: HttpReply): Promise<Error> {
+  /** Converts an unexpected response to an error with containerd's message. */
+  private async refusal(reply: HttpResponse): Promise<Error> {
     const text = await textOf(reply).catch(() => ""); // the status is reported even without a body
     const [first] = (parseJson(text) as { errors?: { code?: string; message?: string }[] }).errors ?? [];
-    const said = first ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}` : "";
+    const serverMessage = first ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}` : "";
     if (reply.status === 404) return new ImageError("not-found", `${fullName(this.reference)}: not found`);
     if (reply.status === 401 || reply.status === 403) {
-      const server = said ? `: server message: ${said}` : "";
+      const server = serverMessage ? `: server message: ${serverMessage}` : "";
       return new ImageError("denied", `pull access denied, repository does not exist or may require authorization${server}`);
     }
     const status = `unexpected status from GET request to ${reply.url.origin}${reply.url.pathname}: ${reply.status} ${reply.statusText}`;
-    const message = said ? `${status} - Server message: ${said}` : status;
+    const message = serverMessage ? `${status} - Server message: ${serverMessage}` : status;
     if (reply.status !== 429 && reply.status < 500) return new ImageError("unavailable", message);
     const wait_s = Number(reply.headers["retry-after"]);
-    return new PassingError(message, Number.isFinite(wait_s) ? wait_s * 1000 : undefined);
+    return new TransientError(message, Number.isFinite(wait_s) ? wait_s * 1000 : undefined);
   }
 }
 

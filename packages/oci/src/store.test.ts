@@ -8,7 +8,7 @@ import type { Unpacked } from "./layer.ts";
 import type { ImageConfig } from "./manifest.ts";
 import { namesIn } from "./stack.ts";
 import { ImageStore } from "./store.ts";
-import { killedAt } from "./testing/stopping-disk.ts";
+import { killedAt } from "./testing/crash-injection.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 const dir = mkdtempSync(join(tmpdir(), "flotilla-store-"));
@@ -18,11 +18,11 @@ let stores = 0;
 const newStore = () => new ImageStore(join(dir, String(stores++)), clock);
 const digest = (letter: string) => `sha256:${letter.repeat(64)}`;
 
-/** Adds an image with two layers. The upper one hides what the lower one has in the folder "a". */
+/** Adds an image with two layers. The upper one hides the lower one's contents of the directory "a". */
 async function add(store: ImageStore): Promise<void> {
-  const layer = (names: string[], opaque: string[]) => async (folder: string) => {
-    mkdirSync(join(folder, "a"));
-    for (const name of names) writeFileSync(join(folder, "a", name), "");
+  const layer = (names: string[], opaque: string[]) => async (dir: string) => {
+    mkdirSync(join(dir, "a"));
+    for (const name of names) writeFileSync(join(dir, "a", name), "");
     return { size_bytes: 1, opaque } satisfies Unpacked;
   };
   const release = await store.holdLayers();
@@ -36,7 +36,7 @@ async function add(store: ImageStore): Promise<void> {
   }
 }
 
-/** Checks that an image which the store has, according to itself, has all of its files. */
+/** Checks that an image listed by the store has all of its files. */
 function check(store: ImageStore, when: string): void {
   const found = store.find("app:1");
   if (!found || !store.isComplete(found)) return;
@@ -44,7 +44,7 @@ function check(store: ImageStore, when: string): void {
   assert.deepEqual([layers.length, namesIn(layers, "/a"), namesIn(layers.slice(-1), "/a")], [3, ["new"], ["one", "two"]], when);
 }
 
-test("a process that adds or removes an image may be killed at any step: no broken layer is used, and nothing stays behind", {
+test("adding or removing an image is crash-safe at every step: no broken layer is used, and nothing leaks", {
   skip,
 }, async () => {
   for (const work of ["add", "remove"] as const) {
@@ -64,7 +64,7 @@ test("a process that adds or removes an image may be killed at any step: no brok
   }
 });
 
-test("a clean-up removes archives that a killed process was loading, and lets no other user into the layers", { skip }, async () => {
+test("garbage collection removes archives that a killed process was loading, and makes the layers private", { skip }, async () => {
   const store = newStore();
   mkdirSync(join(store.dir, "layers"), { recursive: true, mode: 0o755 }); // an earlier version has created it
   mkdirSync(join(store.dir, "load-abc/blobs"), { recursive: true });

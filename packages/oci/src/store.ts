@@ -21,7 +21,7 @@ import type { Unpacked } from "./layer.ts";
 import { removeLayers, removeLeftovers } from "./leftovers.ts";
 import type { ImageConfig } from "./manifest.ts";
 import { canonicalName } from "./reference.ts";
-import { maskFolders } from "./stack.ts";
+import { maskDirectories } from "./stack.ts";
 
 /** An image in the store. An image with several names has several records. */
 export interface StoredImage {
@@ -32,7 +32,7 @@ export interface StoredImage {
   repoDigest: string;
   size_bytes: number;
   config: ImageConfig;
-  /** Names of the layers' folders in the store, the topmost first. */
+  /** Names of the layer directories, topmost first. */
   stack: string[];
 }
 
@@ -40,34 +40,30 @@ interface LayerRecord extends Unpacked {
   diffId: string;
 }
 
-/**
- * Returns the name of a layer's folder. It is short, because the names of a hundred layers have to fit into one page of mount
- * options.
- */
-const folderName = (digest: string): string =>
+/** Returns the name of a layer's directory. It is short, because a hundred layer names have to fit into one page of mount options. */
+const layerDirName = (digest: string): string =>
   Buffer.from(digest.replace(/^sha256:/, ""), "hex")
     .subarray(0, 16)
     .toString("base64url");
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
-/** Other users of the machine can't enter, because a layer may have programs that run as root for everybody who starts them. */
+/** Keeps other users of the host out, because a layer may contain setuid root binaries. */
 const PRIVATE = 0o700;
 
 /**
- * The images of one machine, which all runtimes of all its clusters share. The store owns these files:
- *
- *   layers/<name>/          the files of a layer. The folder gets this name when it is complete, and loses it before it is removed
- *   layers/<name>.json      written last and removed first, so it shows that the layer is complete
- *   images/<hash>.json      an image; the hash is that of its name
- *   uses/<container>.json   the layers that a container uses
- *   partial/                downloads that aren't complete
- *   load-<random>/          an archive while it is being loaded
- *   locks/
+ * The image store of a host, shared by all runtimes of all its clusters. It owns these files:
+ * - `layers/<name>/`: a layer's files. It is renamed to this when complete, and renamed away before it is removed
+ * - `layers/<name>.json`: written last and removed first, so it marks the layer as complete
+ * - `images/<hash>.json`: an image, keyed by the hash of its name
+ * - `uses/<container>.json`: the layers that a container uses
+ * - `partial/`: incomplete downloads
+ * - `load-<random>/`: an archive that is being loaded
+ * - `locks/`
  *
  * Invariants:
  * 1. Only one process at a time unpacks a layer.
  * 2. A layer is removed only if no image and no container needs it, and no pull is running.
  * 3. A container first records what it uses, then checks that the image still exists.
- * 4. A process may be killed between any two steps. The next `collect` removes what it has left.
+ * 4. A process may be killed between any two steps. The next `collect` removes its leftovers.
  */
 export class ImageStore {
   readonly dir: string;
@@ -122,7 +118,7 @@ export class ImageStore {
   }
 
   isComplete(image: StoredImage): boolean {
-    return this.layersOf(image).every((folder) => existsSync(`${folder}.json`));
+    return this.layersOf(image).every((dir) => existsSync(`${dir}.json`));
   }
 
   hasLayer(diffId: string): boolean {
@@ -130,19 +126,19 @@ export class ImageStore {
   }
 
   /** Makes sure that a layer exists. It is unpacked by `unpack`, unless another process has done this first. */
-  async ensureLayer(diffId: string, unpack: (folder: string) => Promise<Unpacked>): Promise<void> {
+  async ensureLayer(diffId: string, unpack: (dir: string) => Promise<Unpacked>): Promise<void> {
     if (this.hasLayer(diffId)) return;
-    const release = await waitForLock(this.clock, this.folder("locks", folderName(diffId)), "exclusive");
+    const release = await waitForLock(this.clock, this.folder("locks", layerDirName(diffId)), "exclusive");
     try {
       if (this.hasLayer(diffId)) return;
-      const folder = this.folder("layers", folderName(diffId));
-      const fresh = `${folder}.new`;
-      for (const left of [folder, fresh, `${fresh}.whiteout`]) await removeTree(left);
+      const dir = this.folder("layers", layerDirName(diffId));
+      const fresh = `${dir}.new`;
+      for (const left of [dir, fresh, `${fresh}.whiteout`]) await removeTree(left);
       mkdirSync(fresh, { mode: 0o755 });
       try {
         const unpacked = await unpack(fresh);
-        renameSync(fresh, folder);
-        this.write(`${folder}.json`, { diffId, ...unpacked } satisfies LayerRecord);
+        renameSync(fresh, dir);
+        this.write(`${dir}.json`, { diffId, ...unpacked } satisfies LayerRecord);
       } finally {
         await removeTree(fresh);
       }
@@ -152,12 +148,11 @@ export class ImageStore {
   }
 
   /**
-   * Returns the layers of an image, the topmost first. Below a layer with opaque folders there is an extra layer that hides their
-   * old contents.
+   * Returns the layers of an image, topmost first. A layer with opaque directories has an extra layer below it that hides their old
+   * contents.
    */
   stackOf(diffIds: readonly string[]): { stack: string[]; size_bytes: number } {
-    // If a layer occurs twice, only the upper one counts. It shows everything already, and overlayfs refuses to use a layer
-    // twice.
+    // Of duplicate layers only the upper one is kept. It has all the files, and overlayfs rejects duplicates.
     const lowestFirst = diffIds.filter((id, at) => diffIds.lastIndexOf(id) === at);
     let stack: string[] = [];
     let size_bytes = 0;
@@ -166,19 +161,19 @@ export class ImageStore {
       if (!layer) throw new Error(`layer ${diffId} is missing`);
       size_bytes += layer.size_bytes;
       const mask = layer.opaque.length > 0 && stack.length > 0 ? this.mask(stack, layer) : undefined;
-      stack = [folderName(diffId), ...(mask ? [mask] : []), ...stack];
+      stack = [layerDirName(diffId), ...(mask ? [mask] : []), ...stack];
     }
     return { stack, size_bytes };
   }
 
-  /** Returns the path of a download, so that it can be continued after an interruption. */
+  /** Returns a stable path for a download, so that it can be resumed. */
   partialFile(digest: string, diffId: string): string {
-    return this.folder("partial", `${folderName(diffId)}${folderName(digest)}`);
+    return this.folder("partial", `${layerDirName(diffId)}${layerDirName(digest)}`);
   }
 
-  /** Keeps the image's layers as long as `stateFolder` exists. Returns false if the image was removed in the meantime. */
-  use(containerId: string, image: StoredImage, stateFolder: string): boolean {
-    this.write(this.folder("uses", `${containerId}.json`), { id: image.id, stack: image.stack, stateFolder } satisfies Use);
+  /** Pins the image's layers as long as `stateDir` exists. Returns false if the image was removed in the meantime. */
+  use(containerId: string, image: StoredImage, stateDir: string): boolean {
+    this.write(this.folder("uses", `${containerId}.json`), { id: image.id, stack: image.stack, stateDir } satisfies Use);
     const file = this.fileOf(image.name);
     if (!existsSync(file) || !this.isComplete(image)) {
       this.release(containerId);
@@ -193,7 +188,7 @@ export class ImageStore {
     rmSync(join(this.dir, "uses", `${containerId}.json`), { force: true });
   }
 
-  /** Lists images that no container uses, those unused for the longest time first. */
+  /** Lists the images that no container uses, least recently used first. */
   unused(): { image: StoredImage; used_ms: number }[] {
     const used = new Set(this.uses().map(({ id }) => id));
     return this.records("images")
@@ -220,7 +215,7 @@ export class ImageStore {
     try {
       const needed = new Set([...this.list(), ...this.uses()].flatMap(({ stack }) => stack));
       const layers = this.folder("layers");
-      chmodSync(layers, PRIVATE); // earlier versions let everybody in
+      chmodSync(layers, PRIVATE); // earlier versions made it world-readable
       const freed_bytes = await removeLayers(layers, needed);
       await removeLeftovers(this.dir, this.clock.now());
       return freed_bytes;
@@ -230,15 +225,15 @@ export class ImageStore {
   }
 
   private layer(diffId: string): LayerRecord | undefined {
-    const record = readJson<LayerRecord>(join(this.dir, "layers", `${folderName(diffId)}.json`));
+    const record = readJson<LayerRecord>(join(this.dir, "layers", `${layerDirName(diffId)}.json`));
     return record?.diffId === diffId ? record : undefined;
   }
 
   private mask(below: readonly string[], { diffId, opaque }: LayerRecord): string | undefined {
-    const name = folderName(hashOf([diffId, ...below].join()));
-    const folder = this.folder("layers", name);
-    if (existsSync(`${folder}.json`)) return name;
-    const fresh = `${folder}.${process.pid}.new`;
+    const name = layerDirName(hashOf([diffId, ...below].join()));
+    const dir = this.folder("layers", name);
+    if (existsSync(`${dir}.json`)) return name;
+    const fresh = `${dir}.${process.pid}.new`;
     const whiteout = `${fresh}.whiteout`;
     rmSync(fresh, { recursive: true, force: true });
     rmSync(whiteout, { force: true });
@@ -246,9 +241,9 @@ export class ImageStore {
     try {
       execFileSync("mknod", [whiteout, "c", "0", "0"], { stdio: "pipe" });
       const under = below.map((layer) => join(this.dir, "layers", layer));
-      if (!maskFolders(under, opaque, fresh, (path) => linkSync(whiteout, path))) return undefined;
-      if (!existsSync(folder)) renameSync(fresh, folder);
-      this.write(`${folder}.json`, { diffId: "", size_bytes: 0, opaque: [] } satisfies LayerRecord);
+      if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path))) return undefined;
+      if (!existsSync(dir)) renameSync(fresh, dir);
+      this.write(`${dir}.json`, { diffId: "", size_bytes: 0, opaque: [] } satisfies LayerRecord);
       return name;
     } finally {
       rmSync(fresh, { recursive: true, force: true });
@@ -259,7 +254,7 @@ export class ImageStore {
   private uses(): Use[] {
     return this.records("uses").flatMap((file) => {
       const use = readJson<Use>(file);
-      if (use && !isMissing(use.stateFolder)) return use;
+      if (use && !isMissing(use.stateDir)) return use;
       rmSync(file, { force: true }); // the container's cluster was removed
       return [];
     });
@@ -270,9 +265,9 @@ export class ImageStore {
   }
 
   private records(kind: "images" | "uses"): string[] {
-    const folder = join(this.dir, kind);
-    const names = unlessErrorCode(["ENOENT"], () => readdirSync(folder)) ?? [];
-    return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(folder, name));
+    const dir = join(this.dir, kind);
+    const names = unlessErrorCode(["ENOENT"], () => readdirSync(dir)) ?? [];
+    return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(dir, name));
   }
 
   private folder(kind: "layers" | "locks" | "partial" | "uses", name = ""): string {
@@ -280,7 +275,7 @@ export class ImageStore {
     return join(this.dir, kind, name);
   }
 
-  /** Writes a record. Readers see either the old one or the new one, never a part of it. */
+  /** Writes a record atomically. */
   private write(file: string, record: object): void {
     mkdirSync(join(file, ".."), { recursive: true });
     const fresh = join(file, "..", `.${basename(file)}.${process.pid}`);
@@ -292,7 +287,7 @@ export class ImageStore {
 interface Use {
   id: string;
   stack: string[];
-  stateFolder: string;
+  stateDir: string;
 }
 
 function readJson<T>(file: string): T | undefined {

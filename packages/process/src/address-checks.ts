@@ -2,8 +2,8 @@ import { isIPv6 } from "node:net";
 import { setFlagsFromString } from "node:v8";
 
 /**
- * Node checks addresses with a long regular expression. V8 needs 8 ms of processor time to optimize it when a process opens its first
- * port, a twentieth of what a small component needs to start. This has it compiled as it is, which takes 1 ms.
+ * Node validates addresses with a long regular expression. V8 spends 8 ms of CPU time optimizing it when a process opens its first port, 5%
+ * of a small component's startup. This compiles it without optimization, which takes 1 ms.
  */
 export function compileAddressChecks(): void {
   setFlagsFromString("--no-regexp-optimization");

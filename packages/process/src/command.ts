@@ -25,7 +25,7 @@ export interface CommandResult {
   truncated: boolean;
 }
 
-/** A command could not be started or has failed. The message contains the command and its output, so nobody has to run it again. */
+/** A command failed or could not be started. The message includes the command and its output. */
 export class CommandError extends Error {
   override name = "CommandError";
   /** The command's stderr, or its stdout if stderr was empty. */

@@ -2,7 +2,7 @@ import type { FlagSpecs } from "./flags.ts";
 
 /**
  * Reads flags from the environment as etcd does: with the prefix ETCD, the variable ETCD_DATA_DIR sets `--data-dir`.
- * @returns arguments to put in front of the command line's own, so that these take precedence
+ * @returns arguments to prepend to the command line, which takes precedence
  */
 export function flagsFromEnvironment(
   specs: FlagSpecs,

@@ -5,10 +5,10 @@ import { parseFlags } from "./flags.ts";
 
 const FLAGS = { "feature-gates": { type: "map", default: {}, help: "", problem: featureGateProblem } } as const;
 
-test("gates of what is there may be on; others are refused in upstream's words", () => {
+test("gates of implemented features can be enabled; others are rejected with upstream's message", () => {
   const parse = (value: string) => parseFlags(FLAGS, [`--feature-gates=${value}`])["feature-gates"];
   assert.deepEqual(parse("SidecarContainers=true"), { SidecarContainers: "true" });
-  // Guides for these features begin with turning on their gates.
+  // The guides for these features start by enabling their gates.
   assert.doesNotThrow(() =>
     parse("InPlacePodVerticalScaling=true,ImageVolume=true,DynamicResourceAllocation=true,UserNamespacesSupport=true"),
   );
@@ -20,7 +20,7 @@ test("gates of what is there may be on; others are refused in upstream's words",
   assert.throws(() => parse("SidecarContainers=false"), /cannot set feature gate SidecarContainers to false, feature is locked to true/);
 });
 
-test("a component can have gates that may be off", () => {
+test("a component can have gates that can be disabled", () => {
   assert.equal(featureGateProblem({ Optional: "false", SidecarContainers: "true" }, ["Optional"]), undefined);
   assert.match(featureGateProblem({ Optional: "maybe" }, ["Optional"])!, /use true or false/);
   assert.deepEqual([isOn(), isOn("1"), isOn("false")], [true, true, false]);

@@ -1,6 +1,6 @@
 /**
- * Feature gates of Kubernetes whose features Flotilla has. The features are always on, so each gate behaves like one that is
- * locked to true. Flotilla doesn't have the features of any other gate, so these gates are refused as unknown.
+ * The Kubernetes feature gates that Flotilla implements. These features are always enabled, so each gate behaves as if locked to true. All
+ * other gates are rejected as unrecognized.
  */
 const LOCKED_ON = new Set([
   "APIPriorityAndFairness",
@@ -90,8 +90,8 @@ const LOCKED_ON = new Set([
 ]);
 
 /**
- * Returns upstream's error message if these gates can't have the given values, or undefined if they can.
- * @param optional further gates of a component, which can also be off
+ * Returns upstream's error message if the gate values are invalid, or undefined.
+ * @param optional additional gates of a component, which can be disabled
  */
 export function featureGateProblem(gates: Readonly<Record<string, string>>, optional: readonly string[] = []): string | undefined {
   for (const [name, value] of Object.entries(gates)) {
@@ -102,5 +102,5 @@ export function featureGateProblem(gates: Readonly<Record<string, string>>, opti
   return undefined;
 }
 
-/** Whether a gate that is on by default is on. @param value what the user has set, if anything */
+/** Whether a gate that defaults to true is enabled. @param value the user's setting, if any */
 export const isOn = (value = "true"): boolean => /^(true|t|1)$/i.test(value);

@@ -10,9 +10,9 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { FileLock, type LockKind, tryLock, waitForLock } from "./file-lock.ts";
 
 function newFile(t: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), "file-lock-"));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return join(folder, "0");
+  const directory = mkdtempSync(join(tmpdir(), "file-lock-"));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  return join(directory, "0");
 }
 
 /** Starts another process that holds the lock. */
@@ -30,7 +30,7 @@ async function otherHolder(t: TestContext, path: string, kind: LockKind) {
   return other;
 }
 
-test("only one process has a lock, and the kernel frees it when that process is killed", async (t) => {
+test("only one process holds a lock, and the kernel releases it when that process is killed", async (t) => {
   const path = newFile(t);
   const other = await otherHolder(t, path, "exclusive");
   const lock = new FileLock(path);
@@ -46,7 +46,7 @@ test("only one process has a lock, and the kernel frees it when that process is 
   assert.deepEqual([readdirSync(join(path, "..")), statSync(path).size], [["0"], 0]);
 });
 
-test("several processes have a shared lock, and nobody an exclusive one meanwhile", async (t) => {
+test("several processes can hold a shared lock, which blocks an exclusive one", async (t) => {
   const path = newFile(t);
   const other = await otherHolder(t, path, "shared");
   assert.equal(tryLock(path, "exclusive"), undefined);
@@ -58,7 +58,7 @@ test("several processes have a shared lock, and nobody an exclusive one meanwhil
   tryLock(path, "exclusive")!();
 });
 
-test("locks also exclude each other within a process, and who waits gets the lock when it is free", async (t) => {
+test("locks also exclude each other within a process, and a waiter acquires the lock once it is released", async (t) => {
   const path = newFile(t);
   const clock = new FakeClock();
   const free = await waitForLock(clock, path, "shared");

@@ -3,38 +3,38 @@ import { type Clock, sleep } from "@flotilla/base";
 
 /** SQLite's code for a file that another process has locked. */
 const SQLITE_BUSY = 5;
-/** How often a lock that is taken is tried again. An attempt takes less than 0.1 ms. */
-const PAUSE_MS = 20;
+/** The poll interval while a lock is held elsewhere. An attempt takes less than 0.1 ms. */
+const POLL_INTERVAL_MS = 20;
 
-/** Several holders can have a shared lock at the same time, as long as nobody has an exclusive one. */
+/** A shared lock can have several holders, as long as there is no exclusive one. */
 export type LockKind = "shared" | "exclusive";
 
-/** These take a lock of their kind, and keep it until ROLLBACK. */
-const TAKE = { shared: "BEGIN; SELECT count(*) FROM sqlite_schema", exclusive: "BEGIN EXCLUSIVE" };
+/** The statements that acquire each kind of lock, which is held until ROLLBACK. */
+const ACQUIRE = { shared: "BEGIN; SELECT count(*) FROM sqlite_schema", exclusive: "BEGIN EXCLUSIVE" };
 
 /**
- * A lock that all processes share which can open its file, also from other namespaces and containers. The kernel frees it when its
- * holder ends, however that happens.
+ * A lock shared by all processes that can open its file, even across namespaces and containers. The kernel releases it when its holder
+ * exits or is killed.
  *
- * Node has no function that locks a file. Its SQLite does it by fcntl(2) in a transaction, which takes less than 0.1 ms. Nothing is
- * ever written, so the file stays empty and needs no journal.
+ * Node has no file locking API, but its SQLite locks with fcntl(2) in a transaction, which takes less than 0.1 ms. Nothing is ever written,
+ * so the file stays empty and needs no journal.
  */
 export class FileLock {
   private readonly database: DatabaseSync;
   private held = false;
 
-  /** @param path a file in an existing folder; it is created if necessary. @throws Error if it can't be used as a lock */
+  /** @param path a file in an existing directory; it is created if necessary. @throws Error if it can't be used as a lock */
   constructor(path: string) {
     // Loaded only here, because few processes need it.
     const { DatabaseSync } = process.getBuiltinModule("node:sqlite");
     this.database = new DatabaseSync(path, { timeout: 0 });
   }
 
-  /** Takes the lock if it is free. Returns whether it did. @throws Error if the file can't be locked */
+  /** Acquires the lock without blocking. Returns whether it succeeded. @throws Error if the file can't be locked */
   tryTake(kind: LockKind = "exclusive"): boolean {
     if (this.held) return false;
     try {
-      this.database.exec(`PRAGMA journal_mode = MEMORY; ${TAKE[kind]}`);
+      this.database.exec(`PRAGMA journal_mode = MEMORY; ${ACQUIRE[kind]}`);
     } catch (error) {
       if (this.database.isTransaction) this.database.exec("ROLLBACK");
       if ((error as { errcode?: number }).errcode === SQLITE_BUSY) return false;
@@ -56,7 +56,9 @@ export class FileLock {
   }
 }
 
-/** Locks a file if it is free. Returns the function that frees it. @throws Error if the file can't be locked */
+/**
+ * Locks a file without blocking. Returns the release function, or undefined if the lock is held. @throws Error if the file can't be locked
+ */
 export function tryLock(path: string, kind: LockKind): (() => void) | undefined {
   const lock = new FileLock(path);
   if (lock.tryTake(kind)) return () => lock.close();
@@ -64,11 +66,11 @@ export function tryLock(path: string, kind: LockKind): (() => void) | undefined 
   return undefined;
 }
 
-/** Locks a file, and waits until that is possible. Resolves to the function that frees it. @throws Error if the file can't be locked */
+/** Waits for the lock on a file. Resolves to the release function. @throws Error if the file can't be locked */
 export async function waitForLock(clock: Clock, path: string, kind: LockKind): Promise<() => void> {
   const lock = new FileLock(path);
   try {
-    while (!lock.tryTake(kind)) await sleep(clock, PAUSE_MS);
+    while (!lock.tryTake(kind)) await sleep(clock, POLL_INTERVAL_MS);
   } catch (error) {
     lock.close();
     throw error;

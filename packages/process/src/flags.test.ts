@@ -8,7 +8,7 @@ const FLAGS = {
   port: { type: "int", default: 1, help: "" },
 } satisfies FlagSpecs;
 
-test("a flag whose value cannot be changed takes that value and refuses others with the reason", () => {
+test("a fixed flag accepts its default and rejects other values with the reason", () => {
   assert.deepEqual(parseFlags(FLAGS, ["--enable-v2=false", "--port", "2"]), { "enable-v2": false, port: 2 });
   assert.throws(
     () => parseFlags(FLAGS, ["--enable-v2"]),
@@ -16,7 +16,7 @@ test("a flag whose value cannot be changed takes that value and refuses others w
   );
 });
 
-test("a file that doesn't exist is a wrong value", () => {
+test("a file that doesn't exist is an invalid value", () => {
   const flags = { config: { type: "string", isFile: true, help: "" }, keys: { type: "list", isFile: true, help: "" } } satisfies FlagSpecs;
   const here = fileURLToPath(import.meta.url);
   assert.deepEqual(parseFlags(flags, [`--config=${here}`, `--keys=${here}`]), { config: here, keys: [here] });

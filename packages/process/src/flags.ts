@@ -18,22 +18,22 @@ export type FlagSpec = (
       type: "list";
       default?: string[];
       help: string;
-      /** Returns what is wrong with the given items, or undefined if nothing is. */
+      /** Validates the items. Returns an error message, or undefined if they are valid. */
       problem?: (items: readonly string[]) => string | undefined;
     }
   | {
       type: "map";
       default?: Record<string, string>;
       help: string;
-      /** Returns what is wrong with the given pairs, or undefined if nothing is. */
+      /** Validates the pairs. Returns an error message, or undefined if they are valid. */
       problem?: (pairs: Readonly<Record<string, string>>) => string | undefined;
     }
 ) & {
   /** The heading under which --help lists the flag, such as "Auditing". The default is "Flags". */
   section?: string;
-  /** Set if the flag only supports its default. Any other value is refused with this reason, because it would have no effect. */
+  /** Set if the flag only supports its default. Any other value is rejected with this reason, because it would have no effect. */
   fixed?: string;
-  /** Set if the value names files that are read at the start. A wrong name is reported together with other wrong flags then. */
+  /** Set if the value names files that are read at startup. An unreadable file is then reported as a flag error. */
   isFile?: true;
 };
 
@@ -49,21 +49,21 @@ export class FlagError extends Error {
   override name = "FlagError";
 }
 
-export class HelpRequested extends Error {
-  override name = "HelpRequested";
+export class HelpRequestedError extends Error {
+  override name = "HelpRequestedError";
 }
 
-/** Returns the values that flags have if nobody sets them. */
+/** Returns the default values of the flags. */
 export function defaultFlags<const S extends FlagSpecs>(specs: S): Flags<S> {
   return Object.fromEntries(Object.entries(specs).map(([name, spec]) => [name, spec.default])) as Flags<S>;
 }
 
-/** @throws FlagError that names the wrong flag and the values it allows; HelpRequested if --help is given */
+/** @throws FlagError naming the invalid flag and its allowed values; HelpRequestedError if --help is given */
 export function parseFlags<const S extends FlagSpecs>(specs: S, argv: string[]): Flags<S> {
   const out: Record<string, unknown> = defaultFlags(specs);
   const given = new Set<string>();
   for (const [name, value] of tokens(specs, argv)) {
-    if (name === "help") throw new HelpRequested();
+    if (name === "help") throw new HelpRequestedError();
     const spec = specs[name];
     if (!spec) throw new FlagError(`unknown flag: --${name}`);
     out[name] = merge(spec, name, value, given.has(name) ? out[name] : undefined);
@@ -126,7 +126,7 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
       if (spec.oneOf && !spec.oneOf.includes(text)) throw invalid(`must be one of ${spec.oneOf.join(", ")}`);
       return text;
     case "int":
-      if (!/^-?\d+$/.test(text)) throw invalid("must be a whole number");
+      if (!/^-?\d+$/.test(text)) throw invalid("must be an integer");
       return Number(text);
     case "float":
       if (text.trim() === "" || Number.isNaN(Number(text))) throw invalid("must be a number");
@@ -177,14 +177,14 @@ function helpLine(name: string, spec: FlagSpec): string {
   return `      --${name}${spec.type === "bool" ? "" : ` ${spec.type}`}\n            ${spec.help}${plain ? "" : ` (default ${shown})`}`;
 }
 
-/** Returns the flags' values as one would write them, with lists in brackets, as upstream shows them. */
+/** Formats the flag values in command-line syntax, with lists in brackets as upstream does. */
 export function flagTexts(specs: FlagSpecs, values: Readonly<Record<string, unknown>>): Record<string, string> {
   const text = (value: unknown, type: FlagSpec["type"]): string => {
     if (value === undefined) return "";
     if (Array.isArray(value)) return `[${value.join(",")}]`;
     if (type === "duration") return formatDuration(value as number);
-    return typeof value === "object"
-      ? Object.entries(value!)
+    return typeof value === "object" && value !== null
+      ? Object.entries(value)
           .map((pair) => pair.join("="))
           .join(",")
       : String(value);

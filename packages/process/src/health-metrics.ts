@@ -1,9 +1,6 @@
 import { Counter, Gauge, Registry } from "prom-client";
 
-/**
- * Counts the results of a component's health checks, as the page /metrics/slis shows them (KEP-3466). With these, monitoring can tell for
- * which share of the time a component was healthy.
- */
+/** Health check metrics for /metrics/slis (KEP-3466), from which monitoring can compute a component's availability. */
 export class HealthMetrics {
   private readonly registry = new Registry();
   private readonly latest = new Gauge({

@@ -2,7 +2,7 @@ import type { HealthMetrics } from "./health-metrics.ts";
 
 export interface HealthCheck {
   name: string;
-  /** Returns what is wrong, or undefined if nothing is. */
+  /** Returns the failure reason, or undefined if healthy. */
   check(): string | undefined;
 }
 
@@ -15,13 +15,13 @@ export interface HealthPage {
 const NO_SNIFFING = { "X-Content-Type-Options": "nosniff" };
 
 /**
- * Makes the answer to /healthz, /healthz?verbose, /healthz?exclude=NAME and /healthz/NAME in the form that all Kubernetes
- * components use.
- * @param path begins with the endpoint: /healthz, /livez or /readyz
- * @param metrics counts the results
+ * Builds the response to /healthz, /healthz?verbose, /healthz?exclude=NAME and /healthz/NAME in the format that all Kubernetes components
+ * use.
+ * @param path starts with the endpoint: /healthz, /livez or /readyz
+ * @param metrics records the results
  */
 export function healthPage(path: string, checks: readonly HealthCheck[], query: URLSearchParams, metrics?: HealthMetrics): HealthPage {
-  const [, endpoint, ...rest] = path.split("/");
+  const [, endpoint = "", ...rest] = path.split("/");
   if (rest.length > 0) return oneCheck(checks.find(({ name }) => name === rest.join("/")));
   const unknown = new Set(query.getAll("exclude"));
   const lines: string[] = [];
@@ -32,11 +32,11 @@ export function healthPage(path: string, checks: readonly HealthCheck[], query: 
       continue;
     }
     const passed = check() === undefined;
-    metrics?.record(name, endpoint!, passed);
+    metrics?.record(name, endpoint, passed);
     if (passed) lines.push(`[+]${name} ok`);
     else {
       failed = true;
-      // Everybody may read this page, so it leaves out the reason. Only /healthz/NAME gives it.
+      // This endpoint is unauthenticated, so the reason is withheld. Only /healthz/NAME returns it.
       lines.push(`[-]${name} failed: reason withheld`);
     }
   }

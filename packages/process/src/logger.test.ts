@@ -4,9 +4,9 @@ import { createLogger } from "./logger.ts";
 
 const errno = (code: string) => Object.assign(new Error(code), { code });
 
-/** A disk with room for `room_bytes`. */
-function disk(room_bytes: number) {
-  const file = { text: "", room_bytes };
+/** A fake disk with `capacity_bytes` of space. */
+function disk(capacity_bytes: number) {
+  const file = { text: "", room_bytes: capacity_bytes };
   const write = (_fd: number, data: Uint8Array): number => {
     const part = data.subarray(0, file.room_bytes);
     if (part.length === 0) throw errno("ENOSPC");
@@ -17,7 +17,7 @@ function disk(room_bytes: number) {
   return { file, write };
 }
 
-test("a full disk costs log lines, never the process; how many is told afterwards", () => {
+test("a full disk drops log lines without crashing the process, and their count is logged later", () => {
   const { file, write } = disk(10_000);
   const log = createLogger("test", 0, write);
   log.info("before");

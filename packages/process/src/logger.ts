@@ -32,12 +32,12 @@ const BUSY_PAUSE_MS = 10;
 const BUSY_TRIES_MAX = 100;
 
 /**
- * Writes log lines. If a line can't be written, because the disk is full or the reader has gone, it is dropped and counted.
- * No process may end because its log doesn't work.
+ * Writes log lines. A line that can't be written, because the disk is full or the pipe is closed, is dropped and counted. A logging failure
+ * must never crash the process.
  */
 class LogOutput {
   private lost = 0;
-  /** Whether only a part of the last line was written. The next line must begin with a line break then. */
+  /** Whether the last line was only partially written, so the next one must start with a newline. */
   private torn = false;
   private readonly fd: number;
   private readonly writeBytes: WriteBytes;

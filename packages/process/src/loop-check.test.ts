@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { eventLoopCheck } from "./loop-check.ts";
 
-test("the event loop is starved when it comes late several times in a row; one pause is none", () => {
+test("the event loop check fails after several consecutive delays, but not after a single pause", () => {
   let now_ms = 0;
   const beats: (() => void)[] = [];
   const clock = new FakeClock();

@@ -1,29 +1,29 @@
 import { type Clock, GIT_VERSION, type Logger, type Random } from "@flotilla/base";
 import { compileAddressChecks } from "./address-checks.ts";
 import { featureGateProblem } from "./feature-gates.ts";
-import { FlagError, type FlagSpecs, type Flags, flagTexts, HelpRequested, helpText, parseFlags } from "./flags.ts";
+import { FlagError, type FlagSpecs, type Flags, flagTexts, HelpRequestedError, helpText, parseFlags } from "./flags.ts";
 import { createLogger } from "./logger.ts";
 import { systemClock } from "./system-clock.ts";
 import { systemRandom } from "./system-random.ts";
 import { ZPages } from "./z-pages.ts";
 
-/** What every component gets from outside. Tests and the simulator pass in a clock and randomness that they control. */
-export interface BasePorts {
+/** The dependencies of every component. Tests and the simulator inject a controlled clock and randomness. */
+export interface BaseDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
-/** What the function that starts a component gets. */
-export interface MainPorts extends BasePorts {
-  /** The pages /statusz and /flagz of this component. */
+/** The dependencies passed to a component's start function. */
+export interface MainDeps extends BaseDeps {
+  /** The component's /statusz and /flagz endpoints. */
   zPages: ZPages;
 }
 
 export interface Component {
   /** Resolves when everything is closed. Called once, on SIGTERM or SIGINT. */
   stop(): Promise<void>;
-  /** Set if `stop` itself tells people that the program ends. Otherwise the log says so. */
+  /** Set if `stop` itself tells the user about the shutdown. Otherwise it is logged. */
   readonly tellsStop?: boolean;
 }
 
@@ -32,23 +32,23 @@ const COMMON = {
   "feature-gates": {
     type: "map",
     default: {},
-    help: "Name=true pairs of features to have; those that exist are always on",
+    help: "Name=true pairs of feature gates; implemented features are always enabled",
     problem: featureGateProblem,
   },
   version: { type: "bool", default: false, help: "print version information and quit" },
 } as const satisfies FlagSpecs;
 
-const STOP_LIMIT_MS = 10_000;
+const SHUTDOWN_TIMEOUT_MS = 10_000;
 
 /**
- * Runs a component: parses its flags, creates its logger, starts it, and stops it on SIGTERM or SIGINT.
- * Exit codes: 0 stopped in order, 1 failed to start or crashed, 2 wrong flags.
+ * Runs a component: parses its flags, creates its logger, starts it, and stops it on SIGTERM or SIGINT. Exit codes: 0 after a graceful
+ * shutdown, 1 after a failed start or a crash, 2 for invalid flags.
  */
 export async function runMain<const S extends FlagSpecs>(
   command: string,
   summary: string,
   specs: S,
-  start: (flags: Flags<S>, ports: MainPorts) => Promise<Component>,
+  start: (flags: Flags<S>, deps: MainDeps) => Promise<Component>,
   /** Changes the command line before it is parsed, e.g. to add the flags for a configuration file. @throws FlagError */
   expand = (argv: string[]): string[] => argv,
 ): Promise<void> {
@@ -81,7 +81,7 @@ function readFlags<const S extends FlagSpecs>(command: string, summary: string, 
     }
     return flags;
   } catch (error) {
-    if (error instanceof HelpRequested) {
+    if (error instanceof HelpRequestedError) {
       process.stdout.write(helpText(command, summary, specs));
       process.exit(0);
     }
@@ -97,11 +97,11 @@ function stopOnSignal(component: Component, log: Logger): void {
     if (stopping) return;
     stopping = true;
     if (!component.tellsStop) log.info("stopping", { signal });
-    setTimeout(() => process.exit(1), STOP_LIMIT_MS).unref();
+    setTimeout(() => process.exit(1), SHUTDOWN_TIMEOUT_MS).unref();
     component.stop().then(
       () => process.exit(0),
       (error) => {
-        log.error("could not stop in order", { error });
+        log.error("graceful shutdown failed", { error });
         process.exit(1);
       },
     );

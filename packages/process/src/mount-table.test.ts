@@ -9,11 +9,11 @@ const TABLE = `22 1 0:4 net:[1] /run/a\\040b/x.net rw - nsfs nsfs rw
 26 25 8:4 / /var/lib rw master:7 - ext4 /dev/d rw
 `;
 
-test("mount points are listed, also those with blanks in their paths", () => {
+test("mount points are listed, including paths with spaces", () => {
   assert.deepEqual(mountPoints(TABLE), ["/run/a b/x.net", "/", "/var", "/var/lib", "/var/lib"]);
 });
 
-test("propagates tells whether later mounts of the host reach a folder", () => {
+test("propagates reports whether later host mounts become visible in a directory", () => {
   const reached = (path: string) => mountOf(mountTable(TABLE), path)?.propagates;
   assert.equal(reached("/"), false);
   assert.equal(reached("/variety"), false);

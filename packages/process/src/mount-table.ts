@@ -22,15 +22,15 @@ export function mountTable(mountinfo: string): MountPoint[] {
   return mountinfo
     .split("\n")
     .map((line) => line.split(" "))
-    .filter((fields) => fields[4])
+    .filter((fields) => hasAtLeast(fields, 6))
     .map((fields) => ({ fields, propagation: fields.slice(6, fields.indexOf("-", 6)) }))
     .map(({ fields, propagation }) => ({
-      id: fields[0] ?? "",
-      parent: fields[1] ?? "",
+      id: fields[0],
+      parent: fields[1],
       peerGroup: propagation.find((field) => field.startsWith("shared:")),
-      // The kernel writes blanks and other special characters as octal numbers, such as "\040".
-      path: fields[4]!.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
-      options: fields[5]!.split(","),
+      // The kernel escapes spaces and other special characters in octal, such as "\040".
+      path: fields[4].replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
+      options: fields[5].split(","),
       propagates: propagation.some((field) => /^(shared|master):/.test(field)),
       shared: propagation.some((field) => field.startsWith("shared:")),
     }));
@@ -38,10 +38,7 @@ export function mountTable(mountinfo: string): MountPoint[] {
 
 export const mountPoints = (mountinfo: string): string[] => mountTable(mountinfo).map(({ path }) => path);
 
-/**
- * Returns the mount that contains `path`, which is the deepest one above it. If several are at the same place, the last one
- * covers the others.
- */
+/** Returns the deepest mount that contains `path`. Of several at the same mount point, the last one wins. */
 export function mountOf(table: readonly MountPoint[], path: string): MountPoint | undefined {
   const above = table.filter((mount) => path === mount.path || path.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
   return above.reduce<MountPoint | undefined>((best, mount) => (best && best.path.length > mount.path.length ? best : mount), undefined);

@@ -42,7 +42,7 @@ test("a fresh volume can be claimed, and keeps its lost+found", async () => {
   assert.deepEqual(readdirSync(path), ["lost+found"]);
 });
 
-test("a cluster of a version without the marker is recognized, unless it has files of somebody else", () => {
+test("a cluster directory from before the marker is recognized, unless it contains foreign files", () => {
   const names = ["cluster.json", "logs", "run", "page.json", "proxies.json", "machines"];
   assert.equal(ownershipOf(directoryWith(...names), CLUSTER_DIRECTORY), "owned");
   assert.equal(ownershipOf(directoryWith(...names, "thesis.tex"), CLUSTER_DIRECTORY), "foreign");

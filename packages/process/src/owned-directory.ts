@@ -4,7 +4,7 @@ import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { removeTree } from "./remove-tree.ts";
 import { syncDirectory } from "./replace-file.ts";
 
-/** A kind of directory that a program creates and later deletes with everything in it. */
+/** A kind of directory that Flotilla creates and later deletes recursively. */
 export interface DirectoryKind {
   /** For messages: "the state directory of a Flotilla cluster". */
   description: string;
@@ -57,7 +57,7 @@ export function claimDirectory(path: string, kind: DirectoryKind): void {
 /** Deletes an owned directory. The marker goes last, so an interrupted call can be repeated. @throws ForeignDirectoryError */
 export async function removeOwnedDirectory(path: string, kind: DirectoryKind): Promise<void> {
   if (ownershipOf(path, kind) === "unused") return;
-  // A full disk may have no room for the marker of an unmarked directory, and deleting is what makes room.
+  // A full disk may have no space for the marker, and the delete is what frees space.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(path, kind));
   for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));
   rmSync(join(path, kind.marker), { force: true });

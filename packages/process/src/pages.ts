@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { beforeFirst, ConnectionLimiter, errorMessage } from "@flotilla/base";
 import { type HealthCheck, healthPage } from "./health.ts";
 
-/** The answer to a request for a small page, such as a health check or metrics. */
+/** The response of a simple endpoint, such as a health check or metrics. */
 export interface Page {
   code: number;
   body: string;
@@ -16,24 +16,24 @@ const NOT_FOUND: Page = { code: 404, body: "404 page not found\n" };
 
 export interface Listening {
   port: number;
-  /** Ends open connections, too. */
+  /** Also closes open connections. */
   close(): void;
 }
 
 /**
- * Serves small pages over plain HTTP. Without an address it listens on all.
- * @param answer returns the page for a path without its query, or undefined if there is none. `accept` is the header of this name
+ * Serves simple endpoints over plain HTTP. Without an address it listens on all interfaces.
+ * @param handler returns the response for a path (without its query), or undefined for 404. `accept` is the Accept header
  * @throws Node's system error if the address can't be bound
  */
 export function servePages(
   address: string | undefined,
   port: number,
-  answer: (path: string, accept: string | undefined) => Promise<Page | undefined>,
+  handler: (path: string, accept: string | undefined) => Promise<Page | undefined>,
 ): Promise<Listening> {
   const server = http.createServer(
     failingWith500(async (request, response) => {
       const path = beforeFirst(request.url ?? "/", "?");
-      const { code, body, type = "text/plain; charset=utf-8", headers } = (await answer(path, request.headers.accept)) ?? NOT_FOUND;
+      const { code, body, type = "text/plain; charset=utf-8", headers } = (await handler(path, request.headers.accept)) ?? NOT_FOUND;
       response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", ...headers }).end(body);
     }),
   );

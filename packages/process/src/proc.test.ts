@@ -7,7 +7,10 @@ import { systemClock } from "./system-clock.ts";
 
 const skip = spawnSync("unshare", ["--pid", "--fork", "true"]).status === 0 ? false : "needs PID namespaces";
 
-test("the killed first process of a PID namespace has exited, even if nobody reaps the others", { skip, timeout: 120_000 }, async (t) => {
+test("a killed init process of a PID namespace counts as exited, even if the other processes are never reaped", {
+  skip,
+  timeout: 120_000,
+}, async (t) => {
   // Both children are in the new namespace. Their parent is outside of it, and never reaps them.
   const parent = spawn("unshare", ["--pid", "sh", "-c", "sleep 601 & sleep 602 & exec sleep 600"], { stdio: "ignore" });
   t.after(() => parent.kill("SIGKILL"));

@@ -4,10 +4,7 @@ import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 /** Why a file below /proc/PID can't be read: the process has exited, or belongs to another user. */
 export const PROCESS_GONE_OR_FOREIGN = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 
-/**
- * Identifies a process. The start time (proc(5): /proc/PID/stat field 22) tells it apart from a later process with the same
- * number.
- */
+/** Identifies a process. The start time (proc(5): /proc/PID/stat field 22) guards against PID reuse. */
 export interface ProcessId {
   pid: number;
   start_ticks: string;
@@ -22,23 +19,21 @@ export interface ProcStat extends ProcessId {
   rss_pages: number;
 }
 
-/**
- * Parses one line of /proc/PID/stat. The command's name in it may contain blanks and brackets. Returns undefined if the line is
- * malformed.
- */
+/** Parses /proc/PID/stat, whose command name may contain spaces and parentheses. Returns undefined if the line is malformed. */
 export function parseStat(line: string): ProcStat | undefined {
   const open = line.indexOf("(");
   const close = line.lastIndexOf(")");
   if (open < 0 || close < 0) return undefined;
   const rest = line.slice(close + 2).split(" ");
+  if (!hasAtLeast(rest, 20)) return undefined;
   return {
     pid: Number(line.slice(0, open)),
-    state: rest[0]!,
+    state: rest[0],
     ppid: Number(rest[1]),
     pgrp: Number(rest[2]),
     session: Number(rest[3]),
     cpu_ticks: Number(rest[11]) + Number(rest[12]),
-    start_ticks: rest[19]!,
+    start_ticks: rest[19],
     rss_pages: Number(rest[21]),
   };
 }
@@ -65,7 +60,7 @@ export function isAlive(id: ProcessId | undefined): boolean {
     if (stat === undefined || stat.start_ticks !== id.start_ticks) return false;
     return stat.state !== "Z" && stat.state !== "X" && !waitsForReaper(id.pid, line);
   } catch (error) {
-    return isShortage(error);
+    return isOutOfFileDescriptors(error);
   }
 }
 
@@ -73,9 +68,9 @@ export function isAlive(id: ProcessId | undefined): boolean {
 const PF_EXITING = 0x4;
 
 /**
- * The first process of a PID namespace doesn't become a zombie until all others in the namespace have been reaped. That never
- * happens to an orphan in a container whose own first process reaps nobody. By then the process has given up its files and
- * namespaces and has killed the others, so it counts as exited.
+ * The init process of a PID namespace doesn't become a zombie until all others in the namespace have been reaped. That never happens to an
+ * orphan in a container whose own init doesn't reap. By then the process has released its files and namespaces and has killed the others,
+ * so it counts as exited.
  */
 function waitsForReaper(pid: number, statLine: string): boolean {
   const flags = Number(statLine.slice(statLine.lastIndexOf(")") + 2).split(" ")[6]);
@@ -85,12 +80,12 @@ function waitsForReaper(pid: number, statLine: string): boolean {
 }
 
 /** Whether an error means that this process or the whole system has too many open files. */
-function isShortage(error: unknown): boolean {
+function isOutOfFileDescriptors(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === "EMFILE" || code === "ENFILE";
 }
 
-/** Sends a signal to a process, unless it has ended. A later process with the same number gets no signal. */
+/** Sends a signal to a process, unless it has exited. Safe against PID reuse. */
 export function signal(id: ProcessId | undefined, name: NodeJS.Signals | number): void {
   if (!id || !isAlive(id)) return;
   // The process may have just exited. One that runs as another user can only be stopped by its container runtime.
@@ -107,7 +102,7 @@ export function childrenOf(pid: number): number[] {
   }
 }
 
-/** Returns the identity of a namespace, e.g. "net:[4026531840]", or undefined if the process has ended. */
+/** Returns the identity of a namespace, e.g. "net:[4026531840]", or undefined if the process has exited. */
 export function namespaceOf(pid: number | "self", kind: string): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`);
@@ -116,17 +111,14 @@ export function namespaceOf(pid: number | "self", kind: string): string | undefi
   }
 }
 
-/** Whether this process runs in a user namespace, where root has fewer rights (user_namespaces(7)). */
+/** Whether this process runs in a user namespace, where root has fewer privileges (user_namespaces(7)). */
 export function inUserNamespace(): boolean {
   // A kernel without user namespaces has no such file.
   const map = unlessErrorCode(["ENOENT"], () => readFileSync("/proc/self/uid_map", "utf8"));
   return map !== undefined && !/^\s*0\s+0\s+4294967295\s*$/.test(map);
 }
 
-/**
- * Whether this process can become other users and join their groups. The user namespace of somebody without root may have only one
- * user (see subordinate-ids.ts).
- */
+/** Whether this process can switch to other users and groups. A rootless user namespace may map only one user (see subordinate-ids.ts). */
 export function hasOtherUsers(pid: number | "self" = "self"): boolean {
   try {
     const lines = readFileSync(`/proc/${pid}/uid_map`, "utf8").trim().split("\n");
@@ -138,7 +130,7 @@ export function hasOtherUsers(pid: number | "self" = "self"): boolean {
   }
 }
 
-/** Returns a process's arguments, each followed by a NUL character, or "" if the process has ended. */
+/** Returns a process's NUL-terminated arguments, or "" if it has exited. */
 export function commandLine(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "latin1");
@@ -157,7 +149,7 @@ export const usageOf = ({ cpu_ticks, rss_pages }: ProcStat): { cpu_ns: number; m
   memory_bytes: rss_pages * PAGE_BYTES,
 });
 
-/** Returns the Unix time at which a process was started, good to 10 ms. @param now_ms the current Unix time */
+/** Returns a process's start time in Unix milliseconds, accurate to 10 ms. @param now_ms the current Unix time */
 export function startTime_ms({ start_ticks }: ProcessId, now_ms: number): number {
   const up_ms = Number.parseFloat(readFileSync("/proc/uptime", "utf8")) * 1000;
   return Math.round(now_ms - up_ms + Number(start_ticks) * TICK_MS);

@@ -2,8 +2,8 @@ import { rm } from "node:fs/promises";
 import { runMapped } from "./subordinate-ids.ts";
 
 /**
- * Removes a folder with everything in it. Clusters without root leave files of other users, and overlay file systems leave folders
- * without any permissions. If those are in the way, the folder is removed by this user as root of a user namespace.
+ * Deletes a directory recursively. Rootless clusters leave files owned by subordinate IDs, and overlayfs leaves directories with mode 0. On
+ * a permission error, the delete is retried as root in a user namespace.
  */
 export async function removeTree(path: string): Promise<void> {
   try {

@@ -9,7 +9,7 @@ import { replaceFile } from "./replace-file.ts";
 const dir = mkdtempSync(join(tmpdir(), "flotilla-replace-"));
 after(() => rmSync(dir, { recursive: true }));
 
-test("the new text takes the old one's place, with its own mode", () => {
+test("the file is replaced, with the new mode", () => {
   const file = join(dir, "a");
   writeFileSync(file, "old");
   replaceFile(file, "new", 0o600);
@@ -17,11 +17,11 @@ test("the new text takes the old one's place, with its own mode", () => {
   assert.equal(statSync(file).mode & 0o777, 0o600);
 });
 
-test("a failure leaves what was there, and nothing beside it", () => {
-  const folder = join(dir, "b");
-  mkdirSync(join(folder, "taken"), { recursive: true });
-  assert.throws(() => replaceFile(join(folder, "taken"), "text"));
-  assert.deepEqual(readdirSync(folder), ["taken"]);
+test("a failure keeps the old file and leaves no temporary file", () => {
+  const directory = join(dir, "b");
+  mkdirSync(join(directory, "taken"), { recursive: true });
+  assert.throws(() => replaceFile(join(directory, "taken"), "text"));
+  assert.deepEqual(readdirSync(directory), ["taken"]);
 });
 
 /** Returns the calls of fsync and rename that a function makes. It runs in another process, whose `node:fs` can be patched. */
@@ -49,6 +49,6 @@ test("the content is on disk before the rename, and the rename before the call r
   assert.deepEqual(diskCallsOf("replaceFile"), ["fsync 4 bytes", "rename", "fsync directory"]);
 });
 
-test("a volatile file doesn't wait for the disk", () => {
+test("a volatile file isn't fsynced", () => {
   assert.deepEqual(diskCallsOf("replaceVolatileFile"), ["rename"]);
 });

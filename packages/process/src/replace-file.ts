@@ -8,9 +8,9 @@ export interface FileOwner {
 }
 
 /**
- * Replaces a file atomically and durably. Readers find either the old content or the new one, never a part, even after a crash or a
- * power failure or if the disk is full. It blocks until the disk has the file, so don't call it on a hot path.
- * @param owner gets the new file; by default it belongs to the user of this process
+ * Replaces a file atomically and durably. Readers see either the old or the new content, even after a crash, a power failure or a full
+ * disk. It blocks on fsync, so don't call it on a hot path.
+ * @param owner the new file's owner; by default the user of this process
  * @throws Node's system error
  */
 export function replaceFile(path: string, data: string | Uint8Array, mode = 0o666, owner?: FileOwner): void {
@@ -23,8 +23,8 @@ export function replaceFile(path: string, data: string | Uint8Array, mode = 0o66
 }
 
 /**
- * Replaces a file atomically without waiting for the disk. Use it for files that change often and describe running processes.
- * After a power failure such a file may be old or empty, and its readers must tolerate that.
+ * Replaces a file atomically without fsync. Use it for files that change often and describe running processes. After a power failure such a
+ * file may be stale or empty, and its readers must tolerate that.
  * @throws Node's system error
  */
 export function replaceVolatileFile(path: string, data: string | Uint8Array, mode = 0o666): void {
@@ -45,7 +45,7 @@ export function syncDirectory(path: string): void {
 }
 
 function writeAndRename(path: string, mode: number, write: (fd: number) => void): void {
-  // A hidden name, so that programs that read all files in the directory ignore it, such as a kubelet that reads its manifests.
+  // A hidden name, so that directory scanners such as the kubelet's static pod source ignore it.
   const next = join(dirname(path), `.${basename(path)}.flotilla.new`);
   try {
     rmSync(next, { force: true });

@@ -11,9 +11,9 @@ export interface ServingOptions {
   /** Certificate and private key, both in PEM. */
   cert: string;
   key: string;
-  /** PEM: authorities of the client certificates that `admit` may rely on. */
+  /** The PEM CA bundle for the client certificates that `admit` may rely on. */
   clientCA: string | undefined;
-  /** Who may read a page. Health is for everybody. @returns the refusal to answer with; undefined lets the request through */
+  /** Authorizes a request. Health endpoints are exempt. @returns the error response, or undefined to allow the request */
   admit(request: IncomingMessage, path: string): Promise<{ code: number; body: object } | undefined>;
   metrics(): Promise<string>;
   zPages: ZPages;

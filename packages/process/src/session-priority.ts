@@ -1,10 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 
 /**
- * Lets this process and the commands that it runs go first when the machine is busy. Linux weighs sessions against each other, and the
- * weight of processes only counts inside of one (autogroups, see sched(7)). Without root, or in the session of another process,
- * nothing changes.
- * @param nice from -20 to 19; the lower, the more processor time the session gets
+ * Sets the scheduling priority of this process and its children. With autogroups, Linux shares CPU time between sessions, and a process's
+ * nice value only counts within its session (sched(7)). Does nothing without root, or unless this process is the session leader.
+ * @param nice from -20 to 19; the lower, the more CPU time the session gets
  */
 export function setSessionPriority(nice: number): void {
   const stat = readFileSync("/proc/self/stat", "utf8");
@@ -13,6 +12,6 @@ export function setSessionPriority(nice: number): void {
   try {
     writeFileSync("/proc/self/autogroup", String(nice));
   } catch {
-    // This kernel has no autogroups, or this process may not have more processor time.
+    // The kernel has no autogroups, or this process may not raise its priority.
   }
 }

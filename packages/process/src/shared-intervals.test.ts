@@ -15,7 +15,7 @@ function start() {
   return { clock, woken, intervals: new SharedIntervals({ now_ms: () => clock.monotonic(), setTimeout }) };
 }
 
-test("intervals that begin at different moments wake the process up together", () => {
+test("intervals that start at different times share wakeups", () => {
   const { clock, woken, intervals } = start();
   const ran = { a: 0, b: 0, c: 0 };
   intervals.add(() => ran.a++, 1000);
@@ -38,7 +38,7 @@ test("intervals of two and four seconds wake the process up every two seconds", 
   assert.equal(woken.times, 10);
 });
 
-test("a cancelled interval doesn't run, not even if another one cancels it at the same moment", () => {
+test("a canceled interval doesn't run, even if another one cancels it in the same tick", () => {
   const { clock, woken, intervals } = start();
   const ran = { first: 0, second: 0 };
   const first = intervals.add(() => {
@@ -52,7 +52,7 @@ test("a cancelled interval doesn't run, not even if another one cancels it at th
   assert.equal(woken.times, 1, "without intervals no timer runs");
 });
 
-test("an error of one interval ends none of the others", () => {
+test("an error in one interval doesn't stop the others", () => {
   const { clock, intervals } = start();
   const ran = { times: 0 };
   intervals.add(() => {

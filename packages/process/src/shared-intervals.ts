@@ -1,6 +1,6 @@
 import { assert, type Timer } from "@flotilla/base";
 
-/** Intervals of whole seconds end together. */
+/** Intervals of whole seconds are aligned to this grid. */
 export const GRID_MS = 1_000;
 
 interface Interval {
@@ -9,27 +9,26 @@ interface Interval {
   due_ms: number;
 }
 
-/** What `SharedIntervals` needs of Node. */
-export interface TimerPorts {
+/** The timer functions that `SharedIntervals` depends on. */
+export interface TimerDeps {
   /** Returns the time since the start of the process in milliseconds. */
   now_ms(): number;
   setTimeout(run: () => void, delay_ms: number): Timer;
 }
 
 /**
- * Runs the periodic work of a process together, so that it wakes up an idle process once a second at most. With a timer for each
- * interval the process would wake up at as many different moments, and waking up costs more than most of this work. The first
- * period is shorter than the others, by up to two seconds.
+ * Coalesces periodic timers, so that an idle process wakes up at most once per second. Separate timers would each cause a wakeup, which
+ * costs more than most of the work itself. The first period is up to two seconds shorter than the others.
  *
- * Invariant: `timer` ends at or before the earliest `due_ms`.
+ * Invariant: `timer` fires at or before the earliest `due_ms`.
  */
 export class SharedIntervals {
   private readonly intervals = new Set<Interval>();
   private timer: { readonly due_ms: number; cancel(): void } | undefined;
-  private readonly ports: TimerPorts;
+  private readonly ports: TimerDeps;
 
-  constructor(ports: TimerPorts) {
-    this.ports = ports;
+  constructor(deps: TimerDeps) {
+    this.ports = deps;
   }
 
   /** @param period_ms a multiple of `GRID_MS` */
@@ -46,7 +45,7 @@ export class SharedIntervals {
     };
   }
 
-  /** Returns the last moment at which this interval could have ended. All with an even number of seconds end in the same second. */
+  /** Returns the most recent grid point for this period. All periods with an even number of seconds fire in the same second. */
   private lastGrid_ms(period_ms: number): number {
     const grid_ms = period_ms % (2 * GRID_MS) === 0 ? 2 * GRID_MS : GRID_MS;
     return Math.floor(this.ports.now_ms() / grid_ms) * grid_ms;
@@ -70,8 +69,8 @@ export class SharedIntervals {
     const due = [...this.intervals].filter((interval) => interval.due_ms <= now_ms);
     try {
       for (const interval of due) {
-        if (!this.intervals.has(interval)) continue; // cancelled by one that ran before it
-        // Work whose time came several times, because the process was paused, is done only once.
+        if (!this.intervals.has(interval)) continue; // canceled by one that ran before it
+        // If the process was paused, missed ticks are coalesced into one.
         interval.due_ms = Math.max(interval.due_ms, this.lastGrid_ms(interval.period_ms)) + interval.period_ms;
         interval.run();
       }

@@ -5,7 +5,7 @@ import { mapArguments, rangesOf, runMapped } from "./subordinate-ids.ts";
 
 const cannot = spawnSync("unshare", ["--user", "true"]).status !== 0 && "this machine allows no user namespaces";
 
-test("a user's ranges are found by name and by number, and follow each other in the namespace", () => {
+test("a user's subordinate ranges are found by name and by UID, and are mapped contiguously", () => {
   const text = "anna:100000:65536\nbert:165536:65536\n1000:300000:10\nanna:bad:0\n\n";
   const ranges = rangesOf(text, "anna", 1000);
   assert.deepEqual(ranges, [
@@ -16,7 +16,7 @@ test("a user's ranges are found by name and by number, and follow each other in 
   assert.deepEqual(rangesOf(text, "carl", 1001), []);
 });
 
-test("a command is root in its user namespace, gets its input, and its messages are in the error", { skip: cannot }, async () => {
+test("a command runs as root in its user namespace and gets its stdin, and its stderr is in the error", { skip: cannot }, async () => {
   await runMapped(["sh", "-c", 'test "$(id -u) $(id -g) $(cat)" = "0 0 hello"'], "hello");
   await assert.rejects(runMapped(["sh", "-c", "echo broken >&2; exit 3"]), /sh ended with 3: broken/);
 });

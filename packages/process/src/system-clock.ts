@@ -8,7 +8,7 @@ const after: Clock["setTimeout"] = (run, delay_ms) => {
 };
 const shared = new SharedIntervals({ now_ms, setTimeout: after });
 
-/** Real time. Only `main.ts` files hand this out. */
+/** The real clock. Only `main.ts` files inject it. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: now_ms,

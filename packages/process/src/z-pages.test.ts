@@ -29,14 +29,14 @@ test("/flagz lists the values of all flags", () => {
   assert.deepEqual(body.split("\n\n")[1]!.trimEnd().split("\n"), lines);
 });
 
-test("/statusz tells how long the component runs, its version, and where to look further", () => {
+test("/statusz reports uptime, version and the available endpoints", () => {
   const { body } = pages()("/statusz")!;
   assert.match(body, /^\nkubelet statusz\n/);
   for (const line of ["Up: 1 hr 02 min 05 sec", `Binary version: ${GIT_VERSION.slice(1)}`, "Paths: /healthz /pods /statusz"])
     assert.ok(body.includes(`\n${line}\n`), line);
 });
 
-test("JSON must be asked for with its group, version and kind", () => {
+test("JSON must be requested with its group, version and kind", () => {
   const get = pages();
   const { type, body } = get("/statusz", "application/json;v=v1beta1;g=config.k8s.io;as=Statusz")!;
   const { kind, metadata, uptimeSeconds } = JSON.parse(body);

@@ -4,12 +4,12 @@ import type { Page } from "./pages.ts";
 const WARNING =
   "Warning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.";
 const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
-/** These have many pages of their own, which say nothing about the state of the component. */
+/** These prefixes have many subpaths, which say nothing about the component's state. */
 const NOT_LISTED = new Set(["", "api", "apis", "openapi", "openid", ".well-known", "index.html"]);
 
 /**
- * Makes the pages /statusz and /flagz, which tell what a component is and how it was started (KEP-4827, KEP-4828). They are plain
- * text, or JSON for clients that name the type completely: `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
+ * Serves /statusz and /flagz, which report a component's version, uptime and flags (KEP-4827, KEP-4828). They are plain text, or JSON for
+ * clients that request the full media type: `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
 export class ZPages {
   private readonly clock: Clock;
@@ -39,7 +39,7 @@ export class ZPages {
     return this.answer("Statusz", accept, () => this.statusText(uptimeSeconds, shown), {
       startTime: rfc3339(this.started_ms),
       uptimeSeconds,
-      goVersion: "", // as in /version: this is no Go program
+      goVersion: "", // as in /version: this is not a Go binary
       binaryVersion: GIT_VERSION.slice(1),
       emulationVersion: VERSION,
       paths: shown,
@@ -63,7 +63,9 @@ export class ZPages {
   }
 
   private statusText(uptime_s: number, paths: readonly string[]): string {
-    const [hours, minutes, seconds] = [Math.floor(uptime_s / 3600), Math.floor(uptime_s / 60) % 60, uptime_s % 60];
+    const hours = Math.floor(uptime_s / 3600);
+    const minutes = Math.floor(uptime_s / 60) % 60;
+    const seconds = uptime_s % 60;
     const two = (n: number) => String(n).padStart(2, "0");
     return `
 ${this.component} statusz
@@ -79,7 +81,7 @@ Paths: ${paths.join(" ")}
   }
 }
 
-/** Chooses the first format that the client accepts. JSON must be asked for with all its parameters. */
+/** Chooses the first format that the client accepts. JSON must be requested with all its parameters. */
 function formatFor(kind: string, accept = "text/plain"): "text" | "json" | undefined {
   for (const range of accept.split(",")) {
     const [type = "", ...rest] = range.split(";").map((part) => part.trim());

@@ -6,5 +6,5 @@ export { SpdyConnection } from "./spdy/connection.ts";
 export * from "./spdy/handshake.ts";
 export type { SpdyStream } from "./spdy/stream.ts";
 export { UpgradeError } from "./upgrade/error.ts";
-export { HOP_BY_HOP, join, passUpgrade } from "./upgrade/pass.ts";
+export { HOP_BY_HOP, join, passUpgrade } from "./upgrade/proxy.ts";
 export * from "./web-socket/channels.ts";

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { parseCsr, validateKeyPair } from "@flotilla/pki";
-import type { Component, MainPorts } from "@flotilla/process";
+import type { Component, MainDeps } from "@flotilla/process";
 import type { Config } from "./config.ts";
 import { type CoreDeps, createCore } from "./core.ts";
 import { startGrpc } from "./grpc/server.ts";
@@ -15,7 +15,7 @@ export interface ApiServer extends Component {
 }
 
 /** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
-export async function createApiServer(deps: MainPorts & Pick<CoreDeps, "onEtcdRestored">, config: Config): Promise<ApiServer> {
+export async function createApiServer(deps: MainDeps & Pick<CoreDeps, "onEtcdRestored">, config: Config): Promise<ApiServer> {
   const certificates = new Certificates(deps, config.tls.files, config.tls.texts);
   const cryptography = {
     parseRequest: parseCsr,

@@ -1,5 +1,5 @@
 import { joinHostPort, sleep } from "@flotilla/base";
-import type { MainPorts } from "@flotilla/process";
+import type { MainDeps } from "@flotilla/process";
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import type { Dial } from "@flotilla/rpc";
 import { buildAdmission } from "./admission/create.ts";
@@ -34,7 +34,7 @@ import type { Certificates } from "./tls/certificates.ts";
 import { UsageCollector } from "./usage/collector.ts";
 import type { Cryptography } from "./validation/certificate-checks.ts";
 
-export interface CoreDeps extends MainPorts {
+export interface CoreDeps extends MainDeps {
   /** Opens connections to the store. By default they use real sockets. */
   dial?: Dial;
   /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */

@@ -15,7 +15,7 @@ export interface ContainerRuntimeConfig extends ProcessConfig {
   streamingAddress: string;
   /** The runtime handlers to serve: "process", "docker". */
   handlers: string[];
-  /** The handler of pods that name none. "" means the first of `handlers`. */
+  /** The handler for pods that don't specify one. "" means the first of `handlers`. */
   defaultHandler: string;
   dockerEndpoint: string;
   /** Labels of every Docker container. */
@@ -44,7 +44,7 @@ async function createHandler(
 ): Promise<Backend> {
   if (handler === "process") return createProcessBackend(ports, config);
   if (handler !== "docker") throw criErrors.unknownHandler(handler, ["process", "docker"]);
-  // Loaded only here, since the client for Docker takes memory that machines without Docker don't have to spend.
+  // Loaded lazily, so that nodes without Docker don't pay for the client's memory.
   const { createDockerBackend } = await import("./docker/backend.ts");
   return createDockerBackend(ports, config);
 }

@@ -1,4 +1,4 @@
-import { COLLECTION_RULES, type Proxies } from "@flotilla/oci";
+import { DEFAULT_IMAGE_GC_POLICY, type Proxies } from "@flotilla/oci";
 import type { FlagSpecs, Flags } from "@flotilla/process";
 import type { PullSettings } from "./process/image-source.ts";
 
@@ -35,12 +35,12 @@ export const FLAGS = {
   },
   "image-gc-high-threshold": {
     type: "int",
-    default: COLLECTION_RULES.high_percent,
+    default: DEFAULT_IMAGE_GC_POLICY.high_percent,
     help: "the percent of disk usage after which unused pulled images are removed",
   },
   "image-gc-low-threshold": {
     type: "int",
-    default: COLLECTION_RULES.low_percent,
+    default: DEFAULT_IMAGE_GC_POLICY.low_percent,
     help: "the percent of disk usage to which unused pulled images are removed",
   },
   "cni-conf-dir": { type: "string", default: "/etc/cni/net.d", help: "folder of the CNI network configuration" },
@@ -85,7 +85,7 @@ export function pullSettings(flags: Flags<typeof FLAGS>, proxies: Proxies): Pull
     dialSocket: flags["registry-dial-socket"],
     proxies,
     collection: {
-      ...COLLECTION_RULES,
+      ...DEFAULT_IMAGE_GC_POLICY,
       high_percent: flags["image-gc-high-threshold"],
       low_percent: flags["image-gc-low-threshold"],
     },

@@ -10,7 +10,7 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
-import { type BasePorts, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
+import { type BaseDeps, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
 import { createControllerManager } from "./assemble.ts";
 import { configOf, FLAGS } from "./flags.ts";
 
@@ -60,7 +60,7 @@ await runMain(
   },
 );
 
-function servingPair(certFile: string, keyFile: string, { clock, random }: BasePorts): KeyPair {
+function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { now_ms: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];

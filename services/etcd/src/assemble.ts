@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { ConnectionLimiter } from "@flotilla/base";
-import type { BasePorts, Component } from "@flotilla/process/main.ts";
+import type { BaseDeps, Component } from "@flotilla/process/main.ts";
 import { hotPathTransport } from "@flotilla/rpc";
 import type { Router } from "@flotilla/rpc/transport";
 import { type HttpHandlers, Listener } from "@flotilla/rpc/transport";
@@ -21,7 +21,7 @@ import { openSlabFile } from "./storage/slab-file.ts";
 import type { TlsFiles } from "./tls.ts";
 import { clientTls, serverTls } from "./tls.ts";
 
-export interface EtcdDeps extends BasePorts {
+export interface EtcdDeps extends BaseDeps {
   readonly disk?: Disk;
   /** Called on a fatal condition: the disk failed or the member was removed from the cluster. */
   readonly exit: (reason: string, error?: Error) => void;

@@ -1,7 +1,7 @@
 import type os from "node:os";
 import type { Node } from "@flotilla/api";
 import type { Counts, Rule } from "@flotilla/forwarding";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Enforcer } from "./network-policy/enforcer.ts";
 
 /** How far a forwarder is behind the rules that it was given. */
@@ -38,7 +38,7 @@ export interface Mode {
   applied(rules: ReadonlyMap<string, Rule>, node: Node | undefined): void;
 }
 
-export interface ModePorts extends BasePorts {
+export interface ModePorts extends BaseDeps {
   policies: Enforcer;
   counts: Counts;
   /** Returns this machine's network cards. */

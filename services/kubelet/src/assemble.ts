@@ -1,4 +1,4 @@
-import type { Component, MainPorts } from "@flotilla/process";
+import type { Component, MainDeps } from "@flotilla/process";
 import type { KubeletConfig } from "./config.ts";
 import type { ObservedPod } from "./cri/observed.ts";
 import { messageOf } from "./errors.ts";
@@ -17,7 +17,7 @@ export type { KubeletPorts } from "./ports.ts";
 
 /** Creates a kubelet on this Linux node and starts it, together with its servers. @throws Error if one of its ports is in use */
 export async function createKubelet(
-  given: Omit<KubeletPorts, "host"> & LinuxDeps & Pick<MainPorts, "zPages">,
+  given: Omit<KubeletPorts, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
   config: KubeletConfig,
 ): Promise<Component & { kubelet: Kubelet; port: number }> {
   const metrics = new KubeletMetrics(given.clock, config.nodeName);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
-import { type Component, type MainPorts, runMain } from "@flotilla/process";
+import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { createKubelet } from "./assemble.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { renewCertificate } from "./bootstrap/renew.ts";
@@ -15,7 +15,7 @@ import { systemBindMount } from "./volumes/sub-path-mount.ts";
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-async function start(flags: KubeletFlags, ports: MainPorts): Promise<Component> {
+async function start(flags: KubeletFlags, ports: MainDeps): Promise<Component> {
   const config = await configOf(flags, ports);
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
     ([handler, endpoint]) => [handler, connectRuntime(endpoint, ports.clock, flags["runtime-request-timeout"])] as const,

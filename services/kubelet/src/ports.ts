@@ -1,11 +1,11 @@
 import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Runtime } from "./cri/runtime.ts";
 import type { Host } from "./host/host.ts";
 import type { KubeletMetricsRecorder } from "./worker/work-counter.ts";
 
 /** The kubelet's injected dependencies. */
-export interface KubeletPorts extends BasePorts {
+export interface KubeletPorts extends BaseDeps {
   runtime: Runtime;
   host: Host;
   metrics?: KubeletMetricsRecorder;

@@ -14,7 +14,7 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
-import { type BasePorts, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
+import { type BaseDeps, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
 import { createScheduler } from "./assemble.ts";
 import { backoffOf, withElection } from "./configuration/process-settings.ts";
 import { plainProfile, readConfiguration } from "./configuration/read.ts";
@@ -105,7 +105,7 @@ async function contend(elector: LeaderElector, signal: AbortSignal, lead: (term:
   while ((await elector.run(signal, lead)) === "lost");
 }
 
-function servingPair(certFile: string, keyFile: string, { clock, random }: BasePorts): KeyPair {
+function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };
   const env = { now_ms: clock.now(), random };
   const altNames = ["localhost", os.hostname(), "127.0.0.1"];

@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { copyProgram } from "@flotilla/oci/copy-program.ts";
-import { type FolderImage, packImages } from "@flotilla/oci/pack-folder.ts";
+import { copyBinary } from "@flotilla/oci/copy-binary.ts";
+import { type DirectoryImage, packImages } from "@flotilla/oci/pack-directory.ts";
 import { eventually } from "@flotilla/testing";
 import { busyboxRootfs } from "../../support/images.ts";
 import { failure, type Result } from "../../support/run.ts";
@@ -88,7 +88,7 @@ function background(host: Host, name: string, script: string): void {
 }
 
 /** Gives the host's containerd images with the contents of a folder. */
-export async function importImages(host: Host, rootfs: string, images: readonly FolderImage[]): Promise<void> {
+export async function importImages(host: Host, rootfs: string, images: readonly DirectoryImage[]): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   try {
     const archive = join(folder, "images.tar");
@@ -103,7 +103,7 @@ export async function importImages(host: Host, rootfs: string, images: readonly 
 export async function folderWith(programs: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
   for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
-  for (const program of programs) await copyProgram(root, program);
+  for (const program of programs) await copyBinary(root, program);
   return root;
 }
 

@@ -1,6 +1,6 @@
 import { type Clock, errorMessage, type Logger, parseDuration, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { MachineLoad, type Processors } from "@flotilla/process";
+import { type CpuStats, HostLoad } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import type { Strike } from "../kinds/fault-kind.ts";
 import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";
@@ -24,7 +24,7 @@ export interface RunPorts {
   control: Control;
   requests: RequestPorts;
   /** Tells how busy the host is. */
-  processors: Processors;
+  processors: CpuStats;
   /** Called for everything that people want to read. `at_ms` is on the monotonic clock. */
   say: (text: string, at_ms: number) => void;
   /** Aborts when the user gives up. */
@@ -61,7 +61,7 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   const view = new ClusterView(ports);
   const storeLeader = () => control.leader("etcd");
   const aftermath = new Aftermath({ clock, log: ports.log, view, storeLeader, say, over: over.signal });
-  const load = new MachineLoad(clock, ports.processors);
+  const load = new HostLoad(clock, ports.processors);
   const context = () => readContext(ports, "default", watchedObjects(view));
   const { series } = probeRunner;
   const dials: HeldFault[] = [];
@@ -132,7 +132,7 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
 }
 
 /** Begins to watch what a strike leads to. */
-async function watchStrike(strike: Strike, aftermath: Aftermath, load: MachineLoad): Promise<Watched> {
+async function watchStrike(strike: Strike, aftermath: Aftermath, load: HostLoad): Promise<Watched> {
   const watched = await aftermath.expect(strike);
   if (!needsProcessors(strike)) return watched;
   const end = load.leaveOut();

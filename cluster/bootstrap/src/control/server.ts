@@ -6,7 +6,7 @@ import { type ControlBackend, controlHandlers, FaultLeases, pinTarget } from "@f
 import { UsageError } from "@flotilla/control/errors.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { directServer } from "@flotilla/forwarding/tunnel.ts";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { parse } from "yaml";
@@ -29,7 +29,7 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
  * @param openDashboard starts the dashboard server
  */
 export async function startControlServer(
-  deps: BasePorts,
+  deps: BaseDeps,
   socket: string,
   self: string,
   openDashboard: (actor: HostActor) => Promise<DashboardHandle>,

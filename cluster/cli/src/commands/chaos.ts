@@ -5,7 +5,7 @@ import { Deployments } from "@flotilla/api";
 import { table } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import { createLogger, systemRandom } from "@flotilla/process";
-import { readRunning } from "@flotilla/process/running-notes.ts";
+import { readProcessRecords } from "@flotilla/process/process-records.ts";
 import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { experimentFile } from "../chaos/experiment-file.ts";
@@ -168,7 +168,7 @@ function objectCommands(chaos: Command, context: Context): void {
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
-        const experiments = readRunning<{ experiment: string; since: string }>(runningOf(settings));
+        const experiments = readProcessRecords<{ experiment: string; since: string }>(runningOf(settings));
         // Faults can be listed and healed even if the API server is down.
         const objects = await objectsOf(settings, context).catch((error: Error) => {
           context.printErr(`Objects can't be listed: ${error.message}\n`);

@@ -1,7 +1,7 @@
 import type { Server } from "node:net";
 import type { Layout } from "@flotilla/cluster-spec";
 import { pauseBinary } from "@flotilla/cri";
-import { dialDirectly, programImage, serveMirror } from "@flotilla/oci";
+import { dialDirectly, imageFromBinary, serveMirror } from "@flotilla/oci";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { PAUSE } from "../nodes/index.ts";
@@ -11,7 +11,7 @@ import { PAUSE } from "../nodes/index.ts";
  * connections to this server.
  */
 export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
-  const made = new Map([[PAUSE.repository, await programImage("/pause", pauseBinary(process.arch), process.arch)]]);
+  const made = new Map([[PAUSE.repository, await imageFromBinary("/pause", pauseBinary(process.arch), process.arch)]]);
   const config = { registriesFile: layout.registriesFile, dockerConfigFile: dockerConfig };
   const server = serveMirror({ dial: dialDirectly(proxies), config, made });
   await listenUnix(server, layout.mirrorSocket);

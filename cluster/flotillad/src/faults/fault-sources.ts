@@ -3,7 +3,7 @@ import { type KubeObject, resourceType } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
 import { signal } from "@flotilla/process/proc.ts";
-import { readRunning } from "@flotilla/process/running-notes.ts";
+import { readProcessRecords } from "@flotilla/process/process-records.ts";
 
 const GROUP = "chaos-mesh.org";
 const VERSION = "v1alpha1";
@@ -21,7 +21,7 @@ const FAULT_SOURCES = [
 
 /** Sends SIGINT to running experiments, as Ctrl-C does. Returns a message for each. */
 export function interruptExperiments(layout: Layout): string[] {
-  return readRunning<{ experiment: string }>(join(layout.run, "experiments")).map((note) => {
+  return readProcessRecords<{ experiment: string }>(join(layout.run, "experiments")).map((note) => {
     signal(note.process, "SIGINT");
     return `interrupted the experiment ${note.experiment}`;
   });

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { connect, createServer, type ListenOptions, type Server, type Socket } from "node:net";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 import { Backends, parseBackend } from "./backends.ts";
 import { Balancer } from "./balancer.ts";
 import { serveDnsForwarder } from "./dns-forwarder.ts";
@@ -30,7 +30,7 @@ export interface RelayConfig {
  * Connects the host to the cluster network, even when rootless. It load balances the API servers and LoadBalancer Services, forwards
  * flotillad's connections into the cluster, and forwards DNS queries and registry connections to the host.
  */
-export async function createRelay(deps: BasePorts, config: RelayConfig): Promise<Component> {
+export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<Component> {
   const { clock, log } = deps;
   const servers: Server[] = [];
   const sockets = new Set<Socket>();

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { connect } from "node:net";
 import { Backoff, sleep } from "@flotilla/base";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 
 export interface WatchdogConfig {
   /** Name of the abstract Unix socket (unix(7)) on which flotillad listens while it runs. */
@@ -20,13 +20,13 @@ const RETRY = { initial_ms: 100, max_ms: 5000 };
  * The watchdog detects the exit through its connection to flotillad's abstract Unix socket, which the kernel closes. Such a socket has no
  * file, so this also works on a full disk.
  */
-export function createWatchdog(deps: BasePorts, config: WatchdogConfig): Component {
+export function createWatchdog(deps: BaseDeps, config: WatchdogConfig): Component {
   const stopped = new AbortController();
   void watch(deps, config, stopped.signal);
   return { stop: async () => stopped.abort() };
 }
 
-async function watch({ clock, random, log }: BasePorts, config: WatchdogConfig, signal: AbortSignal): Promise<void> {
+async function watch({ clock, random, log }: BaseDeps, config: WatchdogConfig, signal: AbortSignal): Promise<void> {
   const backoff = new Backoff(RETRY, random);
   let child: ChildProcess | undefined;
   while (!signal.aborted) {

@@ -1,7 +1,7 @@
 import { isApiError, isNotFound, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { Manager, Reconciler, type WorkQueue } from "@flotilla/controller";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import { createListers } from "./listers.ts";
 import type { Provider } from "./provider.ts";
 import { staysWithNode, unneededNodes } from "./scale-down.ts";
@@ -28,7 +28,7 @@ export const defaultConfig: AutoscalerConfig = {
   scaleDownUtilizationThreshold: 0.5,
 };
 
-export interface AutoscalerDeps extends BasePorts {
+export interface AutoscalerDeps extends BaseDeps {
   client: ApiClient;
   provider: Provider;
 }

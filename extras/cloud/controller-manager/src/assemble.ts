@@ -1,10 +1,10 @@
 import type { ApiAccess } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Cloud, CloudManagerConfig } from "./context.ts";
 import { selectControllers } from "./controllers.ts";
 
-export interface CloudManagerDeps extends BasePorts, Pick<ApiAccess, "client"> {
+export interface CloudManagerDeps extends BaseDeps, Pick<ApiAccess, "client"> {
   cloud: Cloud;
 }
 

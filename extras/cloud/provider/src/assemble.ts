@@ -1,7 +1,7 @@
 import type { AddressRange } from "@flotilla/base";
 import type { ResourceName, Zone } from "@flotilla/cloud-api";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
-import type { BasePorts, Component } from "@flotilla/process";
+import type { BaseDeps, Component } from "@flotilla/process";
 import { type ServerTls, startServer } from "@flotilla/rpc";
 import { autoscalerService } from "./autoscaler.ts";
 import { Faults } from "./faults.ts";
@@ -17,7 +17,7 @@ import { type Disks, Volumes } from "./volumes.ts";
 /** How often to resync with the list of instances, which `flotilla up --workers` changes without a cloud API request. */
 const RESYNC_PERIOD_MS = 3000;
 
-export interface CloudDeps extends BasePorts {
+export interface CloudDeps extends BaseDeps {
   machines: Machines;
   store: RecordStore;
   disks: Disks;

@@ -1,6 +1,6 @@
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { Manager } from "@flotilla/controller";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { FederationConfig } from "./context.ts";
 import { CONTROLLERS } from "./controllers.ts";
 import type { ApiAccess } from "./members/access.ts";
@@ -8,7 +8,7 @@ import { Kinds } from "./members/kinds.ts";
 import { Members } from "./members/members.ts";
 import { Templates } from "./templates.ts";
 
-export interface FederationDeps extends BasePorts {
+export interface FederationDeps extends BaseDeps {
   client: ApiClient;
   /** Discovers the kinds that the federation's API server serves. */
   kinds: ApiAccess["kinds"];

@@ -1,6 +1,6 @@
 import { sleep } from "@flotilla/base";
 import { judge, type Question, type Run, replay, truthOf } from "@flotilla/labs";
-import { type LoadSummary, MachineLoad } from "@flotilla/process";
+import { HostLoad, type LoadSummary } from "@flotilla/process";
 import { TutorError } from "../errors.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { currentOf, journalAt } from "../lab/prepare.ts";
@@ -63,7 +63,7 @@ interface Look {
 
 /** Observes the cluster briefly, unless another process is already watching the lab. */
 async function look(desk: MachineDesk, { lab }: FoundLab, journal: Journal): Promise<Look> {
-  const load = new MachineLoad(desk.ports.clock);
+  const load = new HostLoad(desk.ports.clock);
   if (desk.isWatched) {
     await sleep(desk.ports.clock, LOOK_MS / 3);
     load.stop();

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { loadText, MachineLoad } from "@flotilla/process";
+import { HostLoad, loadText } from "@flotilla/process";
 import { fileArchive } from "../machine/file-archive.ts";
 import { findLab, labFolders, loadLab } from "../machine/lab-folders.ts";
 import { play } from "../run/play.ts";
@@ -15,7 +15,7 @@ export const test: Command = async ({ desk, screen, signal }) => {
   for (const folder of folders) {
     const found = loadLab(folder, language);
     const began_ms = clock.monotonic();
-    const load = new MachineLoad(clock);
+    const load = new HostLoad(clock);
     const problem = await play(desk, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
     load.stop();
     const busy = problem && load.summary().isBusy ? `inconclusive, since this machine was busy (${loadText(load.summary())}): ` : "";

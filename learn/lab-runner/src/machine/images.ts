@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { shellQuote } from "@flotilla/base";
 import type { LabSpec } from "@flotilla/labs";
-import { type FolderImage, packFolder } from "@flotilla/oci/pack-folder.ts";
+import { type DirectoryImage, packDirectory } from "@flotilla/oci/pack-directory.ts";
 import { run } from "@flotilla/process/command.ts";
 import { TutorError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
@@ -56,11 +56,11 @@ async function dockerImages(env: Record<string, string>): Promise<string[]> {
 }
 
 /** Creates an image from a rootfs. The process runtime uses the directory in place; containerd gets an archive. */
-async function addFolder(runtime: string, { control, folder }: ImagePorts, image: FolderImage, root: string): Promise<void> {
+async function addFolder(runtime: string, { control, folder }: ImagePorts, image: DirectoryImage, root: string): Promise<void> {
   if (runtime !== "containerd") return control.addImage(image, root);
   const archive = join(folder, "image.tar");
   try {
-    await packFolder(root, image, archive, process.arch);
+    await packDirectory(root, image, archive, process.arch);
     await control.loadImages(archive);
   } finally {
     rmSync(archive, { force: true });

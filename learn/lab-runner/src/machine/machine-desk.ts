@@ -5,7 +5,7 @@ import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { LabSpec, Language } from "@flotilla/labs";
-import { MachineLoad, thisMachine } from "@flotilla/process";
+import { HostLoad, hostCpus } from "@flotilla/process";
 import { waitForLock } from "@flotilla/process/file-lock.ts";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
@@ -171,7 +171,7 @@ export class MachineDesk implements Desk {
   }
 
   watchLoad(): { isBusy(): boolean; stop(): void } {
-    const load = new MachineLoad(this.ports.clock, thisMachine, LOAD_MS);
+    const load = new HostLoad(this.ports.clock, hostCpus, LOAD_MS);
     return { isBusy: () => load.summary().isBusy, stop: () => load.stop() };
   }
 

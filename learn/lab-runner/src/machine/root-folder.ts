@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { copyProgram } from "@flotilla/oci/copy-program.ts";
+import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { run } from "@flotilla/process/command.ts";
 import { TutorError } from "../errors.ts";
 
@@ -18,7 +18,7 @@ export async function writeRootFolder(root: string, folders: readonly string[], 
     .map((folder) => join(folder, "busybox"))
     .find(existsSync);
   if (!busybox) throw new TutorError((words) => words.needsProgram("busybox", "busybox-static"));
-  await copyProgram(root, busybox);
+  await copyBinary(root, busybox);
   const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {
     if (applet !== "busybox") symlinkSync("busybox", join(root, "bin", applet));

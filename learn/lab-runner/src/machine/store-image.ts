@@ -1,6 +1,6 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { copyProgram } from "@flotilla/oci/copy-program.ts";
+import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { writeRootFolder } from "./root-folder.ts";
 
 /** Resource limits for a lab's etcd, which holds only a few keys. */
@@ -16,7 +16,7 @@ const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
  */
 export async function writeStoreFiles(root: string, dist: string, path: string): Promise<void> {
   await writeRootFolder(root, ["app", "data"], path);
-  await copyProgram(root, process.execPath);
+  await copyBinary(root, process.execPath);
   for (const program of ["etcd", "bcrypt-worker", "etcdctl"])
     for (const file of [`${program}.mjs`, `${program}.js`]) copyFileSync(join(dist, file), join(root, "app", file));
   for (const [name, program] of Object.entries(COMMANDS))

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import type { Lab, Run } from "@flotilla/labs";
-import { MachineLoad } from "@flotilla/process";
+import { HostLoad } from "@flotilla/process";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { Desk } from "../lab/desk.ts";
 import type { Journal } from "../record/journal.ts";
@@ -34,7 +34,7 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
   };
 
   /** Host load during the current step. */
-  let load = new MachineLoad(desk.ports.clock);
+  let load = new HostLoad(desk.ports.clock);
   let shown: Run | undefined;
   const show = (run: Run) => {
     if (desk.ongoing()?.journal !== journal.path) return true;
@@ -46,7 +46,7 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
       const summary = load.summary();
       if (summary.isBusy && lab.spec.steps[step]!.probes.length > 0) screen.say(screen.words.busy(summary));
       load.stop();
-      load = new MachineLoad(desk.ports.clock);
+      load = new HostLoad(desk.ports.clock);
     }
     if (run.step === last) {
       screen.finished(run);

@@ -1,13 +1,13 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { agreeOn, SpdyConnection, type SpdyStream, switchToSpdy } from "@flotilla/streaming";
+import { negotiateProtocol, SpdyConnection, type SpdyStream, switchToSpdy } from "@flotilla/streaming";
 import { forwardingError, type PortForwardTarget } from "./port-forward.ts";
 
 const PROTOCOL = "portforward.k8s.io";
 
 /** Forwards ports over SPDY. Each pair of an error stream and a data stream is one connection to the pod. @throws UpgradeError */
 export function forwardSpdyPorts(request: IncomingMessage, socket: Duplex, head: Buffer, target: PortForwardTarget): void {
-  switchToSpdy(socket, agreeOn(request, [PROTOCOL], PROTOCOL));
+  switchToSpdy(socket, negotiateProtocol(request, [PROTOCOL], PROTOCOL));
   const errors = new Map<string, SpdyStream>();
   const connection: SpdyConnection = new SpdyConnection(socket, head, (stream) => {
     const isError = stream.headers.get("streamtype") === "error";

@@ -10,16 +10,16 @@ import { eventually } from "@flotilla/testing";
 import { WebSocket } from "ws";
 import { addImage } from "../images.ts";
 import * as cri from "../messages.ts";
-import { CGROUP_PREFIX, removeLeftCgroups } from "./left-cgroups.ts";
+import { CGROUP_PREFIX, removeLeakedCgroups } from "./leaked-cgroups.ts";
 
-/** A runtime for tests: its real main program, which may run in its own network namespace, and a client for it. */
+/** A test fixture: the real runtime binary, optionally in its own network namespace, and a client for it. */
 export interface TestRuntime {
   dir: string;
   call(method: string, request: object): Promise<any>;
   image(method: string, request: object): Promise<any>;
-  /** Returns the list to which all events of containers are added from now on, until the runtime ends. */
+  /** Returns an array that collects all container events until the runtime exits. */
   events(): cri.ContainerEventResponse[];
-  /** Kills the runtime by SIGKILL and starts it again with the same state. */
+  /** Kills the runtime with SIGKILL and restarts it with the same state. */
   restart(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -51,7 +51,7 @@ export function skipReason(...needs: ("root" | "docker" | "busybox")[]): string 
   return false;
 }
 
-/** Creates a root file system that consists of busybox, a single static program. */
+/** Creates a rootfs that consists of the static busybox binary. */
 export async function busyboxRoot(dir: string): Promise<string> {
   const { symlinkSync } = await import("node:fs");
   mkdirSync(join(dir, "bin"), { recursive: true });
@@ -63,9 +63,9 @@ export async function busyboxRoot(dir: string): Promise<string> {
   return dir;
 }
 
-/** @param options.subnet must belong to the calling test alone, because tests run at the same time */
+/** @param options.subnet must be unique to the calling test, because tests run concurrently */
 export async function startRuntime(main: string, options: { isolated: boolean; subnet: string; args?: string[] }): Promise<TestRuntime> {
-  removeLeftCgroups();
+  removeLeakedCgroups();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-cri-"));
   const socket = join(dir, "cri.sock");
   mkdirSync(join(dir, "cni"));
@@ -93,9 +93,9 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
     ...["--cni-conf-dir", join(dir, "cni"), "--cgroup-parent", `${CGROUP_PREFIX}${process.pid}`, ...(options.args ?? [])],
   ];
   let child: ChildProcess;
-  const patience = { "grpc.max_reconnect_backoff_ms": 100 };
-  const runtime = grpcJsClient(cri.RuntimeServiceService, `unix://${socket}`, patience);
-  const images = grpcJsClient(cri.ImageServiceService, `unix://${socket}`, patience);
+  const channelOptions = { "grpc.max_reconnect_backoff_ms": 100 };
+  const runtime = grpcJsClient(cri.RuntimeServiceService, `unix://${socket}`, channelOptions);
+  const images = grpcJsClient(cri.ImageServiceService, `unix://${socket}`, channelOptions);
   const start = async () => {
     child = spawn(argv[0]!, argv.slice(1), { stdio: ["ignore", "ignore", "inherit"] });
     for (const client of [runtime, images]) {
@@ -104,14 +104,14 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
       );
     }
   };
-  const end = (signal: NodeJS.Signals) =>
+  const kill = (signal: NodeJS.Signals) =>
     new Promise<void>((resolve) => {
       if (child.exitCode !== null || child.signalCode) return resolve();
       child.once("exit", () => resolve());
       child.kill(signal);
     });
-  const caller = (client: object) => (method: string, part: object) => {
-    const request = (cri as any)[`${method[0]!.toUpperCase()}${method.slice(1)}Request`].create(part);
+  const caller = (client: object) => (method: string, overrides: object) => {
+    const request = (cri as any)[`${method[0]!.toUpperCase()}${method.slice(1)}Request`].create(overrides);
     return new Promise<any>((resolve, reject) =>
       (client as any)[method](request, (e: Error | null, r: unknown) => (e ? reject(e) : resolve(r))),
     );
@@ -126,16 +126,16 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
       const events: cri.ContainerEventResponse[] = [];
       const stream = (runtime as any).getContainerEvents(cri.GetEventsRequest.create({}));
       stream.on("data", (event: cri.ContainerEventResponse) => events.push(event));
-      stream.on("error", () => {}); // the runtime has ended
+      stream.on("error", () => {}); // the runtime has exited
       return events;
     },
     async restart() {
-      await end("SIGKILL");
+      await kill("SIGKILL");
       await start();
     },
     async stop() {
       for (const { id } of (await call("listPodSandbox", {})).items) await call("removePodSandbox", { podSandboxId: id });
-      await end("SIGTERM");
+      await kill("SIGTERM");
       runtime.close();
       images.close();
       rmSync(dir, { recursive: true, force: true });
@@ -145,14 +145,18 @@ export async function startRuntime(main: string, options: { isolated: boolean; s
 
 let serial = 0;
 
-export function podConfig(runtime: TestRuntime, part: DeepPartial<cri.PodSandboxConfig> = {}, hostNetwork = false): cri.PodSandboxConfig {
+export function podConfig(
+  runtime: TestRuntime,
+  overrides: DeepPartial<cri.PodSandboxConfig> = {},
+  hostNetwork = false,
+): cri.PodSandboxConfig {
   const name = `pod-${++serial}`;
   return cri.PodSandboxConfig.create({
     metadata: { name, uid: `uid-${process.pid}-${serial}`, namespace: "default", attempt: 0 },
     hostname: name,
     logDirectory: join(runtime.dir, "logs", name),
     linux: { securityContext: { namespaceOptions: { network: hostNetwork ? 2 : 0, pid: 1 } } },
-    ...part,
+    ...overrides,
   });
 }
 
@@ -160,7 +164,7 @@ export interface TestPod {
   id: string;
   config: cri.PodSandboxConfig;
   /** Creates and starts a container; returns its id. */
-  run(part: DeepPartial<cri.ContainerConfig>): Promise<string>;
+  run(overrides: DeepPartial<cri.ContainerConfig>): Promise<string>;
 }
 
 export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig, runtimeHandler = ""): Promise<TestPod> {
@@ -169,9 +173,9 @@ export async function runPod(runtime: TestRuntime, config: cri.PodSandboxConfig,
   return {
     id,
     config,
-    async run(part) {
+    async run(overrides) {
       const name = `c${++containers}`;
-      const container = cri.ContainerConfig.create({ metadata: { name, attempt: 0 }, logPath: `${name}/0.log`, ...part });
+      const container = cri.ContainerConfig.create({ metadata: { name, attempt: 0 }, logPath: `${name}/0.log`, ...overrides });
       const { containerId } = await runtime.call("createContainer", { podSandboxId: id, config: container, sandboxConfig: config });
       await runtime.call("startContainer", { containerId });
       return containerId;
@@ -184,7 +188,7 @@ export async function statusOf(runtime: TestRuntime, containerId: string): Promi
 }
 
 export async function exited(runtime: TestRuntime, containerId: string): Promise<cri.ContainerStatus> {
-  return eventually("the container ends", async () => {
+  return eventually("the container exits", async () => {
     const status = await statusOf(runtime, containerId);
     return status.state === cri.ContainerState.CONTAINER_EXITED && status;
   });

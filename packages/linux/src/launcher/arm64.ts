@@ -5,6 +5,7 @@ const X8 = 8; // the register for the system call's number
 const RESULT = 19;
 const STEP = 20;
 const SVC = 0xd4000001;
+const BRANCH_IF_FAILED = 0x54000002;
 const WRITE = 64;
 const EXIT_GROUP = 94;
 
@@ -30,11 +31,11 @@ export function assembleArm64(calls: readonly Call[], reportTo: number): Uint8Ar
     for (const [i, operand] of operands.entries()) words.push(...load(i, operand));
     words.push(movz(X8, number), SVC);
     if (mayFail) continue;
-    words.push(0xb13ffc1f, 0x54000002); // cmn x0, #4095; b.hs failed
+    words.push(0xb13ffc1f, BRANCH_IF_FAILED); // cmn x0, #4095; b.hs failed
     exits.push(words.length - 1);
     words.push(move(RESULT, 0));
   }
-  for (const exit of exits) words[exit]! |= (words.length - exit) << 5;
+  for (const exit of exits) words[exit] = BRANCH_IF_FAILED | ((words.length - exit) << 5);
   words.push(0x4b0003e0, 0xaa008280, 0xf81f0fe0); // neg w0, w0; orr x0, x20, x0, lsl #32; str x0, [sp, #-16]!
   words.push(movz(0, reportTo), addImmediate(1, SP, 0), movz(2, 8), movz(X8, WRITE), SVC);
   words.push(movz(0, 127), movz(X8, EXIT_GROUP), SVC);

@@ -36,7 +36,7 @@ export function elfFile(program: Program): Buffer {
   return file;
 }
 
-/** Returns the structures that the code passes to system calls, and their offsets. They are placed behind the code. */
+/** Returns the structs that the code passes to system calls, and their offsets. They follow the code. */
 export function dataSection(): { sigaction: number; ifreq: number; bytes: Buffer } {
   const bytes = Buffer.alloc(32 + 40);
   bytes.writeBigUInt64LE(1n, 0); // struct sigaction: SIG_IGN, no flags, empty mask

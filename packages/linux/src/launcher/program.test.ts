@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { execute } from "./execute.ts";
 import { buildProgram, type Step } from "./program.ts";
 
-/** Builds a program for this machine and runs it. `report` is what it writes to descriptor 3. */
+/** Builds a launcher for this architecture and runs it. `report` is what it writes to fd 3. */
 function run(steps: Step[], ...argv: string[]) {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-program-"));
   try {
@@ -20,7 +20,7 @@ function run(steps: Step[], ...argv: string[]) {
   }
 }
 
-test("a program makes its calls in order and becomes the command, with its arguments and environment", () => {
+test("a launcher makes its system calls in order and execs the command with its arguments and environment", () => {
   const steps: Step[] = [{ call: "chdir", arguments: ["/usr"] }, ...execute("sh", "/nonexistent:/bin")];
   assert.deepEqual(run(steps, "sh", "-c", 'pwd; echo "$A $1"', "sh", "x y"), {
     status: 0,
@@ -29,7 +29,7 @@ test("a program makes its calls in order and becomes the command, with its argum
   });
 });
 
-test("the command can have another environment than the program", () => {
+test("the command's environment can differ from the launcher's", () => {
   const script = "echo $A $B; env | wc -l";
   assert.equal(run(execute("sh", "/bin", { B: "it's" }), "sh", "-c", script).stdout.split("\n")[0], "it's");
   assert.equal(run(execute("/bin/sh", "", {}), "sh", "-c", 'echo "[$A]"').stdout, "[]\n");
@@ -44,7 +44,7 @@ test("a call can use the result of the one before", () => {
   assert.equal(run(steps, "sh", "-c", "pwd").stdout, "/usr\n");
 });
 
-test("a call that fails is reported with its number and the error, and one that may fail is passed over", () => {
+test("a failed call is reported with its step number and errno, unless it is marked mayFail", () => {
   const missing = { call: "chdir", arguments: ["/no/such/folder"] };
   const { status, report } = run([{ ...missing, mayFail: true }, missing, ...execute("/bin/sh", "")], "sh");
   assert.equal(status, 127);

@@ -1,7 +1,4 @@
-/**
- * The names of Linux's system calls in the order of their numbers, up to Linux 6.10. A number stands before a name that doesn't
- * have the next one.
- */
+/** Linux system call names in numeric order, up to Linux 6.10. A number marks a gap and gives the number of the next name. */
 const X64 = `
   read write open close stat fstat lstat poll lseek mmap mprotect munmap brk rt_sigaction rt_sigprocmask rt_sigreturn
   ioctl pread64 pwrite64 readv writev access pipe select sched_yield mremap msync mincore madvise shmget shmat shmctl dup
@@ -69,10 +66,10 @@ const ARM64 = `
   map_shadow_stack futex_wake futex_wait futex_requeue statmount listmount lsm_get_self_attr lsm_set_self_attr
   lsm_list_modules mseal`;
 
-/** A processor for which Flotilla knows the system calls. The names are Node's. */
-export type Machine = "x64" | "arm64";
+/** A supported CPU architecture, as in `process.arch`. */
+export type Architecture = "x64" | "arm64";
 
-const TABLES: Record<Machine, ReadonlyMap<string, number>> = { x64: parse(X64), arm64: parse(ARM64) };
+const TABLES: Record<Architecture, ReadonlyMap<string, number>> = { x64: parse(X64), arm64: parse(ARM64) };
 
 function parse(table: string): Map<string, number> {
   const numbers = new Map<string, number>();
@@ -84,8 +81,8 @@ function parse(table: string): Map<string, number> {
   return numbers;
 }
 
-/** Returns the numbers of all system calls by their names. @throws Error if the processor isn't supported */
-export function systemCalls(machine: string): ReadonlyMap<string, number> {
-  if (machine !== "x64" && machine !== "arm64") throw new Error(`no system calls are known for processor "${machine}"`);
-  return TABLES[machine];
+/** Returns system call numbers by name. @throws Error if the architecture isn't supported */
+export function systemCalls(arch: string): ReadonlyMap<string, number> {
+  if (arch !== "x64" && arch !== "arm64") throw new Error(`no system call table for architecture "${arch}"`);
+  return TABLES[arch];
 }

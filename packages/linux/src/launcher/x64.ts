@@ -41,7 +41,8 @@ export function assembleX64(calls: readonly Call[], reportTo: number): Uint8Arra
 }
 
 function load(index: number, operand: Operand): number[] {
-  const register = REGISTERS[index]!;
+  const register = REGISTERS[index];
+  if (!register) throw new Error("too many system call arguments");
   if (operand === "@result") return register.fromRbx;
   if (operand === "@arguments") return [0x48, 0x8d, 0x74, 0x24, 16]; // lea rsi, [rsp+16]
   if (operand === "@environment") return [0x48, 0x8b, 0x14, 0x24, 0x48, 0x8d, 0x54, 0xd4, 16]; // mov rdx, [rsp]; lea rdx, [rsp+rdx*8+16]

@@ -1,6 +1,6 @@
 import { systemCalls } from "../launcher/system-calls.ts";
 
-/** What a system call gets: a number, a pointer to bytes that the kernel may change, or the result of the first call. */
+/** A system call argument: a number, a pointer to a buffer that the kernel may modify, or the result of the first call. */
 export type Argument = number | Uint8Array | "@first";
 
 export interface SystemCall {
@@ -11,14 +11,14 @@ export interface SystemCall {
 const HEADER_BYTES = 64;
 const SEGMENT_BYTES = 56;
 const CODE_AT = 0x1000;
-/** The part that can be written begins on a page of its own. Some arm64 kernels have pages of this size. */
+/** The writable segment starts on its own page. Some arm64 kernels use pages of this size. */
 const DATA_AT = 0x10000;
 const PAGE_BYTES = 0x10000;
 const [READ_EXECUTE, READ_WRITE] = [5, 6];
 const [PT_LOAD, PT_DYNAMIC, PT_GNU_STACK] = [1, 2, 0x6474e551];
 const [DT_NULL, DT_HASH, DT_STRTAB, DT_SYMTAB, DT_STRSZ, DT_SYMENT, DT_INIT] = [0, 4, 5, 6, 10, 11, 12];
 const ENTRY_BYTES = 16;
-/** A table of symbols with the one that every table begins with, and its hash table. */
+/** A symbol table with only the mandatory null symbol, and its hash table. */
 const SYMBOLS = Buffer.alloc(24);
 const HASHES = Buffer.from(Uint32Array.of(1, 1, 0, 0).buffer);
 
@@ -26,7 +26,7 @@ const HASHES = Buffer.from(Uint32Array.of(1, 1, 0, 0).buffer);
  * Builds a shared library that makes system calls when it is loaded (ELF-64; System V ABI, chapters 4 and 5). Its initialization
  * function makes them, in the thread that loads it.
  */
-export function buildLibrary(machine: string, calls: readonly SystemCall[]): Buffer {
+export function buildLibrary(arch: string, calls: readonly SystemCall[]): Buffer {
   const data = new Data(DATA_AT + 7 * ENTRY_BYTES);
   const symbolsAt = data.place(SYMBOLS);
   const dynamic = [
@@ -38,11 +38,11 @@ export function buildLibrary(machine: string, calls: readonly SystemCall[]): Buf
     [DT_INIT, CODE_AT],
     [DT_NULL, 0],
   ] as const;
-  const code = (machine === "x64" ? x64 : arm64)(calls, systemCalls(machine), data);
+  const code = (arch === "x64" ? x64 : arm64)(calls, systemCalls(arch), data);
   const file = Buffer.alloc(data.end);
   file.set([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1]); // ELF, 64 bit, little-endian, version 1
   file.writeUInt16LE(3, 16); // ET_DYN
-  file.writeUInt16LE(machine === "x64" ? 62 : 183, 18);
+  file.writeUInt16LE(arch === "x64" ? 62 : 183, 18);
   file.writeUInt32LE(1, 20);
   file.writeBigUInt64LE(BigInt(HEADER_BYTES), 32);
   file.writeUInt16LE(HEADER_BYTES, 52);
@@ -55,10 +55,10 @@ export function buildLibrary(machine: string, calls: readonly SystemCall[]): Buf
   ] as const;
   file.writeUInt16LE(segments.length, 56);
   for (const [i, [type, flags, at, size, alignment]] of segments.entries()) {
-    const place = HEADER_BYTES + i * SEGMENT_BYTES;
-    file.writeUInt32LE(type, place);
-    file.writeUInt32LE(flags, place + 4);
-    for (const [n, value] of [at, at, at, size, size, alignment].entries()) file.writeBigUInt64LE(BigInt(value), place + 8 + 8 * n);
+    const offset = HEADER_BYTES + i * SEGMENT_BYTES;
+    file.writeUInt32LE(type, offset);
+    file.writeUInt32LE(flags, offset + 4);
+    for (const [n, value] of [at, at, at, size, size, alignment].entries()) file.writeBigUInt64LE(BigInt(value), offset + 8 + 8 * n);
   }
   file.set(code, CODE_AT);
   for (const [i, entry] of dynamic.entries()) {
@@ -86,6 +86,13 @@ class Data {
 }
 
 type Numbers = ReadonlyMap<string, number>;
+
+function syscallNumber(numbers: Numbers, call: string): number {
+  const number = numbers.get(call);
+  if (number === undefined) throw new Error(`unknown system call ${call}`);
+  return number;
+}
+
 const u32 = (value: number) => [value & 0xff, (value >>> 8) & 0xff, (value >>> 16) & 0xff, (value >>> 24) & 0xff];
 
 /** For rdi, rsi and rdx: `mov register, imm32`, `lea register, [rip+disp32]` and `mov register, r8`. */
@@ -99,12 +106,13 @@ function x64(calls: readonly SystemCall[], numbers: Numbers, data: Data): Uint8A
   const code: number[] = [];
   for (const [step, { call, arguments: values }] of calls.entries()) {
     for (const [i, value] of values.entries()) {
-      const register = X64_REGISTERS[i]!;
+      const register = X64_REGISTERS[i];
+      if (!register) throw new Error("too many system call arguments");
       if (value === "@first") code.push(...register.first);
       else if (typeof value === "number") code.push(...register.number, ...u32(value));
       else code.push(...register.pointer, ...u32(data.place(value) - (CODE_AT + code.length + 7)));
     }
-    code.push(0xb8, ...u32(numbers.get(call)!), 0x0f, 0x05); // mov eax, number; syscall
+    code.push(0xb8, ...u32(syscallNumber(numbers, call)), 0x0f, 0x05); // mov eax, number; syscall
     if (step === 0) code.push(0x49, 0x89, 0xc0); // mov r8, rax
   }
   return Uint8Array.from([...code, 0xc3]); // ret
@@ -126,7 +134,7 @@ function arm64(calls: readonly SystemCall[], numbers: Numbers, data: Data): Uint
         words.push(0x10000000 | ((distance & 3) << 29) | ((distance >> 2) << 5) | register); // adr register, distance
       }
     }
-    words.push(...number(8, numbers.get(call)!), 0xd4000001); // svc #0
+    words.push(...number(8, syscallNumber(numbers, call)), 0xd4000001); // svc #0
     if (step === 0) words.push(0xaa0003e9); // mov x9, x0
   }
   return new Uint8Array(Uint32Array.from([...words, 0xd65f03c0]).buffer); // ret

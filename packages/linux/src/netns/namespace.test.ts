@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { buildLibrary } from "./library.ts";
 import { inNetwork } from "./namespace.ts";
 
-test("this process visits another network, and comes back also after an error or without space on the disk", {
+test("the process enters another network namespace and returns, even after an error or on a full disk", {
   skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const workDir = mkdtempSync(join(tmpdir(), "flotilla-network-"));
@@ -18,9 +18,9 @@ test("this process visits another network, and comes back also after an error or
     rmSync(workDir, { recursive: true, force: true });
   });
   await once(holder.stdout, "data");
-  const cards = () => readFileSync("/proc/thread-self/net/dev", "utf8").split("\n").length;
-  const [network, own] = [`/proc/${holder.pid}/ns/net`, cards()];
-  assert.equal(inNetwork(network, workDir, cards), 4, "two lines of headings, the loopback card, and the end");
+  const interfaces = () => readFileSync("/proc/thread-self/net/dev", "utf8").split("\n").length;
+  const [network, own] = [`/proc/${holder.pid}/ns/net`, interfaces()];
+  assert.equal(inNetwork(network, workDir, interfaces), 4, "two lines of headings, the loopback card, and the end");
   assert.throws(
     () =>
       inNetwork(network, workDir, () => {
@@ -28,11 +28,11 @@ test("this process visits another network, and comes back also after an error or
       }),
     /^Error: no$/,
   );
-  assert.equal(cards(), own);
+  assert.equal(interfaces(), own);
   assert.deepEqual(readdirSync(workDir), []);
-  // Without its folder nothing can be written, as on a full disk.
+  // Without the work directory nothing can be written, as on a full disk.
   inNetwork(network, workDir, () => rmSync(workDir, { recursive: true }));
-  assert.equal(cards(), own);
+  assert.equal(interfaces(), own);
 });
 
 test("the library for arm64 has the right instructions", () => {

@@ -3,51 +3,51 @@ import { join } from "node:path";
 import { buildLibrary, type SystemCall } from "./library.ts";
 
 const CLONE_NEWNET = 0x40000000;
-/** The network namespace of this thread. That of the process is the one of its first thread, which is the same here. */
-const OWN = "/proc/thread-self/ns/net";
+/** This thread's network namespace. The process's namespace is that of its main thread, which is the same here. */
+const THREAD_NETNS = "/proc/thread-self/ns/net";
 
 /**
- * Runs `code` in another network namespace. The sockets and processes that it creates stay there. It must not be asynchronous, since
- * everything else in this process would happen there, too.
- * @param file of the namespace
- * @param workDir folder in which programs may be written and run
+ * Runs `code` in another network namespace. Sockets and processes that it creates stay there. It must be synchronous, or everything else in
+ * this process would run there too.
+ * @param file the namespace file
+ * @param workDir a writable directory that allows execution
  */
 export function inNetwork<T>(file: string, workDir: string, code: () => T): T {
-  const own = openSync(OWN, "r");
-  // The way back is ready before this thread leaves, because the disk may be full by then.
-  let back: Calls | undefined;
+  const original = openSync(THREAD_NETNS, "r");
+  // Prepare the setns call that restores the namespace first, because the disk may be full later.
+  let restore: SyscallLibrary | undefined;
   try {
-    back = new Calls(workDir, [{ call: "setns", arguments: [own, CLONE_NEWNET] }]);
+    restore = new SyscallLibrary(workDir, [{ call: "setns", arguments: [original, CLONE_NEWNET] }]);
     const other = openSync(file, "r");
     try {
       if (!isIn(other)) {
-        callHere(workDir, [{ call: "setns", arguments: [other, CLONE_NEWNET] }]);
-        checkIn(other);
+        makeSystemCalls(workDir, [{ call: "setns", arguments: [other, CLONE_NEWNET] }]);
+        assertIn(other);
       }
       return code();
     } finally {
       closeSync(other);
-      if (!isIn(own)) back.make();
-      checkIn(own);
+      if (!isIn(original)) restore.make();
+      assertIn(original);
     }
   } finally {
-    back?.close();
-    closeSync(own);
+    restore?.close();
+    closeSync(original);
   }
 }
 
-const isIn = (namespace: number): boolean => statSync(OWN).ino === fstatSync(namespace).ino;
+const isIn = (namespace: number): boolean => statSync(THREAD_NETNS).ino === fstatSync(namespace).ino;
 
-function checkIn(namespace: number): void {
+function assertIn(namespace: number): void {
   if (!isIn(namespace)) throw new Error("could not enter a network namespace: this needs root, or CAP_SYS_ADMIN");
 }
 
 /**
- * Makes system calls in this thread. Node has no function for most of them, and a helper process would take some time to start. So
- * this loads a small library that makes the calls. Failures aren't reported, so callers have to look at the result.
+ * Makes system calls in this thread by loading a small generated library. Node has no bindings for most of them, and a helper process would
+ * be slow to start. Failures aren't reported, so callers have to verify the effect.
  */
-export function callHere(workDir: string, calls: readonly SystemCall[]): void {
-  const library = new Calls(workDir, calls);
+export function makeSystemCalls(workDir: string, calls: readonly SystemCall[]): void {
+  const library = new SyscallLibrary(workDir, calls);
   try {
     library.make();
   } finally {
@@ -55,8 +55,8 @@ export function callHere(workDir: string, calls: readonly SystemCall[]): void {
   }
 }
 
-/** A library with system calls. It has no name on the disk, so nothing stays behind if this process is killed. */
-class Calls {
+/** A library that makes system calls. Its file is unlinked, so nothing leaks if this process is killed. */
+class SyscallLibrary {
   private readonly descriptor: number;
 
   /** @throws Error if the disk is full */
@@ -74,7 +74,7 @@ class Calls {
     try {
       process.dlopen({ exports: {} }, `/proc/self/fd/${this.descriptor}`);
     } catch (error) {
-      // Node complains that this is no addon, after the library has done its work.
+      // Node rejects it as not being an addon, but only after its initializer has run.
       if (!(error as Error).message.startsWith("Module did not self-register")) throw error;
     }
   }

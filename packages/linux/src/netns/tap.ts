@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
-import { callHere, inNetwork } from "./namespace.ts";
+import { inNetwork, makeSystemCalls } from "./namespace.ts";
 
 const IFREQ_BYTES = 40;
 const IFNAMSIZ = 16;
@@ -13,39 +13,39 @@ const [AF_INET, SOCK_DGRAM] = [2, 2];
 const FRAME_BYTES_MAX = 65_536;
 
 /**
- * Returns the function that gets each frame which the kernel sends through a card.
- * @param write puts a frame into the kernel, which sees it as received by the card
+ * Returns the handler for frames that the kernel transmits on a TAP interface.
+ * @param write injects a frame, which the kernel sees as received on the interface
  */
 export type Receive = (write: (frame: Buffer) => void) => (frame: Buffer) => void;
 
 /**
- * Creates a virtual network card. It is gone when it is closed, or when this process ends.
- * @param network file of the network namespace of the card
+ * Creates a TAP interface. It is deleted on close or when this process exits.
+ * @param network the file of the interface's network namespace
  */
 export function openTap(name: string, network: string, workDir: string, receive: Receive): { close(): void } {
   const descriptor = inNetwork(network, workDir, () => create(name, workDir));
   const onFrame = receive((frame) => {
-    if (socket.destroyed) return; // the descriptor may belong to something else
+    if (socket.destroyed) return; // the descriptor may have been reused
     try {
       writeSync(descriptor, frame);
     } catch {
-      // The card is gone together with its namespace, so nobody waits for the packet.
+      // The interface was deleted with its namespace, so the packet has no receiver.
     }
   });
   const socket = read(descriptor, onFrame);
   return { close: () => socket.destroy() };
 }
 
-/** Creates the card in the present network namespace and switches it on. Returns the descriptor with its frames. */
+/** Creates the interface in the current network namespace and brings it up. Returns its file descriptor. */
 function create(name: string, workDir: string): number {
   const descriptor = openSync("/dev/net/tun", "r+");
   try {
-    callHere(workDir, [{ call: "ioctl", arguments: [descriptor, TUNSETIFF, request(name, IFF_TAP | IFF_NO_PI)] }]);
+    makeSystemCalls(workDir, [{ call: "ioctl", arguments: [descriptor, TUNSETIFF, request(name, IFF_TAP | IFF_NO_PI)] }]);
     if (!new RegExp(`^ *${name}:`, "m").test(readFileSync("/proc/thread-self/net/dev", "utf8"))) {
-      throw new Error("could not create a virtual network card (TUNSETIFF): this needs root, or CAP_NET_ADMIN");
+      throw new Error("could not create a TAP interface (TUNSETIFF): this needs root, or CAP_NET_ADMIN");
     }
-    withoutAddress(name);
-    callHere(workDir, [
+    disableIpv6(name);
+    makeSystemCalls(workDir, [
       { call: "socket", arguments: [AF_INET, SOCK_DGRAM, 0] },
       { call: "ioctl", arguments: ["@first", SIOCSIFFLAGS, request(name, IFF_UP)] },
       { call: "close", arguments: ["@first"] },
@@ -65,8 +65,8 @@ function request(name: string, flags: number): Buffer {
   return bytes;
 }
 
-/** Keeps the card from getting an address of its own, since what the kernel says about it would go out with the other packets. */
-function withoutAddress(name: string): void {
+/** Keeps the interface from getting an IPv6 address, since the kernel's packets about it would be forwarded with the others. */
+function disableIpv6(name: string): void {
   try {
     writeFileSync(`/proc/sys/net/ipv6/conf/${name}/disable_ipv6`, "1");
   } catch {
@@ -75,8 +75,8 @@ function withoutAddress(name: string): void {
 }
 
 /**
- * Reads frames as they come. fs.read would block one of Node's few threads until the next frame. A pipe's handle waits by epoll(7)
- * and reads from any descriptor, and each of its reads returns a single frame.
+ * Reads frames as they arrive. fs.read would block a libuv pool thread until the next frame. A pipe handle waits with epoll(7) and works on
+ * any descriptor, and each read returns a single frame.
  */
 function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   // process.binding exists at runtime, but not in Node's types.
@@ -84,7 +84,7 @@ function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   const { Pipe, constants } = (process as unknown as { binding(name: string): any }).binding("pipe_wrap");
   const handle = new Pipe(constants.SOCKET);
   const code = handle.open(descriptor);
-  if (code !== 0) throw new Error(`could not read from a virtual network card (error ${code})`);
+  if (code !== 0) throw new Error(`could not read from a TAP interface (error ${code})`);
   const onread = {
     buffer: Buffer.alloc(FRAME_BYTES_MAX),
     callback: (bytes: number, buffer: Uint8Array) => {
@@ -94,5 +94,5 @@ function read(descriptor: number, onFrame: (frame: Buffer) => void): Socket {
   };
   // Node's types lack `handle`.
   const options = { handle, onread } as object;
-  return new Socket(options).on("error", () => {}); // the card is gone together with its namespace
+  return new Socket(options).on("error", () => {}); // the interface was deleted with its namespace
 }

@@ -5,11 +5,11 @@ import { digestOf, type TestImage } from "./images.ts";
 export const REGISTRY = "registry.example";
 export const OTHER = "other.example";
 
-/** A registry that attacks whoever pulls an image from it. Every host name leads to it, except those of this machine. */
+/** A registry that attacks its clients. Every hostname except localhost resolves to it. */
 export interface HostileRegistry {
   /** The advisories about this attack, if there are some, and what the registry tries. */
   name: string;
-  /** Answers a request, or returns false for the right answer. */
+  /** Responds to a request, or returns false to let the correct response through. */
   misbehave: (request: IncomingMessage, response: ServerResponse, image: TestImage) => boolean;
   refused: RegExp;
 }
@@ -17,7 +17,7 @@ export interface HostileRegistry {
 const isBlob = (request: IncomingMessage) => request.url!.includes("/blobs/");
 const isManifest = (request: IncomingMessage) => request.url!.includes("/manifests/");
 const redirect = (response: ServerResponse, location: string) => void response.writeHead(307, { location }).end();
-const answer = (request: IncomingMessage, response: ServerResponse, text: string | Buffer) => {
+const sendManifest = (request: IncomingMessage, response: ServerResponse, text: string | Buffer) => {
   if (!isManifest(request)) return false;
   response.writeHead(200).end(text);
   return true;
@@ -44,36 +44,37 @@ export const HOSTILE_REGISTRIES: readonly HostileRegistry[] = [
   {
     name: "a blob is redirected to the metadata service of a cloud",
     misbehave: redirected("http://169.254.169.254/latest/meta-data/iam"),
-    refused: /sends us to http:\/\/169\.254\.169\.254, which is this machine itself/,
+    refused: /redirects to http:\/\/169\.254\.169\.254, which is a local address/,
   },
   {
-    name: "a blob is redirected to a program on this machine",
+    name: "a blob is redirected to a service on localhost",
     misbehave: redirected("http://127.0.0.1:7070/"),
-    refused: /this machine itself/,
+    refused: /a local address/,
   },
-  { name: "the same, by IPv6", misbehave: redirected("http://[::ffff:127.0.0.1]:7070/"), refused: /this machine itself/ },
-  { name: "the same, by name", misbehave: redirected("http://localhost:7070/"), refused: /this machine itself/ },
+  { name: "the same, by IPv6", misbehave: redirected("http://[::ffff:127.0.0.1]:7070/"), refused: /a local address/ },
+  { name: "the same, by name", misbehave: redirected("http://localhost:7070/"), refused: /a local address/ },
   {
-    name: "the token server is a program on this machine",
+    name: "the token server is a service on localhost",
     misbehave: (_, response) => unauthorized(response, 'Bearer realm="http://127.0.0.1:7070/act",service="x"'),
-    refused: /this machine itself/,
+    refused: /a local address/,
   },
   { name: "a blob is redirected to a file", misbehave: redirected("file:///etc/shadow"), refused: /redirects to file:/ },
-  { name: "redirects without an end", misbehave: redirected(`http://${REGISTRY}/v2/x/blobs/again`), refused: /stopped after 10 redirects/ },
+  { name: "a redirect loop", misbehave: redirected(`http://${REGISTRY}/v2/x/blobs/again`), refused: /stopped after 10 redirects/ },
   {
     name: "CVE-2021-41190: a manifest that is an image and an index at once",
     misbehave: (request, response, { manifest }) =>
-      answer(request, response, JSON.stringify({ ...JSON.parse(manifest), manifests: [{ digest: digestOf("x"), size: 1 }] })),
+      sendManifest(request, response, JSON.stringify({ ...JSON.parse(manifest), manifests: [{ digest: digestOf("x"), size: 1 }] })),
     refused: /ambiguous/,
   },
   {
     name: "a manifest that fills the memory",
-    misbehave: (request, response) => answer(request, response, Buffer.alloc(9 * 1024 * 1024, " ")),
+    misbehave: (request, response) => sendManifest(request, response, Buffer.alloc(9 * 1024 * 1024, " ")),
     refused: /longer than 8388608 bytes/,
   },
   {
     name: "a digest that is a path",
-    misbehave: (request, response, { manifest }) => answer(request, response, manifest.replace(/sha256:[0-9a-f]{64}/, "sha256:../../../x")),
+    misbehave: (request, response, { manifest }) =>
+      sendManifest(request, response, manifest.replace(/sha256:[0-9a-f]{64}/, "sha256:../../../x")),
     refused: /not by a sha256 digest/,
   },
   {
@@ -87,7 +88,7 @@ export const HOSTILE_REGISTRIES: readonly HostileRegistry[] = [
     refused: /unexpected commit digest/,
   },
   {
-    name: "a layer without an end",
+    name: "an oversized layer",
     misbehave: (request, response, { manifest }) => {
       const { layers } = JSON.parse(manifest) as { layers: { digest: string; size: number }[] };
       if (!request.url!.endsWith(layers[0]!.digest)) return false;

@@ -28,7 +28,7 @@ export interface TestImage {
   id: string;
 }
 
-/** Creates an image from uncompressed layers, the lowest first. By default it is for this machine's processor. */
+/** Creates an image from uncompressed layers, lowest first. It defaults to the host's architecture. */
 export function imageOf(
   layers: readonly Buffer[],
   config: object = {},

@@ -15,14 +15,14 @@ export interface TestRegistry {
   requests: string[];
   /** The login that manifests and blobs need. `user` is "user:password". */
   login: { kind: "none" | "basic" | "token"; user: string };
-  /** Called for each request. If it returns true, it has answered the request itself. */
+  /** Called for each request. Returns true if it has sent the response itself. */
   misbehave: (request: IncomingMessage, response: ServerResponse) => boolean;
   close(): void;
 }
 
 const TOKEN = "the-token";
 
-/** Docker refuses a manifest without these headers. */
+/** Docker rejects a manifest without these headers. */
 function manifestHeaders(manifest: string): Record<string, string> {
   const type = /"mediaType": ?"([^"]+)"/.exec(manifest)?.[1] ?? "application/vnd.oci.image.manifest.v1+json";
   return { "content-type": type, "docker-content-digest": digestOf(manifest) };
@@ -48,7 +48,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
       const body = { errors: [{ code: "UNAUTHORIZED", message: "authentication required" }] };
       return void response.writeHead(401, { "www-authenticate": challenge }).end(JSON.stringify(body));
     }
-    if (url.pathname === "/v2/") return void response.writeHead(200).end("{}"); // Docker asks this first
+    if (url.pathname === "/v2/") return void response.writeHead(200).end("{}"); // Docker probes this first
     const [, name, kind, reference] = /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
     const found = kind === "manifests" ? manifests.get(`${name}:${reference}`) : blobs.get(reference ?? "");
     if (found === undefined) return void response.writeHead(404).end("{}");

@@ -8,7 +8,7 @@ import { acceptWebSocketCommand } from "./web-socket.ts";
 
 export type { WantedStreams } from "./spdy.ts";
 
-/** Accepts a client that asks for a command's streams over SPDY or WebSocket. @throws UpgradeError */
+/** Accepts a remote command client over SPDY or WebSocket. @throws UpgradeError */
 export async function acceptCommand(
   clock: Clock,
   request: IncomingMessage,

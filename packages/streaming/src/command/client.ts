@@ -1,10 +1,10 @@
-/** How a command has ended, as the fields of a metav1.Status. */
+/** A command's exit status, as the fields of a metav1.Status. */
 export interface CommandStatus {
   status?: string;
   message?: string;
 }
 
-/** Returns the metav1.Status that ends a remote command. Clients read the exit code from it. */
+/** Returns the final metav1.Status of a remote command. Clients read the exit code from it. */
 export function exitStatus(code: number): object {
   if (code === 0) return { metadata: {}, status: "Success" };
   return {
@@ -18,10 +18,10 @@ export function exitStatus(code: number): object {
 
 /** The client of an exec or attach, over any protocol. It is paused at first, so call resume() once all listeners are set. */
 export interface CommandClient {
-  /** Returns false if the client is slow. Wait for onDrain before sending more then. */
+  /** Returns false on backpressure. Wait for onDrain before sending more. */
   stdout(data: Buffer): boolean;
   stderr(data: Buffer): boolean;
-  /** Sends how the command has ended, after all output, and closes the connection. */
+  /** Sends the exit status after all output, and closes the connection. */
   finish(status: CommandStatus): void;
   onStdin(listener: (data: Buffer) => void): void;
   onStdinEnd(listener: () => void): void;

@@ -8,7 +8,7 @@ import { relayCommand } from "./relay.ts";
 
 const EVERYTHING = { stdin: true, stdout: true, stderr: true, tty: false };
 
-/** A client that says what it is told to, and keeps what it hears. */
+/** A scriptable client that records what it receives. */
 class TestClient implements CommandClient {
   heard = "";
   status: CommandStatus | undefined;
@@ -50,7 +50,7 @@ async function relay(client: CommandClient, wanted: typeof EVERYTHING, serve: (s
   server.close();
 }
 
-test("input, its end, output and the outcome pass", async () => {
+test("stdin, its EOF, output and the exit status are relayed", async () => {
   const client = new TestClient();
   client.ready = () => {
     client.stdin(Buffer.from("abc"));
@@ -70,7 +70,7 @@ test("input, its end, output and the outcome pass", async () => {
   assert.deepEqual(client.status, { status: "Success" });
 });
 
-test("a kubelet that closes right after its last word is heard to the end", async () => {
+test("all output is relayed if the kubelet closes right after its last frame", async () => {
   for (let round = 0; round < 50; round++) {
     const client = new TestClient();
     await relay(client, EVERYTHING, (streams, socket) => {
@@ -83,13 +83,13 @@ test("a kubelet that closes right after its last word is heard to the end", asyn
   }
 });
 
-test("a kubelet that dies in the middle is told as a failure", async () => {
+test("a kubelet that dies mid-stream is reported as a failure", async () => {
   const client = new TestClient();
   await relay(client, EVERYTHING, (_streams, socket) => socket.destroy());
   assert.equal(client.status?.status, "Failure");
 });
 
-test("a terminal's sizes pass, and a client that goes takes the kubelet's connection with it", async () => {
+test("resize events are relayed, and a client disconnect closes the kubelet connection", async () => {
   const client = new TestClient();
   client.ready = () => client.resize({ width: 80, height: 24 });
   let closed = () => {};

@@ -3,12 +3,12 @@ import type { SpdyStream } from "../spdy/stream.ts";
 import type { CommandClient, CommandStatus } from "./client.ts";
 import type { WantedStreams } from "./spdy.ts";
 
-/** Protocol for the connection to a kubelet. Every kubelet knows it, and it reports the command's end as a Status object. */
+/** The protocol for kubelet connections. Every kubelet supports it, and it reports the exit status as a Status object. */
 export const RELAY_PROTOCOL = "v4.channel.k8s.io";
 
 /**
- * Opens the streams at the kubelet and connects them with the client's. Each side is read only as fast as the other accepts
- * the data. Resolves when the client has received the command's end or has gone.
+ * Opens the streams to the kubelet and proxies them to the client, with backpressure in both directions. Resolves when the client has
+ * received the exit status or has disconnected.
  */
 export async function relayCommand(client: CommandClient, kubelet: SpdyConnection, wanted: WantedStreams): Promise<void> {
   const ended = new Promise<void>((resolve) => {

@@ -2,13 +2,13 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@flotilla/base";
 import { SpdyConnection } from "../spdy/connection.ts";
-import { agreeOn, switchToSpdy } from "../spdy/handshake.ts";
+import { negotiateProtocol, switchToSpdy } from "../spdy/handshake.ts";
 import type { SpdyStream } from "../spdy/stream.ts";
 import { type CommandClient, type CommandStatus, parseSize, type TerminalSize } from "./client.ts";
-import { COMMAND_PROTOCOLS, outcomeOf, tellsSize } from "./protocols.ts";
+import { COMMAND_PROTOCOLS, outcomeOf, supportsResize } from "./protocols.ts";
 
-/** Time in which a client must open its streams after the upgrade, as upstream has it. */
-const STREAMS_MS_MAX = 30_000;
+/** The time a client has to open its streams after the upgrade, as upstream. */
+const STREAM_CREATION_TIMEOUT_MS = 30_000;
 
 export interface WantedStreams {
   stdin: boolean;
@@ -17,7 +17,10 @@ export interface WantedStreams {
   tty: boolean;
 }
 
-/** Answers the upgrade and waits until the client has opened its streams. @throws UpgradeError if no protocol fits; Error if the streams don't come */
+/**
+ * Completes the upgrade and waits until the client has opened its streams. @throws UpgradeError if negotiation fails; Error if the streams
+ * aren't opened
+ */
 export function acceptSpdyCommand(
   clock: Clock,
   request: IncomingMessage,
@@ -25,29 +28,29 @@ export function acceptSpdyCommand(
   head: Buffer,
   wanted: WantedStreams,
 ): Promise<CommandClient> {
-  const protocol = agreeOn(request, COMMAND_PROTOCOLS, "channel.k8s.io");
+  const protocol = negotiateProtocol(request, COMMAND_PROTOCOLS, "channel.k8s.io");
   switchToSpdy(socket, protocol);
   const { tty, ...streams } = wanted;
   const names = [
     "error",
-    ...Object.entries({ ...streams, resize: tty && tellsSize(protocol) }).flatMap(([name, asked]) => (asked ? [name] : [])),
+    ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) }).flatMap(([name, requested]) => (requested ? [name] : [])),
   ];
   return new Promise((resolve, reject) => {
     const opened = new Map<string, SpdyStream>();
-    const limit = clock.setTimeout(() => {
+    const timer = clock.setTimeout(() => {
       socket.destroy();
       reject(new Error("timed out waiting for client to create streams"));
-    }, STREAMS_MS_MAX);
+    }, STREAM_CREATION_TIMEOUT_MS);
     socket.on("close", () => {
-      limit.cancel();
-      reject(new Error("the client left before it had opened its streams"));
+      timer.cancel();
+      reject(new Error("the client disconnected before opening its streams"));
     });
     const connection = new SpdyConnection(socket, head, (stream) => {
       const name = stream.headers.get("streamtype") ?? "";
-      if (!names.includes(name)) return stream.onData(() => {}); // Data on a stream that wasn't asked for is dropped.
+      if (!names.includes(name)) return stream.onData(() => {}); // Data on an unexpected stream is dropped.
       opened.set(name, stream);
       if (!names.every((name) => opened.has(name))) return;
-      limit.cancel();
+      timer.cancel();
       resolve(new SpdyCommand(connection, opened, protocol));
     });
   });
@@ -74,7 +77,7 @@ class SpdyCommand implements CommandClient {
   }
 
   finish(status: CommandStatus): void {
-    this.streams.get("error")!.write(outcomeOf(this.protocol, status));
+    this.streams.get("error")?.write(outcomeOf(this.protocol, status));
     for (const stream of this.streams.values()) stream.end();
   }
 

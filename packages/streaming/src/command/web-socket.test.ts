@@ -9,8 +9,8 @@ import { acceptWebSocketCommand } from "./web-socket.ts";
 const FAILURE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", code: 500, message: "exit code 3" };
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 200 };
 
-/** What a client of `protocol` hears on the error channel. */
-async function heard(protocol: string, status: CommandStatus): Promise<string[]> {
+/** Returns what a client of `protocol` receives on the error channel. */
+async function received(protocol: string, status: CommandStatus): Promise<string[]> {
   const server = createServer();
   server.on("upgrade", async (request, socket, head) => (await acceptWebSocketCommand(request, socket, head)).finish(status));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -23,11 +23,11 @@ async function heard(protocol: string, status: CommandStatus): Promise<string[]>
   return got;
 }
 
-test("how a command ended: a Status, to the oldest clients the words of a failure alone", async () => {
+test("the exit status is sent as a Status, or as a plain error string to the oldest clients", async () => {
   for (const protocol of ["v5.channel.k8s.io", "v4.channel.k8s.io"]) {
-    assert.deepEqual(await heard(protocol, FAILURE), [`\x03${JSON.stringify(FAILURE)}`]);
-    assert.deepEqual(await heard(protocol, SUCCESS), [`\x03${JSON.stringify(SUCCESS)}`]);
+    assert.deepEqual(await received(protocol, FAILURE), [`\x03${JSON.stringify(FAILURE)}`]);
+    assert.deepEqual(await received(protocol, SUCCESS), [`\x03${JSON.stringify(SUCCESS)}`]);
   }
-  assert.deepEqual(await heard("channel.k8s.io", FAILURE), ["\x03exit code 3"]);
-  assert.deepEqual(await heard("channel.k8s.io", SUCCESS), []);
+  assert.deepEqual(await received("channel.k8s.io", FAILURE), ["\x03exit code 3"]);
+  assert.deepEqual(await received("channel.k8s.io", SUCCESS), []);
 });

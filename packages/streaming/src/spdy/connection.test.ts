@@ -6,7 +6,7 @@ import { SPDY_DICTIONARY } from "./dictionary.ts";
 import { HeaderDecoder, HeaderEncoder, parseHeaders, serializeHeaders } from "./headers.ts";
 import type { SpdyStream } from "./stream.ts";
 
-test("the dictionary is the standard's: length and, in the zlib header, checksum", async () => {
+test("the dictionary matches the specification's length and zlib checksum", async () => {
   assert.equal(SPDY_DICTIONARY.length, 1423);
   const block = await new HeaderEncoder().encode(new Map());
   assert.equal(block.subarray(0, 6).toString("hex"), "78bbe3c6a7c2");
@@ -27,7 +27,7 @@ test("header blocks of one direction share their compression", async () => {
   }
 });
 
-test("a header block that ends early is refused", () => {
+test("a truncated header block is rejected", () => {
   const block = serializeHeaders(new Map([["a", "b"]]));
   for (let length = 0; length < block.length; length++) assert.throws(() => parseHeaders(block.subarray(0, length)), /ends early/);
 });
@@ -58,7 +58,7 @@ function frame(first: number, flags: number, payload: Buffer): Buffer {
   return Buffer.concat([header, payload]);
 }
 
-test("a stream is opened, answered, and carries data in pieces of any size", async () => {
+test("a stream is opened, acknowledged, and carries data in chunks of any size", async () => {
   const { client, server } = pair();
   const opened = new Promise<SpdyStream>((resolve) => new SpdyConnection(server, Buffer.alloc(0), resolve));
   const block = await new HeaderEncoder().encode(new Map([["streamtype", "stdin"]]));

@@ -3,20 +3,20 @@ import { HeaderDecoder, HeaderEncoder } from "./headers.ts";
 import { FIN, SpdyStream } from "./stream.ts";
 
 /**
- * SPDY/3.1 for clients and servers, as far as kubectl, API servers, kubelets and container runtimes use it: streams that the
- * client opens, data in both directions, and pings. These programs never send window updates, so there is no flow control
- * per stream. Instead the whole connection isn't read while a receiver can't take more data.
+ * A SPDY/3.1 client and server, limited to what kubectl, API servers, kubelets and container runtimes use: client-initiated streams,
+ * bidirectional data, and pings. They never send window updates, so there is no per-stream flow control. Instead, backpressure from any
+ * receiver pauses the whole connection.
  */
 const TYPE = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, goAway: 7 } as const;
 const VERSION = 0x8003;
 const HEADER_BYTES = 8;
-/** Largest frame without data. Such frames are short. Data is passed on as it arrives, so its frames may have any length. */
+/** The maximum size of a control frame. Data frames are streamed as they arrive, so they may have any length. */
 const CONTROL_BYTES_MAX = 64 * 1024;
 const STREAMS_MAX = 1_000;
-/** Most frames that may wait while the headers of an earlier frame are being decompressed. */
+/** The maximum number of frames queued while an earlier frame's headers are being decompressed. */
 const QUEUED_FRAMES_MAX = 64;
 
-/** A data frame that has been received only in part. */
+/** A partially received data frame. */
 interface OpenFrame {
   id: number;
   flags: number;
@@ -55,7 +55,7 @@ export class SpdyConnection {
     socket.on("drain", () => this.drained());
     socket.on("error", () => socket.destroy());
     socket.on("end", () => this.enqueue(() => void socket.destroy()));
-    // The frames before the end must be handled first, because the last ones say how a command has ended.
+    // Handle the queued frames first, because the last ones carry the command's exit status.
     socket.on("close", () => {
       this.socketClosed = true;
       this.enqueue(() => this.closed());
@@ -130,7 +130,7 @@ export class SpdyConnection {
     header.writeUInt16BE(VERSION, 0);
     header.writeUInt16BE(type, 2);
     header.writeUInt32BE(((flags << 24) | payload.length) >>> 0, 4);
-    // The client doesn't read its answers, so no further requests are read from it.
+    // Backpressure: stop reading requests from a client that doesn't read its responses.
     if (!this.socket.write(Buffer.concat([header, payload]))) this.hold(this.socket);
   }
 
@@ -142,8 +142,10 @@ export class SpdyConnection {
   /** Handles the next frame if it has arrived completely. Returns false if more data is needed. */
   private cutFrame(): boolean {
     if (this.received.length < HEADER_BYTES) return false;
-    const [first, second] = [this.received.readUInt32BE(0), this.received.readUInt32BE(4)];
-    const [flags, length] = [second >>> 24, second & 0xffffff];
+    const first = this.received.readUInt32BE(0);
+    const second = this.received.readUInt32BE(4);
+    const flags = second >>> 24;
+    const length = second & 0xffffff;
     if (first >>> 31 === 0) {
       this.openFrame = { id: first, flags, left_bytes: length };
       this.received = this.received.subarray(HEADER_BYTES);
@@ -176,7 +178,7 @@ export class SpdyConnection {
     if (this.queue.length > QUEUED_FRAMES_MAX) this.hold(this.queue);
     if (this.handling) return;
     this.handleQueue().catch(() => {
-      // After a malformed frame nobody knows where the next one begins, so the connection is closed.
+      // Framing can't be recovered after a malformed frame, so the connection is closed.
       this.queue.length = 0;
       this.handling = false;
       this.socket.destroy();
@@ -198,7 +200,7 @@ export class SpdyConnection {
   private controlFrame(type: number, flags: number, payload: Buffer): void | Promise<void> {
     if (type === TYPE.synStream) return this.synStream(flags, payload);
     if (type === TYPE.synReply) return this.synReply(flags, payload);
-    // Pings of a client have odd numbers, those of a server even ones. Other numbers are answers to our own pings.
+    // Client pings have odd IDs, server pings even ones. Any others are replies to our own pings.
     if (type === TYPE.ping && payload.readUInt32BE(0) % 2 === (this.onStream ? 1 : 0)) this.control(TYPE.ping, 0, payload);
     if (type === TYPE.rstStream) this.reset(payload.readUInt32BE(0));
     if (type === TYPE.goAway) this.socket.end();
@@ -211,7 +213,7 @@ export class SpdyConnection {
     this.forget(stream);
   }
 
-  /** Decompresses the headers of an answer. Nobody needs them, but without them the next headers couldn't be decompressed. */
+  /** Decompresses the headers of a SYN_REPLY. They are unused, but keep the shared zlib stream in sync. */
   private async synReply(flags: number, payload: Buffer): Promise<void> {
     await this.decoder.decode(payload.subarray(4));
     if (flags & FIN) this.streams.get(payload.readUInt32BE(0))?.receiveEnd();
@@ -237,7 +239,7 @@ export class SpdyConnection {
     if (flags & FIN) stream.receiveEnd();
   }
 
-  /** Forgets a stream on which both sides have ended. */
+  /** Removes a stream that both sides have closed. */
   forget(stream: SpdyStream): void {
     this.streams.delete(stream.id);
     this.release(stream);

@@ -1,4 +1,4 @@
-// What a client that may exec could do to the server with its frames: memory and time stay bounded.
+// Malicious frames from a client that is authorized to exec. The server's memory and time must stay bounded.
 import assert from "node:assert/strict";
 import { Duplex } from "node:stream";
 import { test } from "node:test";
@@ -45,7 +45,7 @@ async function openStream(onStream: (stream: SpdyStream) => void) {
   return { server, connection };
 }
 
-test("any frames in any pieces are taken or close the connection; nothing else is thrown", async () => {
+test("arbitrary frames in arbitrary chunks are accepted or close the connection, and never throw", async () => {
   const block = await new HeaderEncoder().encode(new Map([["streamtype", "data"]]));
   const anyFrame = fc.oneof(
     fc.constant(open(1, block)),
@@ -68,7 +68,7 @@ test("any frames in any pieces are taken or close the connection; nothing else i
   await fc.assert(property, { numRuns: 300 });
 });
 
-test("data goes on as it comes, however long its frame says it is", async () => {
+test("data is streamed as it arrives, whatever the declared frame length", async () => {
   let got = 0;
   const { server } = await openStream((stream) => stream.onData((data) => void (got += data.length)));
   server.push(frame(1, 0, Buffer.alloc(1000), 0xffffff));
@@ -83,14 +83,14 @@ test("a long control frame closes the connection before it has been read", async
   await eventually("it is closed", () => server.destroyed);
 });
 
-test("a header block of few bytes that unpack to many closes the connection", async () => {
+test("a header compression bomb closes the connection", async () => {
   const server = transport();
   new SpdyConnection(server, EMPTY, () => assert.fail("no stream"));
   server.push(open(1, deflateSync(Buffer.alloc(40_000_000), { dictionary: SPDY_DICTIONARY, level: 9 })));
   await new Promise((resolve) => server.once("close", resolve));
 });
 
-test("who pings and does not read the answers is not read either", async () => {
+test("a client that pings without reading the replies gets backpressure", async () => {
   const server = transport(false);
   new SpdyConnection(server, EMPTY, () => {});
   const pings = Buffer.concat(Array.from({ length: 20_000 }, () => frame(PING, 0, Buffer.from([0, 0, 0, 1]))));
@@ -99,7 +99,7 @@ test("who pings and does not read the answers is not read either", async () => {
   server.destroy();
 });
 
-test("a stream that nobody listens to yet holds the connection; a listener gets everything, in order", async () => {
+test("a stream without a listener pauses the connection; a late listener gets everything in order", async () => {
   let stream: SpdyStream | undefined;
   const { server } = await openStream((opened) => (stream = opened));
   const pieces = Array.from({ length: 40 }, (_, i) => Buffer.alloc(4096, i));
@@ -112,7 +112,7 @@ test("a stream that nobody listens to yet holds the connection; a listener gets 
   server.destroy();
 });
 
-test("two that hold must both let go", async () => {
+test("the connection resumes only after both holders release it", async () => {
   const { server, connection } = await openStream(() => {});
   for (const holder of ["one", "other"]) connection.hold(holder);
   connection.release("one");

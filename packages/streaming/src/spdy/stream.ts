@@ -1,13 +1,13 @@
 /** The flag of the last frame of a stream. */
 export const FIN = 0x01;
-/** Most data that a stream keeps until it has a listener. */
-const UNHEARD_BYTES_MAX = 64 * 1024;
-/** What each kept piece counts beyond its data, so that the number of tiny ones is limited too. */
-const PIECE_OVERHEAD_BYTES = 256;
+/** The maximum amount of data that a stream buffers until it has a listener. */
+const BUFFERED_BYTES_MAX = 64 * 1024;
+/** The accounting overhead per buffered chunk, which also bounds the number of tiny chunks. */
+const CHUNK_OVERHEAD_BYTES = 256;
 /** Size of the data frames that are sent. Short frames let the other streams get their turn. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** What a stream needs of the connection that it belongs to. */
+/** The subset of the connection that a stream needs. */
 interface Connection {
   /** Sends a frame. Returns false if the connection's buffer is full. */
   data(id: number, data: Buffer, flags: number): boolean;
@@ -20,8 +20,8 @@ export class SpdyStream {
   readonly id: number;
   readonly headers: ReadonlyMap<string, string>;
   private readonly connection: Connection;
-  private unheard: Buffer[] = [];
-  private unheard_bytes = 0;
+  private buffered: Buffer[] = [];
+  private buffered_bytes = 0;
   private endBuffered = false;
   private dataListener: ((data: Buffer) => void) | undefined;
   private endListener: (() => void) | undefined;
@@ -41,7 +41,7 @@ export class SpdyStream {
     return free;
   }
 
-  /** Tells the other side that no more data will be sent on this stream. */
+  /** Half-closes the stream. */
   end(): void {
     if (!this.ended) this.connection.data(this.id, Buffer.alloc(0), FIN);
     this.ended = true;
@@ -49,8 +49,8 @@ export class SpdyStream {
 
   onData(listener: (data: Buffer) => void): void {
     this.dataListener = listener;
-    for (const data of this.unheard) listener(data);
-    this.unheard = [];
+    for (const data of this.buffered) listener(data);
+    this.buffered = [];
     this.connection.release(this);
   }
 
@@ -65,9 +65,9 @@ export class SpdyStream {
     // The data is copied, because a view would keep the socket's whole chunk in memory.
     const copy = Buffer.allocUnsafeSlow(data.length);
     data.copy(copy);
-    this.unheard.push(copy);
-    this.unheard_bytes += data.length + PIECE_OVERHEAD_BYTES;
-    if (this.unheard_bytes > UNHEARD_BYTES_MAX) this.connection.hold(this);
+    this.buffered.push(copy);
+    this.buffered_bytes += data.length + CHUNK_OVERHEAD_BYTES;
+    if (this.buffered_bytes > BUFFERED_BYTES_MAX) this.connection.hold(this);
   }
 
   /** For the connection. */

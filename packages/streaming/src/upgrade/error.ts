@@ -1,4 +1,4 @@
-/** Says why a connection can't change its protocol. `code` is the status code for the HTTP response. */
+/** A failed protocol upgrade. `code` is the HTTP status code. */
 export class UpgradeError extends Error {
   override name = "UpgradeError";
   readonly code: number;

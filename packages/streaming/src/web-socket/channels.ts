@@ -12,9 +12,9 @@ const NORMAL_CLOSURE = 1000;
 const DIGIT_ZERO = 0x30;
 
 export interface Channels {
-  /** The protocol that client and server have agreed upon; "" if the client named none. */
+  /** The negotiated protocol; "" if the client named none. */
   readonly protocol: string;
-  /** Sends data. Returns false if the other side is slow: wait for onDrain before sending more then. */
+  /** Sends data. Returns false on backpressure: wait for onDrain before sending more. */
   send(channel: number, data: Uint8Array): boolean;
   onMessage(listener: (channel: number, data: Buffer) => void): void;
   onDrain(listener: () => void): void;

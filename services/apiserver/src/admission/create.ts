@@ -1,5 +1,5 @@
 import type { Definitions } from "@flotilla/api";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { WebhookClient } from "../network/webhook-client.ts";
@@ -27,7 +27,7 @@ export interface AdmissionConfig extends Pick<AdmissionDeps, "tolerations"> {
 
 /** Creates the admission chain with the plug-ins that the flags choose. `close` ends its connections to webhooks. */
 export function buildAdmission(
-  deps: BasePorts,
+  deps: BaseDeps,
   config: AdmissionConfig,
   { metrics, ...components }: AdmissionComponents,
 ): Admission & { close(): void } {

@@ -1,5 +1,5 @@
 import type { Definitions } from "@flotilla/api";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import { Audit } from "./audit.ts";
 import { type AuditBackend, blockingBackend, type Sink } from "./backend.ts";
@@ -35,7 +35,7 @@ export interface AuditConfig {
  * @throws Error if the policy is invalid, or if the log file can't be opened.
  */
 export function createAudit(
-  deps: BasePorts,
+  deps: BaseDeps,
   { policy, log, webhook }: AuditConfig,
   { definitions, metrics }: { definitions: Definitions; metrics: Registry },
 ): Audit | undefined {
@@ -50,7 +50,7 @@ export function createAudit(
   return new Audit({ clock: deps.clock, metrics: auditMetrics, definitions }, parsed, backends);
 }
 
-function backendOf({ clock }: BasePorts, sink: Sink, { mode, batch, truncate }: Delivery, lost: ReportLoss): AuditBackend {
+function backendOf({ clock }: BaseDeps, sink: Sink, { mode, batch, truncate }: Delivery, lost: ReportLoss): AuditBackend {
   const to = truncate ? truncating(sink, truncate, lost) : sink;
   return mode === "batch" ? new BufferedBackend(clock, to, batch, lost) : blockingBackend(to, mode === "blocking-strict", lost);
 }

@@ -1,5 +1,5 @@
 import type { Secret } from "@flotilla/api";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { type Authenticator, createAuthenticator, forAudiences } from "./authenticator.ts";
@@ -33,7 +33,7 @@ export interface Authentication {
  * @param legacyTokens is told whenever a client uses a token that is kept in a Secret
  */
 export function createAuthentication(
-  deps: BasePorts,
+  deps: BaseDeps,
   config: AuthenticationConfig,
   { store, metrics, legacyTokens }: { store: EtcdStore; metrics: Registry; legacyTokens: { note(secret: Secret): void } },
 ): Authentication {

@@ -1,5 +1,5 @@
 import type { IpRange } from "@flotilla/base";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { numberRecords } from "./allocation-records.ts";
 import { Allocator } from "./allocator.ts";
@@ -17,7 +17,7 @@ export interface ServiceNetworkConfig {
 const RESERVED_PORTS_MAX = 86;
 
 export function createServiceNetwork(
-  { clock, random }: BasePorts,
+  { clock, random }: BaseDeps,
   { serviceCidrs, nodePorts }: ServiceNetworkConfig,
   store: EtcdStore,
 ): ServiceNetwork {

@@ -1,4 +1,4 @@
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { Dial } from "@flotilla/rpc";
 import { createEncryption, type EncryptionConfig } from "./encryption/create.ts";
 import type { EtcdConfig } from "./etcd/client.ts";
@@ -22,7 +22,7 @@ export interface Storage {
 
 /** @param ports `dial` opens connections to the store. By default they use real sockets */
 export function createStorage(
-  deps: BasePorts & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
+  deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compaction_ms, encryption }: StorageConfig,
 ): Storage {
   const { clock, log, dial } = deps;

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { ApiError } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { acceptCommand, askForSpdy, RELAY_PROTOCOL, relayCommand, SpdyConnection, type WantedStreams } from "@flotilla/streaming";
+import { acceptCommand, RELAY_PROTOCOL, relayCommand, SpdyConnection, spdyUpgradeHeaders, type WantedStreams } from "@flotilla/streaming";
 import type { KubeletClient } from "./kubelet-client.ts";
 
 /** Only this version of the protocol can close a command's input over a WebSocket. Older kubelets don't support it. */
@@ -35,7 +35,7 @@ export async function connectCommand(
   if (!offered.includes(HALF_CLOSE)) return kubelets.passUpgrade(node, path, request, socket, head);
   const client = await acceptCommand(clock, request, socket, head, wanted);
   try {
-    const upgraded = await kubelets.upgrade(node, { method: "POST", path, headers: askForSpdy([RELAY_PROTOCOL]) });
+    const upgraded = await kubelets.upgrade(node, { method: "POST", path, headers: spdyUpgradeHeaders([RELAY_PROTOCOL]) });
     await relayCommand(client, new SpdyConnection(upgraded.socket, upgraded.head), wanted);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;

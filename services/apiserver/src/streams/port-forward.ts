@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { apiError, type ResourceDefinition } from "@flotilla/api";
 import { replyToPings } from "@flotilla/base";
-import { askForSpdy, join } from "@flotilla/streaming";
+import { join, spdyUpgradeHeaders } from "@flotilla/streaming";
 import { createWebSocketStream, type WebSocket, WebSocketServer } from "ws";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
@@ -37,7 +37,7 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
       type: "upgrade",
       async handle(request, socket, head) {
         if ((request.headers["sec-websocket-protocol"] ?? "").includes(TUNNEL)) {
-          const kubelet = await kubelets.upgrade(node, { method: "POST", path, headers: askForSpdy([PROTOCOL]) });
+          const kubelet = await kubelets.upgrade(node, { method: "POST", path, headers: spdyUpgradeHeaders([PROTOCOL]) });
           if (kubelet.head.length > 0) kubelet.socket.unshift(kubelet.head);
           return join(await acceptTunnel(request, socket, head), kubelet.socket);
         }

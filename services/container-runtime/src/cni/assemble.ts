@@ -2,15 +2,15 @@ import { type Attachment, builtinPlugins, createPodNetwork, type PluginConf } fr
 
 /** The versions of the CNI specification whose results look like ours. */
 const VERSIONS = ["0.3.0", "0.3.1", "0.4.0", "1.0.0"];
-/** The code for errors that the specification leaves to plug-ins. */
+/** The first error code that the specification reserves for plugins. */
 const FAILED = 100;
 
-/** The configuration of the plug-in `flotilla`. */
+/** The configuration of the `flotilla` plugin. */
 interface Conf extends PluginConf {
   cniVersion: string;
-  /** The folder with the network's real configuration, which the kubelet writes. */
+  /** The directory with the actual network configuration, which the kubelet writes. */
   confDir: string;
-  /** Folders of further plug-ins, for a configuration that a user has installed. */
+  /** Additional plugin directories, for a user-installed configuration. */
   binDirs: string[];
   runtimeConfig?: Record<string, unknown>;
 }
@@ -21,8 +21,8 @@ export interface PluginReply {
 }
 
 /**
- * Answers one call of the CNI protocol (containernetworking/cni, SPEC.md, section 2). Container runtimes that only know plug-ins as
- * programs get the same pod network by it as our own runtimes, in a single process for the whole list of plug-ins.
+ * Handles one CNI invocation (containernetworking/cni, SPEC.md, section 2). This gives runtimes that only support plugin binaries the same
+ * pod network as our own, with a single process for the whole plugin chain.
  */
 export async function createReply(env: Readonly<Record<string, string | undefined>>, input: string): Promise<PluginReply> {
   const reply = (value: object, exitCode = 0) => ({ output: `${JSON.stringify(value)}\n`, exitCode });
@@ -58,6 +58,6 @@ function attachmentOf(env: Readonly<Record<string, string | undefined>>, capabil
   };
 }
 
-/** Containerd writes the fields of port mappings as HostPort and HostIP. Go's plug-ins don't distinguish that from hostPort and hostIP. */
+/** containerd capitalizes port mapping fields (HostPort, HostIP). Go plugins decode JSON case-insensitively. */
 const lowerCase = (mapping: object): object =>
   Object.fromEntries(Object.entries(mapping).map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]));

@@ -14,7 +14,7 @@ const input = JSON.stringify({
   runtimeConfig: { portMappings: [{ HostPort: 8080, ContainerPort: 80, Protocol: "tcp", HostIP: "" }] },
 });
 
-test("a call runs the network's own plug-ins, and returns their result", async () => {
+test("an invocation runs the network's plugins and returns their result", async () => {
   const plugins = [{ type: "probe", capabilities: { portMappings: true } }];
   writeFileSync(join(dir, "10.conflist"), JSON.stringify({ cniVersion: "0.4.0", name: "n", plugins }));
   const result = '{"cniVersion":"0.4.0","ips":[{"address":"10.0.0.2/24"}]}';

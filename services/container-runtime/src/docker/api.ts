@@ -14,7 +14,7 @@ export function connectDocker(endpoint: string): Docker {
   throw criErrors.invalid(`--docker-endpoint takes unix:///path or tcp://host:port, not ${JSON.stringify(endpoint)}`);
 }
 
-/** Returns the HTTP status of the daemon's answer, or undefined if the daemon didn't cause the error. */
+/** Returns the HTTP status of the daemon's response, or undefined if the error didn't come from the daemon. */
 export function statusOf(error: unknown): number | undefined {
   return (error as { statusCode?: number }).statusCode;
 }
@@ -37,7 +37,7 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
   }
 }
 
-/** Waits for a call that may be repeated. The statuses "not found" and "not modified" count as success. */
+/** Awaits an idempotent call. "Not found" and "not modified" count as success. */
 export async function quietly(call: Promise<unknown>, allowed = [304, 404]): Promise<void> {
   await call.catch((error) => {
     if (!allowed.includes(statusOf(error) ?? 0)) throw error;

@@ -2,7 +2,6 @@ import { statfs } from "node:fs/promises";
 import { type Clock, type Logger, type Timer, undefinedIfMissing } from "@flotilla/base";
 import { CriError, criErrors, findImage, listImages, nanos, removeImage, type StoredImage } from "@flotilla/cri";
 import {
-  type CollectionRules,
   type Credentials,
   canonicalName,
   collectByDiskUse,
@@ -10,6 +9,7 @@ import {
   dialDirectly,
   dialThrough,
   ImageError,
+  type ImageGCPolicy,
   ImageStore,
   type Proxies,
   type StoredImage as PulledImage,
@@ -27,7 +27,7 @@ export interface PullSettings {
   /** The unix socket of a process that makes the connections to registries. If it is "", this process makes them itself. */
   dialSocket: string;
   proxies: Proxies;
-  collection: CollectionRules;
+  collection: ImageGCPolicy;
 }
 
 /** The kubelet's image garbage collection has the same period. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Logger } from "@flotilla/base";
-import { FlagError, type FlagSpecs, HelpRequested, helpText, parseFlags } from "@flotilla/process/flags.ts";
+import { FlagError, type FlagSpecs, HelpRequestedError, helpText, parseFlags } from "@flotilla/process/flags.ts";
 import { bootstrapCluster } from "../bootstrap.ts";
 import { bootstrapMembers, parseInitialCluster, sameUrls } from "../members.ts";
 import { type Disk, pathOf } from "../storage/disk.ts";
@@ -68,7 +68,7 @@ export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps
     await restore(files[0]!, flags, deps);
     return 0;
   } catch (error) {
-    if (error instanceof HelpRequested) {
+    if (error instanceof HelpRequestedError) {
       deps.print(helpText(USAGE, "Restores a member's data directory from a snapshot of ours or of etcd's.", FLAGS));
       return 0;
     }

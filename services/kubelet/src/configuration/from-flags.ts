@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, hostname } from "node:os";
-import { type BasePorts, FlagError, type Flags, isOn } from "@flotilla/process";
+import { type BaseDeps, FlagError, type Flags, isOn } from "@flotilla/process";
 import { servingCertificate } from "../bootstrap/serving.ts";
 import type { KubeletConfig } from "../config.ts";
 import { parseThresholds } from "../eviction/thresholds.ts";
@@ -17,7 +17,7 @@ export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
-export async function configOf(flags: KubeletFlags, ports: BasePorts): Promise<KubeletConfig> {
+export async function configOf(flags: KubeletFlags, ports: BaseDeps): Promise<KubeletConfig> {
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];
   return {
@@ -110,12 +110,7 @@ const imageSettings = (flags: KubeletFlags) => ({
   },
 });
 
-async function serverSettings(
-  flags: KubeletFlags,
-  ports: BasePorts,
-  nodeName: string,
-  nodeIPs: string[],
-): Promise<KubeletConfig["server"]> {
+async function serverSettings(flags: KubeletFlags, ports: BaseDeps, nodeName: string, nodeIPs: string[]): Promise<KubeletConfig["server"]> {
   const [certFile, keyFile] = [flags["tls-cert-file"], flags["tls-private-key-file"]];
   const pair =
     certFile && keyFile

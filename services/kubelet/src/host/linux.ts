@@ -1,6 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { type BasePorts, lowestOomScoreAdj } from "@flotilla/process";
+import { type BaseDeps, lowestOomScoreAdj } from "@flotilla/process";
 import { restartFaultsIn } from "../actions/container-holds.ts";
 import { readCgroup } from "../cgroups/cgroup.ts";
 import type { KubeletConfig } from "../config.ts";
@@ -23,7 +23,7 @@ import type { BindMount } from "../volumes/sub-path-mount.ts";
 import type { Host } from "./host.ts";
 import { linuxFiles } from "./linux-files.ts";
 
-export interface LinuxDeps extends BasePorts {
+export interface LinuxDeps extends BaseDeps {
   runtime: Runtime;
   exec: Exec;
   /** Mounts subPaths for a runtime that doesn't check them. Undefined if the runtime does. */

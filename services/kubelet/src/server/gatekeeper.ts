@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { type ApiClient, createAuthenticator, createAuthorizer, type User } from "@flotilla/client";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
 import { messageOf } from "../errors.ts";
 import { attributesOf, type NodeAttributes } from "./attributes.ts";
@@ -10,7 +10,7 @@ import { HttpError } from "./http.ts";
 export type AuthFilter = (request: IncomingMessage, path: string) => Promise<void>;
 
 export function createAuthFilter(
-  { clock, log, client }: BasePorts & { client: ApiClient | undefined },
+  { clock, log, client }: BaseDeps & { client: ApiClient | undefined },
   { nodeName, server }: Pick<KubeletConfig, "nodeName" | "server">,
 ): AuthFilter {
   const authenticate = createAuthenticator(clock, client, server.authentication);

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { ConnectionLimiter } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { BasePorts } from "@flotilla/process";
+import type { BaseDeps } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
 import { createAuthFilter } from "./gatekeeper.ts";
 import { errorResponse, type HandlerRequest, HttpError, TEXT } from "./http.ts";
@@ -20,7 +20,7 @@ export interface NodeServer {
 /** How long a client may take to send the header of a request. */
 const HEAD_MS_MAX = 60_000;
 
-type Ports = BasePorts & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
+type Ports = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
 type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ page: HandlerRequest; route: Route }>;
 
 /**

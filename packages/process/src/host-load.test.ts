@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import { MachineLoad, thisMachine } from "./machine-load.ts";
+import { HostLoad, hostCpus } from "./host-load.ts";
 
 function setUp(last_ms?: number) {
   const clock = new FakeClock();
   const processors = { cores: 2, now: 1, wanting: () => processors.now };
-  const load = new MachineLoad(clock, processors, last_ms);
+  const load = new HostLoad(clock, processors, last_ms);
   const pass = (seconds: number, wanting: number) => {
     processors.now = wanting;
     for (let i = 0; i < seconds * 5; i++) clock.advance(200);
@@ -14,7 +14,7 @@ function setUp(last_ms?: number) {
   return { load, pass };
 }
 
-test("a machine is busy if too many processes want to run most of the time, and not for a moment only", () => {
+test("the host is busy if the run queue is long most of the time, not just during a spike", () => {
   const { load, pass } = setUp();
   pass(5, 1);
   pass(4, 40); // the cluster recovers
@@ -23,7 +23,7 @@ test("a machine is busy if too many processes want to run most of the time, and 
   assert.equal(load.summary().isBusy, true);
 });
 
-test("load that belongs to the measurement doesn't count", () => {
+test("load caused by the measurement itself is excluded", () => {
   const { load, pass } = setUp();
   const end = load.leaveOut();
   pass(20, 40);
@@ -33,7 +33,7 @@ test("load that belongs to the measurement doesn't count", () => {
   assert.deepEqual([load.summary().isBusy, load.summary().mostPerCore], [false, 1]);
 });
 
-test("whoever watches for hours can leave out what is long ago", () => {
+test("old samples can be dropped with a sliding window", () => {
   const { load, pass } = setUp(10_000);
   pass(60, 40);
   assert.equal(load.summary().isBusy, true);
@@ -41,7 +41,7 @@ test("whoever watches for hours can leave out what is long ago", () => {
   assert.equal(load.summary().isBusy, false);
 });
 
-test("the kernel tells how many processes want to run", () => {
-  const wanting = thisMachine.wanting();
+test("the number of runnable processes is read from the kernel", () => {
+  const wanting = hostCpus.wanting();
   assert.ok(Number.isInteger(wanting) && wanting >= 0, String(wanting));
 });

@@ -4,7 +4,7 @@ import { pack } from "tar-stream";
 import { platformOf } from "./manifest.ts";
 
 /** An image in memory. Its manifest, its configuration and its layer are blobs, whose names are their digests. */
-export interface MadeImage {
+export interface InMemoryImage {
   /** The manifest's digest. */
   digest: string;
   blobs: ReadonlyMap<string, { mediaType: string; bytes: Buffer }>;
@@ -12,10 +12,10 @@ export interface MadeImage {
 
 const OCI = "application/vnd.oci.image";
 
-/** Makes an image that only contains one program, which is also its entry point. The same program always gives the same digests. */
-export async function programImage(path: string, program: Buffer, arch: string): Promise<MadeImage> {
+/** Builds an image that contains a single binary as its entrypoint. The digests are reproducible. */
+export async function imageFromBinary(path: string, binary: Buffer, arch: string): Promise<InMemoryImage> {
   const archive = pack();
-  archive.entry({ name: path.slice(1), mode: 0o755, mtime: new Date(0) }, program);
+  archive.entry({ name: path.slice(1), mode: 0o755, mtime: new Date(0) }, binary);
   archive.finalize();
   // tar-stream's streams come from the package "streamx", which doesn't match Node's types.
   const layer = await buffer(archive as unknown as NodeJS.ReadableStream);

@@ -6,7 +6,7 @@ import { removeTree } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { platformOf } from "./manifest.ts";
 
-export interface FolderImage {
+export interface DirectoryImage {
   name: string;
   entrypoint?: string[];
   cmd: string[];
@@ -15,17 +15,17 @@ export interface FolderImage {
 
 const LAYER = "layer.tar";
 
-/** Writes an archive as `docker save` does, with an image that contains a folder. All files in it belong to root. */
-export const packFolder = (folder: string, image: FolderImage, archive: string, arch: string): Promise<void> =>
-  packImages(folder, [image], archive, arch);
+/** Writes an archive in the format of `docker save`, with an image made from a directory. All files are owned by root. */
+export const packDirectory = (dir: string, image: DirectoryImage, archive: string, arch: string): Promise<void> =>
+  packImages(dir, [image], archive, arch);
 
-/** Writes an archive with several images that contain the same folder, and differ in what they start. The folder is in it only once. */
-export async function packImages(folder: string, images: readonly FolderImage[], archive: string, arch: string): Promise<void> {
-  const parts = mkdtempSync(`${archive}-`);
-  const write = (file: string, content: unknown) => writeFileSync(join(parts, file), JSON.stringify(content));
+/** Writes an archive with several images that share one layer, made from the directory, and differ in their command. */
+export async function packImages(dir: string, images: readonly DirectoryImage[], archive: string, arch: string): Promise<void> {
+  const staging = mkdtempSync(`${archive}-`);
+  const write = (file: string, content: unknown) => writeFileSync(join(staging, file), JSON.stringify(content));
   try {
-    const layer = join(parts, LAYER);
-    await run(["tar", "-C", folder, "--numeric-owner", "--owner=0", "--group=0", "-cf", layer, "."]);
+    const layer = join(staging, LAYER);
+    await run(["tar", "-C", dir, "--numeric-owner", "--owner=0", "--group=0", "-cf", layer, "."]);
     const hash = createHash("sha256");
     await pipeline(createReadStream(layer), hash);
     const rootfs = { type: "layers", diff_ids: [`sha256:${hash.digest("hex")}`] };
@@ -36,8 +36,8 @@ export async function packImages(folder: string, images: readonly FolderImage[],
       return { Config, RepoTags: [name], Layers: [LAYER] };
     });
     write("manifest.json", entries);
-    await run(["tar", "-C", parts, "-cf", archive, "manifest.json", ...entries.map(({ Config }) => Config), LAYER]);
+    await run(["tar", "-C", staging, "-cf", archive, "manifest.json", ...entries.map(({ Config }) => Config), LAYER]);
   } finally {
-    await removeTree(parts);
+    await removeTree(staging);
   }
 }

@@ -17,33 +17,32 @@ export const HOP_BY_HOP: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Connects a client that asks for another protocol with a server that is asked for the same. If the server agrees, the bytes
- * are copied in both directions without being read, as fast as the slower side allows. If it refuses, the client gets its
- * answer. Resolves once the client has been answered.
+ * Proxies an upgrade request. If the server accepts, bytes are copied verbatim in both directions, with backpressure. Otherwise its
+ * response is forwarded to the client. Resolves once the response has been forwarded.
  * @param outgoing the request to the server
  * @throws Error if the server can't be reached
  */
 export async function passUpgrade(outgoing: ClientRequest, socket: Duplex, head: Buffer): Promise<void> {
-  const answered = new Promise<void>((resolve, reject) => {
-    outgoing.on("upgrade", (answer: IncomingMessage, other: Duplex, first: Buffer) => {
-      socket.write(rawHead(answer));
+  const responded = new Promise<void>((resolve, reject) => {
+    outgoing.on("upgrade", (response: IncomingMessage, other: Duplex, first: Buffer) => {
+      socket.write(rawHead(response));
       if (first.length > 0) socket.write(first);
       if (head.length > 0) other.write(head);
       join(socket, other);
       resolve();
     });
-    outgoing.on("response", (answer: IncomingMessage) => {
+    outgoing.on("response", (response: IncomingMessage) => {
       // Node has removed the body's chunked encoding. Without it the end of the connection marks the end of the body.
-      const kept = pairsOf(answer.rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
-      socket.write(rawHead({ ...statusOf(answer), rawHeaders: [...kept.flat(), "Connection", "close"] }));
+      const kept = pairsOf(response.rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
+      socket.write(rawHead({ ...statusOf(response), rawHeaders: [...kept.flat(), "Connection", "close"] }));
       // It fails only if one side disconnects, and has then destroyed both.
-      pipeline(answer, socket).catch(() => {});
+      pipeline(response, socket).catch(() => {});
       resolve();
     });
     outgoing.on("error", reject);
   });
   outgoing.end();
-  await answered;
+  await responded;
 }
 
 type Head = Pick<IncomingMessage, "statusCode" | "statusMessage" | "rawHeaders">;
@@ -51,18 +50,21 @@ type Head = Pick<IncomingMessage, "statusCode" | "statusMessage" | "rawHeaders">
 const statusOf = ({ statusCode, statusMessage }: Head) => ({ statusCode, statusMessage });
 
 const pairsOf = (rawHeaders: readonly string[]): [string, string][] =>
-  rawHeaders.flatMap((name, at) => (at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : []));
+  zip(
+    rawHeaders.filter((_, at) => at % 2 === 0),
+    rawHeaders.filter((_, at) => at % 2 === 1),
+  );
 
-/** The status line and the headers of an answer, unchanged. */
+/** The status line and headers of a response, unchanged. */
 function rawHead({ statusCode, statusMessage, rawHeaders }: Head): string {
   const lines = [`HTTP/1.1 ${statusCode} ${statusMessage}`, ...pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}`)];
   return `${lines.join("\r\n")}\r\n\r\n`;
 }
 
-/** Time that one side has to read the rest of its data after the other side has gone. */
+/** The time one side has to read its remaining data after the other has disconnected. */
 const LINGER_MS = 10_000;
 
-/** Copies bytes between two connections. When one ends, the other ends as well, after it has received everything. */
+/** Copies bytes between two connections. When one closes, the other is closed after it has received everything. */
 export function join(a: Duplex, b: Duplex): void {
   for (const [from, to] of [
     [a, b],

@@ -3,25 +3,25 @@ import type { Clock } from "@flotilla/base";
 import type { ImageStore } from "./store.ts";
 
 /**
- * The limits of image collection. They are the kubelet's --image-gc-high-threshold, --image-gc-low-threshold and
- * --minimum-image-ttl-duration.
+ * Image garbage collection thresholds, like the kubelet's `--image-gc-high-threshold`, `--image-gc-low-threshold` and
+ * `--minimum-image-ttl-duration`.
  */
-export interface CollectionRules {
+export interface ImageGCPolicy {
   high_percent: number;
   low_percent: number;
   unused_ms_min: number;
 }
 
-export const COLLECTION_RULES: CollectionRules = { high_percent: 85, low_percent: 80, unused_ms_min: 2 * 60 * 1000 };
+export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = { high_percent: 85, low_percent: 80, unused_ms_min: 2 * 60 * 1000 };
 
 /**
- * Removes images that no container uses if more than `high_percent` of the disk is used, until `low_percent` is reached. Images
- * that were unused for the longest time go first. Returns the names of the removed images.
+ * If disk usage exceeds `high_percent`, removes unused images, least recently used first, until it is down to `low_percent`. Returns the
+ * names of the removed images.
  */
 export async function collectByDiskUse(
   store: ImageStore,
   clock: Clock,
-  rules: CollectionRules = COLLECTION_RULES,
+  rules: ImageGCPolicy = DEFAULT_IMAGE_GC_POLICY,
   usedPercent: () => number = () => diskPercent(store.dir),
 ): Promise<string[]> {
   if (usedPercent() < rules.high_percent) return [];
@@ -38,9 +38,9 @@ export async function collectByDiskUse(
 }
 
 /** Returns how much of the disk is used, in percent. Space that is reserved for root doesn't count as free, as in df(1). */
-function diskPercent(folder: string): number {
+function diskPercent(dir: string): number {
   try {
-    const { blocks, bfree, bavail } = statfsSync(folder);
+    const { blocks, bfree, bavail } = statfsSync(dir);
     const used = blocks - bfree;
     return (100 * used) / (used + bavail);
   } catch {

@@ -5,13 +5,13 @@ const fs = createRequire(import.meta.url)("node:fs");
 const SYNC = ["writeFileSync", "renameSync", "rmSync", "mkdirSync", "linkSync", "symlinkSync", "utimesSync", "mkdtempSync"];
 const ASYNC = ["rm", "rename", "writeFile", "mkdir", "mkdtemp", "chmod"];
 
-/** Thrown by every change of the disk after the process "was killed". */
-class Killed extends Error {}
+/** Thrown by every file system write after the simulated kill. */
+class KilledError extends Error {}
 
 /**
- * Runs `work` as if its process were killed just before its change number `step` of the disk. All later changes fail too, so nothing can
- * be cleaned up. The removal of a folder isn't one step: it is stopped when the first file in it is gone.
- * @returns whether the work was complete before it came to that step
+ * Runs `work` as if its process were killed just before file system write number `step`. All later writes fail too, so nothing can be
+ * cleaned up. A recursive delete isn't atomic: it is interrupted after its first file.
+ * @returns whether the work completed before that step
  */
 export async function killedAt(step: number, work: () => Promise<unknown>): Promise<boolean> {
   let changes = 0;
@@ -23,7 +23,7 @@ export async function killedAt(step: number, work: () => Promise<unknown>): Prom
       target[name] = (...args: unknown[]) => {
         if (changes++ < step) return original.apply(target, args);
         if (changes === step + 1 && name.startsWith("rm")) removeFirst(String(args[0]));
-        const killed = new Killed(`killed before step ${step}`);
+        const killed = new KilledError(`killed before step ${step}`);
         if (target === fs) throw killed;
         return Promise.reject(killed);
       };
@@ -44,7 +44,7 @@ export async function killedAt(step: number, work: () => Promise<unknown>): Prom
   try {
     await work();
   } catch (error) {
-    if (!(error instanceof Killed) && changes <= step) throw error;
+    if (!(error instanceof KilledError) && changes <= step) throw error;
   } finally {
     for (const [target, functions] of originals) Object.assign(target, functions);
     syncBuiltinESMExports();

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { CGROUP_PREFIX, removeLeftCgroups } from "./left-cgroups.ts";
+import { CGROUP_PREFIX, removeLeakedCgroups } from "./leaked-cgroups.ts";
 
 test("the next test removes the cgroups of one that was killed, and no others", (t) => {
   const root = mkdtempSync(join(tmpdir(), "left-cgroups-"));
@@ -13,7 +13,7 @@ test("the next test removes the cgroups of one that was killed, and no others", 
   const [left, mine, other] = [`cpu/${CGROUP_PREFIX}${ended}`, `cpu/${CGROUP_PREFIX}${process.pid}`, `cpu/flotilla-${ended}`];
   for (const group of [left, `memory/${CGROUP_PREFIX}copy-${ended}`, mine, other])
     mkdirSync(join(root, group, "pod/container"), { recursive: true });
-  removeLeftCgroups(root);
+  removeLeakedCgroups(root);
   assert.deepEqual(
     [left, `memory/${CGROUP_PREFIX}copy-${ended}`, mine, other].map((group) => existsSync(join(root, group))),
     [false, false, true, true],

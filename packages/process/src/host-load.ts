@@ -4,56 +4,56 @@ import type { Clock, Timer } from "@flotilla/base";
 
 const SAMPLE_MS = 200;
 /**
- * The machine counts as busy if, for more than half of the time, more processes than this wanted to run on each core. All of them are slow
- * then, and figures say more about the machine than about the cluster. On two cores, a cluster under test itself has a median of 3.
+ * The host counts as busy if the median number of runnable processes per core exceeds this. Measurements then reflect the host more than
+ * the cluster. On two cores, a cluster under test has a median of 3 by itself.
  */
 export const BUSY_PER_CORE = 6;
 
-/** How much there was to do for the processors of this machine. */
+/** The CPU load of the host. */
 export interface LoadSummary {
   cores: number;
-  /** How many processes ran or waited for a core at the same time, per core: the median of all samples. */
+  /** The median number of runnable processes per core. */
   perCore: number;
-  /** The same of the worst sample. */
+  /** The maximum of the same. */
   mostPerCore: number;
-  /** By how much a timer of this process was late at worst. */
+  /** The worst timer delay in this process. */
   late_ms: number;
   isBusy: boolean;
 }
 
-/** What the kernel says about the processors. */
-export interface Processors {
+/** The source of CPU statistics. */
+export interface CpuStats {
   cores: number;
-  /** How many processes run or wait for a core now, without the one that asks. */
+  /** The current number of runnable processes, excluding the caller. */
   wanting: () => number;
 }
 
-export const thisMachine: Processors = {
-  // Without a side effect, bundles for browsers can leave it out.
+export const hostCpus: CpuStats = {
+  // Marked pure, so that browser bundles can tree-shake it.
   cores: /* @__PURE__ */ availableParallelism(),
   // The fourth field is "running/all", as proc(5) describes it.
   wanting: () => Number(/ (\d+)\/\d+ /.exec(readFileSync("/proc/loadavg", "utf8"))?.[1] ?? 1) - 1,
 };
 
-/** Watches how busy this machine is, from its creation until `stop`. */
-export class MachineLoad {
+/** Samples the host's CPU load from construction until `stop`. */
+export class HostLoad {
   private readonly clock: Clock;
-  private readonly processors: Processors;
+  private readonly processors: CpuStats;
   private readonly samplesMax: number;
   private readonly samples: { perCore: number; late_ms: number }[] = [];
   private timer: Timer;
-  /** How many reasons there are at the moment not to count. */
+  /** The number of active `suspend` calls. */
   private causes = 0;
 
-  /** @param last_ms if it is given, only this time until now counts */
-  constructor(clock: Clock, processors: Processors = thisMachine, last_ms = Number.POSITIVE_INFINITY) {
+  /** @param last_ms the length of a sliding window; by default all samples count */
+  constructor(clock: Clock, cpus: CpuStats = hostCpus, last_ms = Number.POSITIVE_INFINITY) {
     this.samplesMax = last_ms / SAMPLE_MS;
     this.clock = clock;
-    this.processors = processors;
+    this.processors = cpus;
     this.timer = this.next();
   }
 
-  /** Leaves out the time until the returned function is called, because something that belongs to the measurement needs the processors. */
+  /** Suspends sampling until the returned function is called, while the measurement itself needs the CPU. */
   leaveOut(): () => void {
     this.causes++;
     let isOver = false;
@@ -86,7 +86,7 @@ export class MachineLoad {
   }
 }
 
-/** Says it for people: "on each of its 2 cores, 7.5 processes wanted to run at the same time (at most 12)". */
+/** Formats a summary for humans. */
 export const loadText = ({ cores, perCore, mostPerCore, late_ms }: LoadSummary): string =>
   `on each of its ${cores} cores, ${round(perCore)} processes wanted to run at the same time (at most ${round(mostPerCore)}), and timers came up to ${Math.round(late_ms)} ms late`;
 
