@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
+import { zip } from "@flotilla/base";
 import { removeTree } from "@flotilla/process";
 import { openArchive } from "./decompress.ts";
 import { ImageError } from "./errors.ts";

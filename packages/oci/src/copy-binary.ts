@@ -1,5 +1,6 @@
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { allCaptures } from "@flotilla/base";
 import { run } from "@flotilla/process/command.ts";
 
 /** glibc before 2.34 loads these on the first name lookup, so `ldd` doesn't list them. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
-import type { Clock } from "@flotilla/base";
+import { type Clock, zip } from "@flotilla/base";
 import { hashed, openArchive } from "./decompress.ts";
 import type { Dial } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { hasAtLeast, unlessErrorCode } from "@flotilla/base";
 
 /** A line of /proc/PID/mountinfo (proc(5)). */
 export interface MountPoint {

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
+import { hasAtLeast, hasErrorCode, unlessErrorCode } from "@flotilla/base";
 
 /** Why a file below /proc/PID can't be read: the process has exited, or belongs to another user. */
 export const PROCESS_GONE_OR_FOREIGN = ["ENOENT", "ESRCH", "EACCES", "EPERM"];

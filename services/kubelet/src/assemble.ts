@@ -1,43 +1,43 @@
 import type { Component, MainDeps } from "@flotilla/process";
 import type { KubeletConfig } from "./config.ts";
 import type { ObservedPod } from "./cri/observed.ts";
+import type { KubeletDeps } from "./deps.ts";
 import { messageOf } from "./errors.ts";
 import { createLinuxHost, type LinuxDeps } from "./host/linux.ts";
 import { Kubelet } from "./kubelet.ts";
-import type { KubeletPorts } from "./ports.ts";
+import { createRoutes } from "./server/handlers/index.ts";
+import { statsRoutes } from "./server/handlers/stats.ts";
 import { startHealthz } from "./server/healthz.ts";
 import { startNodeServer } from "./server/node-server.ts";
-import { createRoutes } from "./server/pages/index.ts";
-import { statsRoutes } from "./server/pages/stats.ts";
 import { startPodResources } from "./server/pod-resources.ts";
 import { KubeletMetrics } from "./server/stats/kubelet-metrics.ts";
 
 export type { KubeletConfig } from "./config.ts";
-export type { KubeletPorts } from "./ports.ts";
+export type { KubeletDeps } from "./deps.ts";
 
 /** Creates a kubelet on this Linux node and starts it, together with its servers. @throws Error if one of its ports is in use */
 export async function createKubelet(
-  given: Omit<KubeletPorts, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
+  given: Omit<KubeletDeps, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
   config: KubeletConfig,
 ): Promise<Component & { kubelet: Kubelet; port: number }> {
   const metrics = new KubeletMetrics(given.clock, config.nodeName);
   const runtime = metrics.timed(given.runtime);
-  const ports = { ...given, metrics, runtime, host: createLinuxHost({ ...given, runtime }, config) };
-  const kubelet = new Kubelet(ports, config);
-  metrics.observe(() => running(kubelet.components.kit.podCache.known()));
+  const deps = { ...given, metrics, runtime, host: createLinuxHost({ ...given, runtime }, config) };
+  const kubelet = new Kubelet(deps, config);
+  metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
   const { server } = config;
   const healthz =
     server.healthzPort > 0 ? await startHealthz(server.healthzAddress, server.healthzPort, () => kubelet.healthy()) : undefined;
   const serve = () =>
     startNodeServer(
-      { ...ports, client: ports.api?.client, metrics },
+      { ...deps, client: deps.api?.client, metrics },
       config,
-      createRoutes(kubelet, config, statsRoutes(kubelet.components.kit, config, metrics), given.zPages),
+      createRoutes(kubelet, config, statsRoutes(kubelet.components.workerDeps, config, metrics), given.zPages),
     );
   const node = server.port >= 0 ? await serve() : undefined;
   kubelet.start(node?.port ?? 0);
   const podResources = startPodResources(kubelet.components, config.rootDirectory).catch((error) => {
-    given.log.error("monitoring tools can't ask for the pods' devices", { error: messageOf(error) });
+    given.log.error("could not start the pod resources server", { error: messageOf(error) });
     return undefined;
   });
   return {
@@ -48,7 +48,7 @@ export async function createKubelet(
       await kubelet.stop();
       healthz?.close();
       await node?.stop();
-      ports.runtime.close();
+      deps.runtime.close();
     },
   };
 }

@@ -2,7 +2,7 @@ import type { Taint } from "@flotilla/api";
 import type { AuthenticationConfig, AuthorizationConfig } from "@flotilla/client";
 import type { LogRotationSettings } from "./containers/log-rotation.ts";
 import type { EvictionSettings } from "./eviction/manager.ts";
-import type { ImageGCPolicy } from "./images/collector.ts";
+import type { ImageGCPolicy } from "./images/image-gc-manager.ts";
 import type { VerificationSettings } from "./images/pull-records.ts";
 import type { StartSettings } from "./starts/start-queue.ts";
 
@@ -20,7 +20,7 @@ export interface KubeletConfig {
   hostPathMounts: Record<string, string>;
   /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
   secretsInMemory: boolean;
-  /** A manifest, or a folder with manifests. "" means that there are no static pods. */
+  /** A manifest, or a directory with manifests. "" means that there are no static pods. */
   manifestPath: string;
   clusterDNS: string[];
   clusterDomain: string;
@@ -48,7 +48,7 @@ export interface KubeletConfig {
   fileCheckFrequency_ms: number;
   maxContainerRestartPeriod_ms: number;
   starts: StartSettings;
-  /** Whether /logs/?query=NAME returns the logs of the machine's services. */
+  /** Whether /logs/?query=NAME returns the logs of the node's services. */
   enableSystemLogQuery: boolean;
   imageVerification: VerificationSettings;
   imageCollection: ImageGCPolicy;

@@ -61,7 +61,7 @@ export function messageOf(error: unknown): string {
   return (error as Error | undefined)?.message ?? String(error);
 }
 
-/** Returns the message of a runtime that could not create or start a container. As upstream, it leaves out the code of gRPC. */
+/** Returns the message of a runtime that could not create or start a container. As upstream, it omits the code of gRPC. */
 export const runtimeMessageOf = (error: unknown): string => (error instanceof RpcError ? error.message : messageOf(error));
 
 export const isRpcNotFound = (error: unknown): boolean => error instanceof RpcError && error.code === Code.NOT_FOUND;

@@ -29,7 +29,7 @@ test("an unreadable checkpoint isn't an empty one", (t) => {
   assert.throws(() => new Checkpoint(unreadable(join(root, "state"))).load(), { code: "ELOOP" });
 });
 
-test("a pod doesn't get the user ids of another pod whose record is unreadable", (t) => {
+test("a pod doesn't get the user IDs of another pod whose record is unreadable", (t) => {
   const root = temporaryDirectory(t);
   unreadable(join(root, "other/userns"));
   const pod: Pod = { metadata: { uid: "new" }, spec: { hostUsers: false, containers: [] } };

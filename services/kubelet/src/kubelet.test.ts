@@ -200,7 +200,7 @@ test("a deleted pod is stopped with its grace period, and then removed from the 
   await eventually("no records", () => h.runtime.byName("leaver") === undefined);
 });
 
-test("a pod that requests more than is available is refused with OutOfcpu", async () => {
+test("a pod that requests more than is available is rejected with OutOfcpu", async () => {
   const resources = { requests: { cpu: "3" } };
   await start(makePod("greedy", { containers: [{ name: "app", image: "app:v1", resources }] } as never));
   await eventually("Failed", () => h.pod("greedy")?.status?.phase === "Failed");
@@ -285,8 +285,8 @@ test("a pod's tokens are dropped when it is removed", async () => {
     return { status: { token: `token-${asked}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
-  const { kit } = h.kubelet.kubelet.components;
-  const token = () => kit.api.token(pod, undefined, 3600);
+  const { deps } = h.kubelet.kubelet.components;
+  const token = () => deps.api.token(pod, undefined, 3600);
   await eventually("the pod is ready", () => isReady("with-token"));
   assert.deepEqual([await token(), await token()], ["token-1", "token-1"]);
   await h.api.delete(Pods, "with-token", { namespace: "default" });

@@ -1,24 +1,24 @@
+import { createComponents, type KubeletComponents } from "./components.ts";
 import type { KubeletConfig } from "./config.ts";
 import { runPleg } from "./cri/pleg.ts";
+import type { KubeletDeps } from "./deps.ts";
 import { messageOf } from "./errors.ts";
-import { createComponents, type KubeletComponents } from "./parts.ts";
 import type { Pod } from "./pods/pod.ts";
-import type { KubeletPorts } from "./ports.ts";
 import { runHousekeeping } from "./sources/housekeeping.ts";
 import { startNode } from "./start-node.ts";
 
 /** The node agent. `createComponents` wires its components, and this class starts and stops their loops. */
 export class Kubelet {
   readonly components: KubeletComponents;
-  private readonly ports: KubeletPorts;
+  private readonly deps: KubeletDeps;
   private readonly config: KubeletConfig;
   private readonly shutdown = new AbortController();
   private runtimeHealthy = false;
 
-  constructor(ports: KubeletPorts, config: KubeletConfig) {
-    this.ports = ports;
+  constructor(deps: KubeletDeps, config: KubeletConfig) {
+    this.deps = deps;
     this.config = config;
-    this.components = createComponents(ports, config, this.shutdown.signal);
+    this.components = createComponents(deps, config, this.shutdown.signal);
   }
 
   /**
@@ -26,17 +26,17 @@ export class Kubelet {
    * @param port the kubelet server's port, which is published in the node's status
    */
   start(port: number): void {
-    const { clock, log, host, api } = this.ports;
+    const { clock, log, host, api } = this.deps;
     const { signal } = this.shutdown;
-    const { kit, network, runtimeWatch, sources, workers, notices } = this.components;
-    const { podCache, runtime, devices } = kit;
-    const nodeChanged = () => notices.node.send();
-    devices.start().catch((error) => log.error("device plug-ins cannot register", { error: messageOf(error) }));
+    const { workerDeps, network, runtimeWatch, sources, workers, emitters } = this.components;
+    const { podCache, runtime, devices } = workerDeps;
+    const nodeChanged = () => emitters.node.send();
+    devices.start().catch((error) => log.error("device plugins cannot register", { error: messageOf(error) }));
     if (this.config.podCIDRs.length > 0) void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
     void runtimeWatch.run(nodeChanged, signal);
     const relisted = (healthy: boolean, took_ms: number) => {
       this.runtimeHealthy = healthy;
-      this.ports.metrics?.relisted(took_ms);
+      this.deps.metrics?.relisted(took_ms);
     };
     void runPleg({ clock, log, podCache, runtime }, (uid) => workers.wake(uid), relisted, signal);
     const refused = (message: string) => {
@@ -45,7 +45,7 @@ export class Kubelet {
     };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
     void host.watchStaticPods({ clock, log, podCache, refused }, deliver, signal);
-    if (api) startNode({ ...this.ports, api }, this.config, this.components, port, signal);
+    if (api) startNode({ ...this.deps, api }, this.config, this.components, port, signal);
     void this.components.eviction.run(signal);
     void host.rotateLogs(podCache, signal);
     void runHousekeeping(this.components, signal);
@@ -58,14 +58,14 @@ export class Kubelet {
   /** Terminates the pods for a graceful node shutdown. Resolves when their final status is written. */
   async shutdownNode(): Promise<void> {
     if (this.config.shutdownSteps.length === 0) return;
-    const { switchingOff, workers, status } = this.components;
-    await switchingOff.run();
+    const { shutdownManager, workers, status } = this.components;
+    await shutdownManager.run();
     await Promise.all(workers.all().map(({ pod }) => status.flush(pod.metadata.uid)));
   }
 
   async stop(): Promise<void> {
     this.shutdown.abort();
-    this.components.kit.probes.close();
-    await this.components.kit.devices.stop();
+    this.components.workerDeps.probes.close();
+    await this.components.workerDeps.devices.stop();
   }
 }

@@ -130,7 +130,7 @@ test("a RuntimeClass selects the handler, and a missing one leads to an event", 
   assert.match(event.message ?? "", /RuntimeClass.node.k8s.io "heavy" not found$/);
 });
 
-test("a pod whose imagePullSecrets don't exist starts all the same, and an event names them", async () => {
+test("a pod whose imagePullSecrets don't exist starts anyway, and an event names them", async () => {
   h.api.seed(Secrets, { metadata: { name: "there", namespace: "default" }, type: "kubernetes.io/dockerconfigjson", data: {} });
   await start("public", [container("public")], { imagePullSecrets: [{ name: "there" }, { name: "one" }, { name: "two" }] });
   await eventually("Ready", () => isReady("public"));

@@ -6,8 +6,8 @@ import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { renewCertificate } from "./bootstrap/renew.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
-import { multiplexRuntimes } from "./cri/joined.ts";
-import { withOomKillDetection } from "./cri/late-causes.ts";
+import { multiplexRuntimes } from "./cri/multiplexer.ts";
+import { withOomKillDetection } from "./cri/oom-kill-detection.ts";
 import { connectRuntime } from "./cri/runtime.ts";
 import { systemExec } from "./exec.ts";
 import { KUBELET_FLAGS } from "./flags.ts";
@@ -15,36 +15,36 @@ import { systemBindMount } from "./volumes/sub-path-mount.ts";
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-async function start(flags: KubeletFlags, ports: MainDeps): Promise<Component> {
-  const config = await configOf(flags, ports);
+async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
+  const config = await configOf(flags, deps);
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
-    ([handler, endpoint]) => [handler, connectRuntime(endpoint, ports.clock, flags["runtime-request-timeout"])] as const,
+    ([handler, endpoint]) => [handler, connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"])] as const,
   );
   const main = withOomKillDetection(
-    connectRuntime(flags["container-runtime-endpoint"], ports.clock, flags["runtime-request-timeout"]),
-    ports.clock,
+    connectRuntime(flags["container-runtime-endpoint"], deps.clock, flags["runtime-request-timeout"]),
+    deps.clock,
   );
   const runtime = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
-  const connect = (client: ClientConfig) => createClient({ ...ports, readFile }, { ...client, userAgent: "kubelet" });
+  const connect = (client: ClientConfig) => createClient({ ...deps, readFile }, { ...client, userAgent: "kubelet" });
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
     const shutdown = new AbortController();
     process.once("SIGTERM", () => process.exit(0));
     const paths = { kubeconfig: flags.kubeconfig, certDirectory: flags["cert-dir"] };
     const access = loadKubeconfig(flags["bootstrap-kubeconfig"], readFile);
-    await bootstrap({ ...ports, connect }, access, paths, config.nodeName, shutdown.signal);
+    await bootstrap({ ...deps, connect }, access, paths, config.nodeName, shutdown.signal);
   }
   const client = wantsApi ? connect(loadKubeconfig(flags.kubeconfig, readFile)) : undefined;
-  const api = client && { client, informers: createInformerFactory({ ...ports, client }) };
+  const api = client && { client, informers: createInformerFactory({ ...deps, client }) };
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
-  const kubelet = await createKubelet({ ...ports, runtime, exec: systemExec, bindMount, api }, config);
+  const kubelet = await createKubelet({ ...deps, runtime, exec: systemExec, bindMount, api }, config);
   // Init systems send this signal when the node is shutting down.
   process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const own = { directory: flags["cert-dir"], nodeName: config.nodeName };
     // The supervisor restarts the kubelet. Pods keep running in the meantime.
-    void renewCertificate(ports, client, own, stopped.signal).then((renewed) => renewed && process.kill(process.pid, "SIGTERM"));
+    void renewCertificate(deps, client, own, stopped.signal).then((renewed) => renewed && process.kill(process.pid, "SIGTERM"));
   }
   return {
     async stop() {

@@ -1,34 +1,34 @@
 import { type Node, Nodes } from "@flotilla/api";
+import type { KubeletComponents } from "./components.ts";
 import type { KubeletConfig } from "./config.ts";
-import { NodeStatusUpdater } from "./node/agent.ts";
-import { onNodeUpdate } from "./node/follow.ts";
+import type { KubeletDeps } from "./deps.ts";
 import { runLease } from "./node/lease.ts";
+import { onNodeUpdate } from "./node/on-node-update.ts";
 import { createNodeReport } from "./node/report.ts";
+import { NodeStatusUpdater } from "./node/status-updater.ts";
 import { watchNodes } from "./node/watch-nodes.ts";
-import type { KubeletComponents } from "./parts.ts";
-import type { KubeletPorts } from "./ports.ts";
 
 /**
  * Starts everything that talks to the API server: the pod and node informers, node registration, status updates and the lease.
  * @param port the kubelet server's port, which is published in the node's status
  */
 export function startNode(
-  ports: KubeletPorts & Required<Pick<KubeletPorts, "api">>,
+  deps: KubeletDeps & Required<Pick<KubeletDeps, "api">>,
   config: KubeletConfig,
-  parts: KubeletComponents,
+  components: KubeletComponents,
   port: number,
   signal: AbortSignal,
 ): void {
-  const { clock, log, api } = ports;
+  const { clock, log, api } = deps;
   const { client, informers } = api;
-  const { node, network, workers, notices, nodeEvents } = parts;
-  const seen = (object: Node) => onNodeUpdate({ own: node, ...parts }, object);
-  const report = createReport(ports, parts, port);
+  const { node, network, workers, emitters, nodeEvents } = components;
+  const seen = (object: Node) => onNodeUpdate({ own: node, ...components }, object);
+  const report = createReport(deps, components, port);
   const agent = new NodeStatusUpdater({ clock, log, client, report, event: nodeEvents.normal, seen }, node.identity, config.registerNode);
-  notices.node.subscribe(() => agent.changed());
-  notices.nodeStatus.subscribe(() => agent.changed());
+  emitters.node.subscribe(() => agent.changed());
+  emitters.nodeStatus.subscribe(() => agent.changed());
 
-  parts.sources.subscribe();
+  components.sources.subscribe();
   const own = (object: Node) => {
     agent.observed(object);
     seen(object);
@@ -40,27 +40,27 @@ export function startNode(
   if (!config.podRoutes) routes([]);
   watchNodes(clock, nodes, config.nodeName, { own, routes }, signal);
   informers.start(signal);
-  void parts.known.api!.synced().then(() => {
+  void components.known.api!.synced().then(() => {
     workers.wakeAll();
-    parts.status.resync();
+    components.status.resync();
   });
   nodeEvents.normal("Starting", "Starting kubelet.");
-  void parts.plugins?.run(signal);
+  void components.plugins?.run(signal);
   void agent.run(config.nodeStatusFrequency_ms, signal);
   void runLease({ client, clock, log, node: () => node.object }, config.nodeName, config.leaseDuration_s, signal);
 }
 
-function createReport(ports: KubeletPorts, parts: KubeletComponents, port: number) {
-  const { node, network, runtimeWatch, kit, eviction, switchingOff } = parts;
+function createReport(deps: KubeletDeps, components: KubeletComponents, port: number) {
+  const { node, network, runtimeWatch, workerDeps, eviction, shutdownManager } = components;
   const { machine, capacity, reserved } = node;
-  return createNodeReport({ ...ports, network, watch: runtimeWatch }, () => ({
+  return createNodeReport({ ...deps, network, watch: runtimeWatch }, () => ({
     machine,
     capacity,
     reserved,
     nodeIPs: node.addresses(),
     port,
-    devices: kit.devices.report(),
+    devices: workerDeps.devices.report(),
     pressures: eviction.pressures,
-    problem: switchingOff.active ? "node is shutting down" : undefined,
+    problem: shutdownManager.active ? "node is shutting down" : undefined,
   }));
 }

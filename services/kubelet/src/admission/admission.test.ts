@@ -8,10 +8,10 @@ const host: AdmissionContext = {
   pressures: [],
   allowedUnsafeSysctls: [],
   appArmor: false,
-  switchingOff: false,
+  shuttingDown: false,
 };
 
-test("a pod whose label names another operating system is refused", () => {
+test("a pod whose label names another operating system is rejected", () => {
   const reasonFor = (os: string) => admit({ metadata: { labels: { "kubernetes.io/os": os } }, spec: { containers: [] } }, [], host)?.reason;
   assert.deepEqual([reasonFor("windows"), reasonFor("linux")], ["PodOSSelectorNodeLabelDoesNotMatch", undefined]);
 });

@@ -23,7 +23,7 @@ export interface AdmissionContext {
   allowedUnsafeSysctls: readonly string[];
   appArmor: boolean;
   /** Whether the node is shutting down. */
-  switchingOff: boolean;
+  shuttingDown: boolean;
 }
 
 type AdmitHandler = (pod: Pod, others: readonly Pod[], host: AdmissionContext) => PodFailure | undefined;
@@ -64,7 +64,7 @@ export const otherActivePods = (pod: Pod, others: readonly Pod[]): Pod[] =>
 const predicateFailed = (name: string, why: string): PodFailure => ({ reason: name, message: `Predicate ${name} failed: ${why}` });
 
 /**
- * Refuses all but critical pods while the node has a pressure condition. If only memory is short, only BestEffort pods are
+ * Rejects all but critical pods while the node has a pressure condition. If only memory is short, only BestEffort pods are
  * refused.
  */
 function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionContext): PodFailure | undefined {
@@ -76,8 +76,8 @@ function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionCon
   return { reason: "Evicted", message: `The node had condition: [${pressures.join(" ")}]. ` };
 }
 
-function shutdown(_pod: Pod, _others: readonly Pod[], { switchingOff }: AdmissionContext): PodFailure | undefined {
-  if (!switchingOff) return undefined;
+function shutdown(_pod: Pod, _others: readonly Pod[], { shuttingDown }: AdmissionContext): PodFailure | undefined {
+  if (!shuttingDown) return undefined;
   return { reason: "NodeShutdown", message: "Pod was rejected as the node is shutting down." };
 }
 
@@ -103,7 +103,7 @@ function appArmor({ spec }: Pod, _others: readonly Pod[], host: AdmissionContext
   return { reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host" };
 }
 
-/** Refuses a pod that needs an optional feature which this node doesn't have. The scheduler doesn't check these. */
+/** Rejects a pod that needs an optional feature which this node doesn't have. The scheduler doesn't check these. */
 function features({ spec }: Pod, _others: readonly Pod[], { node }: AdmissionContext): PodFailure | undefined {
   if (spec?.securityContext?.supplementalGroupsPolicy !== "Strict" || node.status?.features?.supplementalGroupsPolicy) return undefined;
   return { reason: "SupplementalGroupsPolicyNotSupported", message: "SupplementalGroupsPolicy=Strict is not supported in this node" };

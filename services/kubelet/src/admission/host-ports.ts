@@ -11,7 +11,7 @@ interface HostPort {
   port: number;
 }
 
-/** Returns the ports of the host that a pod uses. In the host's network, these are all container ports. */
+/** Returns the ports of the host that a pod uses. In the host network, these are all container ports. */
 function hostPortsOf(pod: Pod): HostPort[] {
   return [...mainContainers(pod), ...initContainers(pod).filter(isSidecar)]
     .flatMap((c) => c.ports ?? [])

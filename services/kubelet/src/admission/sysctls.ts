@@ -20,7 +20,7 @@ const SAFE = new Set([
 const NAMESPACED = { ipc: /^(kernel\.shm|kernel\.msg|kernel\.sem$|fs\.mqueue\.)/, net: /^net\./ };
 
 /**
- * Returns why the node refuses a sysctl of the pod, or undefined if it allows all of them.
+ * Returns why the node rejects a sysctl of the pod, or undefined if it allows all of them.
  * @param unsafe the patterns of --allowed-unsafe-sysctls
  */
 export function forbiddenSysctl(pod: Pod, unsafe: readonly string[]): string | undefined {

@@ -24,8 +24,8 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
     credentials: { kind: "token" as const, token: "abcdef.0123456789abcdef" },
   };
   const paths = { kubeconfig: join(dir, "kubelet.conf"), certDirectory: join(dir, "pki") };
-  const ports = { clock: systemClock, random, log: silentLogger, connect: () => api };
-  const done = bootstrap(ports, config, paths, "w1", new AbortController().signal);
+  const deps = { clock: systemClock, random, log: silentLogger, connect: () => api };
+  const done = bootstrap(deps, config, paths, "w1", new AbortController().signal);
   const request = await eventually("the request", () => api.all(CertificateSigningRequests)[0]);
   assert.equal(request.spec.signerName, "kubernetes.io/kube-apiserver-client-kubelet");
   const csr = Buffer.from(request.spec.request, "base64").toString();

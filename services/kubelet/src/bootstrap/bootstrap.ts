@@ -10,7 +10,7 @@ import { replaceFile } from "@flotilla/process";
 const SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 const POLL_MS = 500;
 
-export interface BootstrapPorts {
+export interface BootstrapDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -22,24 +22,24 @@ export interface BootstrapPorts {
  * writes a kubeconfig that uses the certificate. Does nothing if the kubeconfig exists, and retries until the API server responds.
  */
 export async function bootstrap(
-  ports: BootstrapPorts,
+  deps: BootstrapDeps,
   config: ClientConfig,
   paths: { kubeconfig: string; certDirectory: string },
   nodeName: string,
   signal: AbortSignal,
 ): Promise<void> {
   if (existsSync(paths.kubeconfig)) return;
-  const client = ports.connect(config);
+  const client = deps.connect(config);
   try {
     const key = await ensureKey(paths.certDirectory, nodeName);
     while (!signal.aborted) {
       try {
-        const cert = await requestCertificate(ports, client, key.csr, signal);
+        const cert = await requestCertificate(deps, client, key.csr, signal);
         if (cert) return await writeKubeconfig(paths, config, nodeName, cert, key.key);
       } catch (error) {
-        ports.log.warn("certificate not obtained", { error: (error as Error).message });
+        deps.log.warn("certificate not obtained", { error: (error as Error).message });
       }
-      await sleep(ports.clock, POLL_MS, signal);
+      await sleep(deps.clock, POLL_MS, signal);
     }
   } finally {
     client.close();
@@ -73,7 +73,7 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
 
 /** Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts. @throws Error if it is denied or fails */
 export async function requestCertificate(
-  ports: Omit<BootstrapPorts, "connect">,
+  deps: Omit<BootstrapDeps, "connect">,
   client: ApiClient,
   csr: string,
   signal: AbortSignal,
@@ -81,7 +81,7 @@ export async function requestCertificate(
   const request = {
     apiVersion: "certificates.k8s.io/v1",
     kind: "CertificateSigningRequest",
-    metadata: { name: `node-csr-${randomName(ports.random, 12)}` },
+    metadata: { name: `node-csr-${randomName(deps.random, 12)}` },
     spec: {
       request: Buffer.from(csr).toString("base64"),
       signerName: SIGNER,
@@ -89,12 +89,13 @@ export async function requestCertificate(
     },
   } as CertificateSigningRequest;
   let current = await client.create(CertificateSigningRequests, request);
-  ports.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
+  deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
   while (!signal.aborted) {
     if (current.status?.certificate) return Buffer.from(current.status.certificate, "base64").toString("utf8");
     const denied = current.status?.conditions?.find((c) => c.type === "Denied" || c.type === "Failed");
-    if (denied) throw new Error(`certificate signing request ${current.metadata.name} was refused: ${denied.message ?? denied.reason}`);
-    await sleep(ports.clock, POLL_MS, signal);
+    if (denied)
+      throw new Error(`certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`);
+    await sleep(deps.clock, POLL_MS, signal);
     current = await client.get(CertificateSigningRequests, current.metadata.name);
   }
   return undefined;

@@ -22,14 +22,14 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   const ca = createCa("kubernetes", { now_ms: clock.now(), random });
   const sign = (csr: string) => signCsr(ca, csr, { usages: ["client"], validity_ms: 100 * DAY_MS }, { now_ms: clock.now(), random });
   const api = new FakeApiClient(clock);
-  const ports = { clock, random, log: silentLogger };
+  const deps = { clock, random, log: silentLogger };
   const own = { directory, nodeName: "w1" };
   const { signal } = new AbortController();
-  assert.equal(await renewCertificate(ports, api, own, signal), false, "there is nothing to renew");
+  assert.equal(await renewCertificate(deps, api, own, signal), false, "there is nothing to renew");
 
   const first = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
   writeFileSync(certificateFile(directory), `${sign(first.csr)}${first.key}`);
-  const done = renewCertificate(ports, api, own, signal);
+  const done = renewCertificate(deps, api, own, signal);
   clock.advance(69 * DAY_MS);
   await clock.advanceAsync(0);
   assert.deepEqual(api.all(CertificateSigningRequests), []);

@@ -15,12 +15,12 @@ const POLL_INTERVAL_MS = 60_000;
  * if there is no certificate to rotate.
  */
 export async function renewCertificate(
-  ports: { clock: Clock; random: Random; log: Logger },
+  deps: { clock: Clock; random: Random; log: Logger },
   client: ApiClient,
   { directory, nodeName }: { directory: string; nodeName: string },
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { clock, random, log } = ports;
+  const { clock, random, log } = deps;
   const file = certificateFile(directory);
   if (!existsSync(file)) return false;
   const { validFrom, validTo } = new X509Certificate(readFileSync(file));
@@ -31,7 +31,7 @@ export async function renewCertificate(
     if (left_ms <= 0) {
       try {
         const { csr, key } = createNodeCsr(nodeName);
-        const cert = await requestCertificate(ports, client, csr, signal);
+        const cert = await requestCertificate(deps, client, csr, signal);
         if (cert === undefined) return false;
         replaceFile(file, `${cert}${key}`, 0o600);
         log.info("the client certificate was renewed", { until: new X509Certificate(cert).validTo });

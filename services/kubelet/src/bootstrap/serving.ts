@@ -5,7 +5,7 @@ import { createCa, issue, type KeyPair } from "@flotilla/pki";
 
 /** Loads the kubelet's serving certificate from the directory. If there is none, issues one from a new CA and saves it. */
 export async function servingCertificate(
-  ports: { clock: Clock; random: Random },
+  deps: { clock: Clock; random: Random },
   directory: string,
   nodeName: string,
   nodeIPs: readonly string[],
@@ -15,7 +15,7 @@ export async function servingCertificate(
     return { cert: await readFile(certFile, "utf8"), key: await readFile(keyFile, "utf8") };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT")) throw error; // a key that is only unreadable must not be overwritten
-    const env = { now_ms: ports.clock.now(), random: ports.random };
+    const env = { now_ms: deps.clock.now(), random: deps.random };
     const ca = createCa(`${nodeName}-ca@${Math.floor(env.now_ms / 1000)}`, env);
     const pair = issue(ca, { subject: { commonName: nodeName }, altNames: [nodeName, ...nodeIPs], usages: ["server"] }, env);
     await mkdir(directory, { recursive: true });

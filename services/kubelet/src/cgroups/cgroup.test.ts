@@ -7,7 +7,7 @@ import { type CgroupUsage, readCgroup } from "./cgroup.ts";
 
 const ID = "c0ffee";
 
-/** Creates the files of a machine and reads the cgroup of process 7. */
+/** Creates the files of a node and reads the cgroup of process 7. */
 async function read(files: Record<string, string>, id = ID): Promise<CgroupUsage | undefined> {
   const root = mkdtempSync(join(tmpdir(), "kubelet-cgroup-"));
   for (const [path, text] of Object.entries(files)) {

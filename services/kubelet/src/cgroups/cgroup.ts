@@ -5,7 +5,7 @@ import { type PressureStalls, readPressures } from "./pressure.ts";
 
 /** cgroup statistics for a container, beyond those from CRI. A value is undefined if the kernel doesn't account for it on this node. */
 export interface CgroupUsage {
-  /** The path below the root of the hierarchy, which cAdvisor uses as the container's id. */
+  /** The path below the root of the hierarchy, which cAdvisor uses as the container's ID. */
   path: string;
   cpu: { user_ns?: number; system_ns?: number; periods?: number; throttledPeriods?: number; throttled_ns?: number };
   memory: { usage?: number; max?: number; rss?: number; cache?: number; swap?: number; mappedFile?: number; failures?: number };
@@ -36,7 +36,7 @@ type Files = (controller: string, file: string) => Promise<string>;
 
 /**
  * Reads the cgroup of a process. The runtime may use another pid namespace, where `pid` is a different process. Therefore the
- * cgroup only counts if its path contains the container's id. Returns undefined if no cgroup can be read.
+ * cgroup only counts if its path contains the container's ID. Returns undefined if no cgroup can be read.
  */
 export async function readCgroup(pid: number, containerId: string, proc = "/proc", roots = ROOTS): Promise<CgroupUsage | undefined> {
   // Statistics are best effort: the process may exit at any moment, and which files exist depends on the kernel.

@@ -17,7 +17,7 @@ export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
-export async function configOf(flags: KubeletFlags, ports: BaseDeps): Promise<KubeletConfig> {
+export async function configOf(flags: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];
   return {
@@ -29,7 +29,7 @@ export async function configOf(flags: KubeletFlags, ports: BaseDeps): Promise<Ku
     ...podSettings(flags),
     ...imageSettings(flags),
     enableSystemLogQuery: flags["enable-system-log-query"],
-    server: await serverSettings(flags, ports, nodeName, nodeIPs),
+    server: await serverSettings(flags, deps, nodeName, nodeIPs),
   };
 }
 
@@ -83,7 +83,7 @@ const podSettings = (flags: KubeletFlags) => ({
   fileCheckFrequency_ms: flags["file-check-frequency"],
   maxContainerRestartPeriod_ms: restartPeriod_ms(flags["max-container-restart-period"]),
   starts: {
-    folder: flags["parallel-starts-dir"],
+    dir: flags["parallel-starts-dir"],
     count: flags["parallel-starts"] || startsFor(availableParallelism()),
     limit_ms: flags["runtime-request-timeout"],
   },
@@ -110,12 +110,12 @@ const imageSettings = (flags: KubeletFlags) => ({
   },
 });
 
-async function serverSettings(flags: KubeletFlags, ports: BaseDeps, nodeName: string, nodeIPs: string[]): Promise<KubeletConfig["server"]> {
+async function serverSettings(flags: KubeletFlags, deps: BaseDeps, nodeName: string, nodeIPs: string[]): Promise<KubeletConfig["server"]> {
   const [certFile, keyFile] = [flags["tls-cert-file"], flags["tls-private-key-file"]];
   const pair =
     certFile && keyFile
       ? { cert: readFile(certFile), key: readFile(keyFile) }
-      : await servingCertificate(ports, flags["cert-dir"], nodeName, nodeIPs);
+      : await servingCertificate(deps, flags["cert-dir"], nodeName, nodeIPs);
   return {
     address: flags.address,
     port: flags.port,

@@ -9,7 +9,7 @@ import { containerSecurity, type SecuritySetting } from "./security.ts";
 export interface ContainerSetting extends SecuritySetting {
   env: ReadonlyMap<string, string>;
   mounts: cri.Mount[];
-  /** Paths of mounts in which the runtime must not follow a link. */
+  /** Paths of mounts in which the runtime must not follow a symlink. */
   checkedPaths?: readonly string[];
   devices: cri.Device[];
   /** Names of devices that the runtime looks up itself (Container Device Interface). */

@@ -32,7 +32,7 @@ test("the contents of resolv.conf depend on dnsPolicy", () => {
   ]);
 });
 
-test("a pod's host name and hosts file contain its names and aliases", () => {
+test("a pod's hostname and hosts file contain its names and aliases", () => {
   assert.deepEqual(hostnameOf(pod({}), "n1", "cluster.local"), { hostname: "web" });
   const named = pod({ hostname: "h", subdomain: "sub", hostAliases: [{ ip: "1.1.1.1", hostnames: ["one", "uno"] }] });
   assert.deepEqual(hostnameOf(pod({ hostnameOverride: "db.example", subdomain: "s" }), "n1", "cluster.local"), { hostname: "db.example" });
@@ -43,7 +43,7 @@ test("a pod's host name and hosts file contain its names and aliases", () => {
   assert.match(text, /^1\.1\.1\.1\tone\tuno$/m);
 });
 
-test("the runtime sets no host name for a pod in the node's network", () => {
+test("the runtime sets no hostname for a pod in the node's network", () => {
   const nameOf = (settings: object) => kernelHostname(pod(settings), hostnameOf(pod(settings), "n1", "cluster.local"));
   assert.equal(nameOf({}), "web");
   assert.equal(nameOf({ subdomain: "sub", setHostnameAsFQDN: true }), "web.sub.shop.svc.cluster.local");
@@ -62,7 +62,7 @@ test("a pod's sandbox includes the host ports of sidecars and the privileges of 
   assert.equal(linux?.securityContext?.privileged, true);
 });
 
-test("the runtime gets the image's name beside its id, so that the pod's status can show it", () => {
+test("the runtime gets the image's name beside its ID, so that the pod's status can show it", () => {
   const c = { name: "c", image: "web:1" } as Container;
   const node = { memory_bytes: 4 * 2 ** 30, oomScoreAdjMin: 0 };
   const rest = {
@@ -106,7 +106,7 @@ test("a sidecar without requests is killed no earlier than the containers that n
   assert.deepEqual([oomScoreAdj(podLevel, main, 2 ** 32), oomScoreAdj(podLevel, sidecar, 2 ** 32)], [750, 750]);
 });
 
-test("runAsNonRoot refuses a container that would run as root", () => {
+test("runAsNonRoot rejects a container that would run as root", () => {
   const c = { name: "c", securityContext: { runAsNonRoot: true } } as Container;
   const setting = { image: undefined, targetId: "", seccompRoot: "/s", users: undefined };
   assert.throws(() => containerSecurity(pod({}), c, setting), {

@@ -3,7 +3,7 @@ import type { Pod } from "../pods/pod.ts";
 const HEADER = "# Kubernetes-managed hosts file";
 
 /**
- * Returns the text of /etc/hosts for a pod's containers. A pod in the host's network gets the host's file and its own aliases.
+ * Returns the text of /etc/hosts for a pod's containers. A pod in the host network gets the host's file and its own aliases.
  */
 export function hostsFile(pod: Pod, ips: readonly string[], hostname: string, domain: string | undefined, hostFile: string): string {
   const aliases = (pod.spec?.hostAliases ?? []).flatMap(({ ip, hostnames }) =>
@@ -25,7 +25,7 @@ export function hostsFile(pod: Pod, ips: readonly string[], hostname: string, do
 }
 
 /**
- * Returns a pod's host name. If the pod names a subdomain, the domain of its full name is included. A hostnameOverride isn't a
+ * Returns a pod's hostname. If the pod names a subdomain, the domain of its full name is included. A hostnameOverride isn't a
  * name in DNS, so it has no domain (KEP-4762).
  */
 export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): { hostname: string; domain?: string } {
@@ -36,7 +36,7 @@ export function hostnameOf(pod: Pod, nodeName: string, clusterDomain: string): {
   return { hostname, domain: `${pod.spec.subdomain}.${pod.metadata.namespace}.svc.${clusterDomain}` };
 }
 
-/** The longest host name that the kernel allows. */
+/** The longest hostname that the kernel allows. */
 const KERNEL_HOSTNAME_MAX = 64;
 
 /**

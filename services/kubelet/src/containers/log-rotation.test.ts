@@ -53,7 +53,7 @@ test("a reader that follows the log misses nothing, even if the container exits 
   let shown = "";
   let running = true;
   const reopenContainerLog = async () => writeFileSync(path, line("three"));
-  const ports = {
+  const deps = {
     clock,
     running: async () => {
       if (!running) return false;
@@ -64,6 +64,6 @@ test("a reader that follows the log misses nothing, even if the container exits 
     },
     write: async (data: Buffer) => void (shown += data),
   };
-  await streamLog(path, { follow: true, timestamps: false }, ports, new AbortController().signal);
+  await streamLog(path, { follow: true, timestamps: false }, deps, new AbortController().signal);
   assert.equal(shown, "one\ntwo\nthree\n");
 });

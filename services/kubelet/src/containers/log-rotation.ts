@@ -15,7 +15,7 @@ export interface LogRotationSettings {
   period_ms: number;
 }
 
-interface Ports {
+interface Deps {
   clock: Clock;
   log: Logger;
   podCache: PodCache;
@@ -30,21 +30,21 @@ interface Ports {
  * The newest rotated file isn't compressed yet, because a client may still be reading it. Logs of Docker containers are skipped: `0.log` is
  * only a symlink there, and Docker rotates them itself.
  */
-export async function runLogRotation(ports: Ports, settings: LogRotationSettings, signal: AbortSignal): Promise<void> {
+export async function runLogRotation(deps: Deps, settings: LogRotationSettings, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    await sleep(ports.clock, settings.period_ms, signal);
+    await sleep(deps.clock, settings.period_ms, signal);
     if (signal.aborted) return;
-    const running = ports.podCache.known().flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
+    const running = deps.podCache.known().flatMap((pod) => pod.containers.filter((c) => c.state === "running" && c.logPath !== ""));
     for (const { id, name, logPath } of running) {
-      await rotateIfLarge(ports, settings, id, logPath).catch((error) =>
-        ports.log.warn("could not rotate a log", { container: name, path: logPath, error: messageOf(error) }),
+      await rotateIfLarge(deps, settings, id, logPath).catch((error) =>
+        deps.log.warn("could not rotate a log", { container: name, path: logPath, error: messageOf(error) }),
       );
     }
   }
 }
 
 export async function rotateIfLarge(
-  { clock, runtime }: Pick<Ports, "clock" | "runtime">,
+  { clock, runtime }: Pick<Deps, "clock" | "runtime">,
   settings: LogRotationSettings,
   id: string,
   path: string,

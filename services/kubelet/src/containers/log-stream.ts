@@ -4,7 +4,7 @@ import { endsLine, type LogStreamName, parseLogLine } from "./log-format.ts";
 export interface LogOptions {
   follow: boolean;
   timestamps: boolean;
-  /** Lines from before this time are left out (milliseconds since the epoch). */
+  /** Lines from before this time are omitted (milliseconds since the epoch). */
   since_ms?: number;
   tailLines?: number;
   limitBytes?: number;
@@ -12,9 +12,9 @@ export interface LogOptions {
   stream?: LogStreamName;
 }
 
-export interface LogPorts {
+export interface LogDeps {
   clock: Clock;
-  /** Resolves to false once the container has exited and can't write any more. */
+  /** Resolves to false once the container has exited and can't write anymore. */
   running(): Promise<boolean>;
   /** Called once the log is open, so that the HTTP response can start. */
   start?(): void;
@@ -46,13 +46,13 @@ export interface LogSource {
  * Streams a container's log file for `kubectl logs`. Resolves at the end of the log, or when the signal is aborted.
  *
  * Without `follow`, only what exists at the start is copied. A container that writes faster than its log is read would otherwise
- * keep the reader busy for ever.
+ * keep the reader busy forever.
  */
-export async function streamFrom(source: LogSource, options: LogOptions, ports: LogPorts, signal: AbortSignal): Promise<void> {
+export async function streamFrom(source: LogSource, options: LogOptions, deps: LogDeps, signal: AbortSignal): Promise<void> {
   let file = await source.open();
-  ports.start?.();
+  deps.start?.();
   try {
-    const output = new Output(options, ports);
+    const output = new Output(options, deps);
     const end = await endOfLines(file);
     let position = options.tailLines === undefined ? 0 : await tailOffset(file, end, options.tailLines);
     if (!options.follow) {
@@ -60,7 +60,7 @@ export async function streamFrom(source: LogSource, options: LogOptions, ports: 
       return await output.end();
     }
     while (!signal.aborted && !output.full) {
-      const running = await ports.running();
+      const running = await deps.running();
       position = await copy(file, position, output, signal);
       if (output.full) break;
       if (running) await source.changed(file, position, signal);
@@ -144,11 +144,11 @@ class Output {
   private left_bytes: number;
   private fresh = true;
   private readonly options: LogOptions;
-  private readonly ports: LogPorts;
+  private readonly deps: LogDeps;
 
-  constructor(options: LogOptions, ports: LogPorts) {
+  constructor(options: LogOptions, deps: LogDeps) {
     this.options = options;
-    this.ports = ports;
+    this.deps = deps;
     this.left_bytes = options.limitBytes ?? Number.POSITIVE_INFINITY;
   }
 
@@ -187,6 +187,6 @@ class Output {
       this.full = true;
     }
     this.left_bytes -= data.length;
-    if (data.length > 0) await this.ports.write(data);
+    if (data.length > 0) await this.deps.write(data);
   }
 }

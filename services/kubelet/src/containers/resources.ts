@@ -21,7 +21,7 @@ type Amounts = Record<string, string>;
 
 /**
  * Returns the resource settings of a container. If it has no limit of its own, it gets the limit of the whole pod, because some
- * programs only read the limits of their own cgroup.
+ * processes only read the limits of their own cgroup.
  */
 export function linuxResources(
   pod: Pod,

@@ -35,7 +35,7 @@ export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting
       sysctls: Object.fromEntries((security.sysctls ?? []).map((s) => [s.name, s.value])),
       securityContext: {
         namespaceOptions: namespaceOptions(pod, setting.users),
-        // Containerd refuses a privileged container of any kind if its sandbox isn't privileged.
+        // containerd rejects a privileged container of any kind if its sandbox isn't privileged.
         privileged: allContainers(pod).some((c) => c.securityContext?.privileged),
         ...(security.runAsUser !== undefined ? { runAsUser: { value: security.runAsUser } } : {}),
         ...(security.runAsGroup !== undefined ? { runAsGroup: { value: security.runAsGroup } } : {}),

@@ -26,7 +26,7 @@ export interface SecuritySetting {
   image: cri.Image | undefined;
   /** Id of the container whose processes an ephemeral container sees, or "". */
   targetId: string;
-  /** The folder with seccomp profiles of the type Localhost. */
+  /** The directory with seccomp profiles of the type Localhost. */
   seccompRoot: string;
   /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
@@ -62,7 +62,7 @@ export function containerSecurity(
     ...(gid !== undefined ? { runAsGroup: { value: gid } } : {}),
     ...(privileged || own.procMount === "Unmasked" ? {} : { maskedPaths: MASKED, readonlyPaths: READ_ONLY }),
     seccomp: profile(own.seccompProfile ?? forPod.seccompProfile, privileged, (name) => join(seccompRoot, name)),
-    // Without a profile the runtime chooses. Containerd refuses RuntimeDefault on machines without AppArmor.
+    // Without a profile the runtime chooses. containerd rejects RuntimeDefault on nodes without AppArmor.
     ...(appArmor ? { apparmor: profile(appArmor, privileged, (name) => name) } : {}),
   });
 }

@@ -10,13 +10,13 @@ type State = { kind: "open"; since_ms: number } | { kind: "closed" } | { kind: "
 
 /** Receives container exit events from the runtime (CRI's GetContainerEvents, KEP-3386). The kubelet causes all other events itself. */
 export class ExitEvents {
-  private readonly ports: { clock: Clock; log: Logger; runtime: Pick<Runtime, "watchContainers"> };
+  private readonly deps: { clock: Clock; log: Logger; runtime: Pick<Runtime, "watchContainers"> };
   private readonly signal: AbortSignal;
   private state: State = { kind: "closed" };
   private waiting = new AbortController();
 
-  constructor(ports: ExitEvents["ports"], signal: AbortSignal) {
-    this.ports = ports;
+  constructor(deps: ExitEvents["deps"], signal: AbortSignal) {
+    this.deps = deps;
     this.signal = signal;
   }
 
@@ -33,20 +33,20 @@ export class ExitEvents {
   }
 
   private isEstablished(): boolean {
-    return this.state.kind === "open" && this.ports.clock.monotonic() - this.state.since_ms >= MIN_STREAM_AGE_MS;
+    return this.state.kind === "open" && this.deps.clock.monotonic() - this.state.since_ms >= MIN_STREAM_AGE_MS;
   }
 
   private async open(): Promise<void> {
-    this.state = { kind: "open", since_ms: this.ports.clock.monotonic() };
+    this.state = { kind: "open", since_ms: this.deps.clock.monotonic() };
     try {
-      await this.ports.runtime.watchContainers((event) => {
+      await this.deps.runtime.watchContainers((event) => {
         if (event.containerEventType === ContainerEventType.CONTAINER_STOPPED_EVENT) this.waiting.abort();
       }, this.signal);
     } catch (error) {
       const wasReliable = this.isEstablished();
       const unsupported = error instanceof RpcError && error.code === Code.UNIMPLEMENTED;
       this.state = { kind: unsupported ? "unsupported" : "closed" };
-      if (unsupported) this.ports.log.info("the runtime has no events, so its pods are listed once a second");
+      if (unsupported) this.deps.log.info("runtime does not support container events; relisting once a second");
       if (wasReliable) this.waiting.abort();
     }
   }

@@ -17,7 +17,7 @@ export interface ObservedSandbox {
   attempt: number;
   ready: boolean;
   createdAt_ms: number;
-  /** Empty in the host's network, and as long as the sandbox has no address. */
+  /** Empty in the host network, and as long as the sandbox has no address. */
   ips: string[];
 }
 

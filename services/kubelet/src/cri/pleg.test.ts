@@ -64,7 +64,7 @@ test("without events the pods are listed once a second", async () => {
   await stop();
 });
 
-test("when the stream of events breaks, the pods are listed at once and every second until it is reliable again", async () => {
+test("when the stream of events breaks, the pods are listed immediately and every second until it is reliable again", async () => {
   const { runtime, changes, id, pass, stop } = await setUp(true);
   runtime.breakEvents();
   runtime.exit(id, 1); // no event is delivered

@@ -3,13 +3,13 @@ import { ExitEvents } from "./exit-events.ts";
 import type { PodCache } from "./pod-cache.ts";
 import type { Runtime } from "./runtime.ts";
 
-/** The period without events, as in upstream. */
+/** The period without events, as upstream. */
 const RELIST_PERIOD_MS = 1_000;
 /** The relist period while the runtime delivers events. It catches what no event reports, such as a hung runtime. */
 const EVENTED_PERIOD_MS = 10_000;
 const UNHEALTHY_PERIOD_MS = 200;
 
-export interface PlegPorts {
+export interface PlegDeps {
   clock: Clock;
   log: Logger;
   podCache: PodCache;
@@ -22,26 +22,26 @@ export interface PlegPorts {
  * cause.
  */
 export async function runPleg(
-  ports: PlegPorts,
+  deps: PlegDeps,
   changed: (uid: string) => void,
   relisted: (healthy: boolean, took_ms: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const events = new ExitEvents(ports, signal);
+  const events = new ExitEvents(deps, signal);
   let healthy = true;
   while (!signal.aborted) {
-    const started_ms = ports.clock.monotonic();
+    const started_ms = deps.clock.monotonic();
     const event = events.next();
     const evented = events.reliable();
     try {
-      for (const uid of await ports.podCache.relist()) changed(uid);
+      for (const uid of await deps.podCache.relist()) changed(uid);
       healthy = true;
     } catch (error) {
-      if (healthy) ports.log.warn("runtime does not answer", { error });
+      if (healthy) deps.log.warn("container runtime is not responding", { error });
       healthy = false;
     }
-    relisted(healthy, ports.clock.monotonic() - started_ms);
+    relisted(healthy, deps.clock.monotonic() - started_ms);
     const period_ms = !healthy ? UNHEALTHY_PERIOD_MS : evented ? EVENTED_PERIOD_MS : RELIST_PERIOD_MS;
-    await sleep(ports.clock, period_ms, signal, event);
+    await sleep(deps.clock, period_ms, signal, event);
   }
 }

@@ -73,7 +73,7 @@ export class PodCache {
     return this.assemble(uid, sandboxes, containers);
   }
 
-  /** Reads the state of all pods. Returns the uids of those that have changed since the last observation. */
+  /** Reads the state of all pods. Returns the UIDs of those that have changed since the last observation. */
   async relist(): Promise<string[]> {
     const at_ms = this.clock.monotonic();
     const [sandboxes, containers] = await Promise.all([this.runtime.listPodSandboxes(), this.runtime.listContainers()]);

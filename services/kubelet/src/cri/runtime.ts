@@ -34,7 +34,7 @@ export interface Runtime {
   /** Returns the PID of the container's init process in the runtime's PID namespace, or undefined if the runtime doesn't report it. */
   mainProcess(id: string): Promise<number | undefined>;
   /**
-   * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be missed, and at once with
+   * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be missed, and immediately with
    * UNIMPLEMENTED if the runtime has no events.
    */
   watchContainers(onEvent: (event: cri.ContainerEventResponse) => void, signal: AbortSignal): Promise<never>;
@@ -45,9 +45,9 @@ export interface Runtime {
   attach(request: cri.AttachRequest): Promise<string>;
   portForward(sandboxId: string, ports: number[]): Promise<string>;
   listContainerStats(): Promise<cri.ContainerStats[]>;
-  /** Includes the size of the writable layer, which listContainerStats leaves out. */
+  /** Includes the size of the writable layer, which listContainerStats omits. */
   containerStats(id: string): Promise<cri.ContainerStats | undefined>;
-  /** Returns the folder with the images on this machine, or undefined if the runtime doesn't report it. */
+  /** Returns the directory with the images on this node, or undefined if the runtime doesn't report it. */
   imageDirectory(): Promise<string | undefined>;
   /** @param runtimeHandler the handler whose images are searched, since each one may have its own */
   imageStatus(image: string, runtimeHandler: string): Promise<cri.Image | undefined>;
@@ -101,7 +101,7 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number)
     },
     watchContainers: async (onEvent, signal) => {
       for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal })) onEvent(event);
-      throw new RpcError(Code.UNAVAILABLE, "the runtime has ended the stream of events");
+      throw new RpcError(Code.UNAVAILABLE, "the runtime closed the event stream");
     },
     execSync: (containerId, cmd, timeout_s) =>
       timeout_s > 0

@@ -1,13 +1,13 @@
 import { type PersistentVolumeClaim, PersistentVolumeClaims } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ExpansionPorts } from "./expansion.ts";
+import type { ExpansionDeps } from "./expansion.ts";
 
 /** Conditions of a claim that are removed after its expansion. */
 const RESIZE_CONDITIONS = ["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"];
 
 /** Writes the progress of expansions to claims. The patches name each condition, so that those which others write at the same time stay. */
-export function claimStatusWriter(client: ApiClient, clock: Clock): Pick<ExpansionPorts, "expanded" | "progressed"> {
+export function claimStatusWriter(client: ApiClient, clock: Clock): Pick<ExpansionDeps, "expanded" | "progressed"> {
   const patch = async ({ metadata: { namespace, name } }: PersistentVolumeClaim, status: object) => {
     await client.patch(PersistentVolumeClaims, name!, { type: "strategic", body: { status } }, { namespace, subresource: "status" });
   };

@@ -14,7 +14,7 @@ export class CsiNodeWriter {
     this.nodeName = nodeName;
   }
 
-  async joined(name: string, driver: CsiDriver): Promise<void> {
+  async onRegistered(name: string, driver: CsiDriver): Promise<void> {
     const { nodeId, maxVolumesPerNode, accessibleTopology } = await driver.info();
     const segments = accessibleTopology?.segments ?? {};
     const topologyKeys = Object.keys(segments).sort();
@@ -26,7 +26,7 @@ export class CsiNodeWriter {
     await this.write((drivers) => [...drivers.filter((one) => one.name !== name), entry]);
   }
 
-  left = (name: string): Promise<void> => this.write((drivers) => drivers.filter((one) => one.name !== name));
+  onDeregistered = (name: string): Promise<void> => this.write((drivers) => drivers.filter((one) => one.name !== name));
 
   /** Creates the CSINode object if it doesn't exist. Every node has one, even without drivers. */
   ensure = (): Promise<void> => this.write((drivers) => drivers);

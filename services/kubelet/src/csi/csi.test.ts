@@ -131,7 +131,7 @@ describe("storage drivers", { concurrency: true }, () => {
     await eventually("the driver unstages it", () => driver.calls.includes("unstage disk-1") && inUse().length === 0);
   });
 
-  test("a driver that sees the kubelet's folder as /var/lib/kubelet gets its paths so", async (t) => {
+  test("a driver that sees the kubelet's directory as /var/lib/kubelet gets its paths so", async (t) => {
     const mounts: Record<string, string> = {};
     const k = await world(t, false, { hostPathMounts: mounts });
     mounts["/var/lib/kubelet"] = k.kubeletRoot;
@@ -292,7 +292,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.deepEqual(k.runtime.byName("app")!.config.devices, [{ containerPath: "/dev/data", hostPath: targetPath, permissions: "mrw" }]);
   });
 
-  test("a driver that only supports an old version is refused with the reason", async (t) => {
+  test("a driver that only supports an old version is rejected with the reason", async (t) => {
     const k = await world(t, false);
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { versions: ["0.3.0"] });
     t.after(() => driver.stop());

@@ -4,7 +4,7 @@ import { messageOf } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import type { CsiUse } from "./requests.ts";
 
-export interface ExpansionPorts {
+export interface ExpansionDeps {
   nodeName: string;
   /** Writes the new size to the claim's status, and removes the condition that it waits for the node. */
   expanded(claim: PersistentVolumeClaim, storage: string): Promise<void>;
@@ -43,17 +43,17 @@ const NODE_RESIZE_STATUSES = [undefined, "NodeResizePending", "NodeResizeInProgr
 
 /** Performs node-side volume expansion: after a volume has grown, resizes its file system and updates the claim's status. */
 export class VolumeExpansion {
-  private readonly ports: ExpansionPorts;
+  private readonly deps: ExpansionDeps;
   /**
    * The size of each volume for which no further call is needed. Either the volume has this size, or the driver can't enlarge it
    * while it is in use.
    */
   private readonly settled = new Map<string, string>();
-  /** Volumes whose last expansion the driver has refused. */
+  /** Volumes whose last expansion the driver has rejected. */
   private readonly refused = new Set<string>();
 
-  constructor(ports: ExpansionPorts) {
-    this.ports = ports;
+  constructor(deps: ExpansionDeps) {
+    this.deps = deps;
   }
 
   /** Whether the volume is larger than its claim says. Pods that mount it read-only don't expand it. */
@@ -69,25 +69,25 @@ export class VolumeExpansion {
     try {
       // Drivers without this capability finish expansions in their controller.
       if (!(await expander.expands())) return;
-      if (stepOf(claim) === "NodeResizePending") await this.ports.progressed(claim, "NodeResizeInProgress");
+      if (stepOf(claim) === "NodeResizePending") await this.deps.progressed(claim, "NodeResizeInProgress");
       await expander.expand(quantityValue(use.size)).catch(async (error) => {
         if (stepOf(claim) !== undefined && expander.isFinal(error)) await this.recordRefusal(use, claim, error);
         throw error;
       });
-      await this.ports.expanded(claim, use.size);
+      await this.deps.expanded(claim, use.size);
     } catch (error) {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
       if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
       if (onlyOffline) this.settled.set(keyOf(use), use.size);
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${use.name}" : ${why}`;
-      this.ports.event(pod, "Warning", "VolumeResizeFailed", message);
+      this.deps.event(pod, "Warning", "VolumeResizeFailed", message);
       return;
     }
     this.settled.set(keyOf(use), use.size);
     this.refused.delete(keyOf(use));
-    const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.ports.nodeName}`;
-    for (const object of [pod, claim]) this.ports.event(object, "Normal", "FileSystemResizeSuccessful", message);
+    const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;
+    for (const object of [pod, claim]) this.deps.event(object, "Normal", "FileSystemResizeSuccessful", message);
   }
 
   /** Records a failed expansion in the claim's status, for its controller and the user. */
@@ -97,11 +97,11 @@ export class VolumeExpansion {
     const isGivenUp = this.refused.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
     this.refused.add(keyOf(use));
     const step = isGivenUp || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
-    await this.ports.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
+    await this.deps.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
   }
 
   /**
-   * Called when no pod on this node uses the volume any more. An expansion that has failed before may succeed at the next mount.
+   * Called when no pod on this node uses the volume anymore. An expansion that has failed before may succeed at the next mount.
    */
   forget(volume: Pick<CsiUse, "driver" | "handle">): void {
     this.settled.delete(keyOf(volume));

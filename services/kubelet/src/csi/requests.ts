@@ -12,7 +12,7 @@ export interface NamespacedName {
 
 /** A CSI volume as a pod uses it. It comes from a PersistentVolume, or the pod's spec describes it (an inline volume). */
 export interface CsiUse {
-  /** The name of the volume's folder: that of the PersistentVolume, or for an inline volume that of the volume in the pod. */
+  /** The name of the volume's directory: that of the PersistentVolume, or for an inline volume that of the volume in the pod. */
   name: string;
   driver: string;
   handle: string;

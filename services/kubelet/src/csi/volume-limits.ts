@@ -6,7 +6,7 @@ import type { CsiDriver } from "./driver.ts";
 /** The shortest period that a CSIDriver may set. */
 const POLL_INTERVAL_MS = 10_000;
 
-interface Ports {
+interface Deps {
   clock: Clock;
   log: Logger;
   drivers(): ReadonlyMap<string, CsiDriver>;
@@ -19,7 +19,7 @@ interface Ports {
  * Keeps the node's volume limits up to date (KEP-4876). They change when other devices are attached to the node. A driver is polled every
  * nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets that.
  */
-export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: tell }: Ports, signal: AbortSignal): Promise<void> {
+export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: tell }: Deps, signal: AbortSignal): Promise<void> {
   const queried_ms = new Map<string, number>();
   while (!signal.aborted) {
     await sleep(clock, POLL_INTERVAL_MS, signal);
@@ -31,7 +31,7 @@ export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateL
         queried_ms.set(name, now_ms);
         await tell(name, driver);
       } catch (error) {
-        log.debug("could not update the number of volumes that the node can hold", { driver: name, why: messageOf(error) });
+        log.debug("could not update the node's volume limit", { driver: name, why: messageOf(error) });
       }
     }
   }

@@ -12,7 +12,7 @@ import type { ObjectSource } from "../env/resolve.ts";
 import { PodRejectionError } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
-import { type Expander, type ExpansionPorts, VolumeExpansion } from "./expansion.ts";
+import { type Expander, type ExpansionDeps, VolumeExpansion } from "./expansion.ts";
 import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingDirName, takesGroup } from "./requests.ts";
 
 /** Reads the API objects that describe drivers, attached volumes and claims. */
@@ -28,13 +28,13 @@ export interface CsiSources {
   token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
 }
 
-export interface CsiPorts {
+export interface CsiDeps {
   driver(name: string): CsiDriver | undefined;
   /** Publishes which volumes are in use on this node, so that they aren't detached. */
   inUse(volumes: readonly string[]): Promise<void>;
   /** Fetches the node's volume limit from a driver and publishes it. */
   updateLimit(name: string, driver: CsiDriver): Promise<void>;
-  expansion: Omit<ExpansionPorts, "nodeName">;
+  expansion: Omit<ExpansionDeps, "nodeName">;
 }
 
 /** The data in a file beside each mounted volume. A kubelet needs them to unmount the volume after a restart. */
@@ -57,11 +57,11 @@ const namesIn = async (directory: string): Promise<string[]> => (await readdir(d
  * Mounts and unmounts the volumes of storage drivers on this node. Invariants:
  * 1. Before a driver is called for a volume, the volume's data are on disk, and the cluster knows that it is in use.
  * 2. A volume is staged as long as any pod of this node uses it. If a driver then fails to unstage it, `unused` remembers it on disk until
- *    that succeeds, so that the pod can go and a restart of the kubelet forgets nothing.
+ *    that succeeds, so that the pod can go and a kubelet restart forgets nothing.
  * 3. Calls for the same volume run one after another.
  */
 export class CsiVolumes {
-  private readonly ports: CsiPorts;
+  private readonly deps: CsiDeps;
   private readonly root: string;
   private readonly nodeName: string;
   private readonly volumeLocks = new KeyedMutex();
@@ -73,11 +73,11 @@ export class CsiVolumes {
   private mustReport: boolean;
   private readonly statusUpdates = new Mutex();
 
-  constructor(ports: CsiPorts, root: string, nodeName: string) {
-    this.ports = ports;
+  constructor(deps: CsiDeps, root: string, nodeName: string) {
+    this.deps = deps;
     this.root = root;
     this.nodeName = nodeName;
-    this.expansion = new VolumeExpansion({ ...ports.expansion, nodeName });
+    this.expansion = new VolumeExpansion({ ...deps.expansion, nodeName });
     // The previous kubelet may have exited between unstaging a volume and reporting it.
     this.mustReport = existsSync(join(root, PLUGINS));
   }
@@ -145,7 +145,7 @@ export class CsiVolumes {
   }
 
   /**
-   * Unmounts all CSI volumes of a pod. Rejects if a driver fails or isn't registered. The pod's folder has to stay until this
+   * Unmounts all CSI volumes of a pod. Rejects if a driver fails or isn't registered. The pod's directory has to stay until this
    * succeeds.
    */
   async unmount(uid: string): Promise<void> {
@@ -185,7 +185,7 @@ export class CsiVolumes {
 
   /**
    * Unstages volumes again whose driver has failed to do so, unless a pod uses them meanwhile. It also repeats a failed report
-   * of the volumes in use, without which they would stay attached to this node for ever.
+   * of the volumes in use, without which they would stay attached to this node forever.
    * @throws the last driver's error, after all volumes have been tried
    */
   async unstageUnused(): Promise<void> {
@@ -227,7 +227,7 @@ export class CsiVolumes {
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};
     if (errorCode === Code.RESOURCE_EXHAUSTED && csiDriver?.spec?.nodeAllocatableUpdatePeriodSeconds) {
-      await this.ports.updateLimit(use.driver, this.driver(use.driver));
+      await this.deps.updateLimit(use.driver, this.driver(use.driver));
       const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${use.name}]: ${why}`;
       throw new PodRejectionError("VolumeAttachmentLimitExceeded", message);
     }
@@ -236,7 +236,7 @@ export class CsiVolumes {
 
   /** @param step begins the error message */
   private driver(name: string, step = ""): CsiDriver {
-    const driver = this.ports.driver(name);
+    const driver = this.deps.driver(name);
     if (driver) return driver;
     throw new Error(`kubernetes.io/csi: ${step}driver name ${name} not found in the list of registered CSI drivers`);
   }
@@ -284,7 +284,7 @@ export class CsiVolumes {
     const all = [...held, ...(await this.leftStaged())];
     const names = [...new Set(all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)))].sort();
     if (this.reported === names.join("\n")) return;
-    await this.ports.inUse(names);
+    await this.deps.inUse(names);
     this.reported = names.join("\n");
   }
 

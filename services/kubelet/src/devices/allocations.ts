@@ -11,7 +11,7 @@ export interface Allocation {
 
 export interface DeviceState {
   allocations: Allocation[];
-  /** Resources that plug-ins have registered before. The node offers none of them until the plug-in has registered again. */
+  /** Resources that plugins have registered before. The node offers none of them until the plugin has registered again. */
   resources: string[];
 }
 
@@ -45,7 +45,7 @@ export class Allocations {
     this.save();
   }
 
-  /** Frees the devices of all pods that aren't in `uids`. */
+  /** Frees the devices of all pods that aren't in `UIDs`. */
   retain(uids: ReadonlySet<string>): void {
     const kept = this.entries.filter((a) => uids.has(a.uid));
     if (kept.length === this.entries.length) return;

@@ -32,15 +32,15 @@ const wanting = (name: string, count: string) => {
   return makePod(name, { containers: [{ name, image: "app:v1", imagePullPolicy: "IfNotPresent", resources }] } as never);
 };
 
-test("the node counts all devices of a registered plug-in, and offers the healthy ones to pods", async () => {
+test("the node counts all devices of a registered plugin, and offers the healthy ones to pods", async () => {
   await eventually("the devices", () => offered() === "3/2");
   await assert.rejects(plugin.register("v9"), /requested API version "v9" is not supported by kubelet. Supported version is "v1beta1"/);
 });
 
-test("a container gets its device, and everything that the plug-in adds to it", async () => {
+test("a container gets its device, and everything that the plugin adds to it", async () => {
   await h.api.create(Pods, wanting("player", "1"));
   const { config } = await eventually("the container", () => h.runtime.byName("player"));
-  assert.deepEqual(plugin.calls, ["allocate b", "pre-start b"], "the one that the plug-in prefers");
+  assert.deepEqual(plugin.calls, ["allocate b", "pre-start b"], "the one that the plugin prefers");
   assert.equal(config.envs.find((e) => e.key === "VISIBLE_DEVICES")?.value, "b");
   assert.deepEqual(config.devices, [{ containerPath: "/dev/toy-b", hostPath: "/dev/null", permissions: "rw" }]);
   assert.ok(config.mounts.some((m) => m.containerPath === "/driver" && m.readonly));
@@ -68,7 +68,7 @@ test("the pod resources API reports which pod has which devices", async () => {
   channel.close();
 });
 
-test("a pod is refused if no devices are left for it", async () => {
+test("a pod is rejected if no devices are left for it", async () => {
   await h.api.create(Pods, wanting("late", "1")); // uses the last device
   await eventually("the container", () => h.runtime.byName("late"));
   await h.api.create(Pods, wanting("greedy", "1"));
@@ -77,7 +77,7 @@ test("a pod is refused if no devices are left for it", async () => {
   assert.equal(status.message, `Pod was rejected: Node didn't have enough resource: ${TOY}, requested: 1, used: 2, capacity: 2`);
 });
 
-test("a new kubelet knows the owners of all devices, and waits for the plug-in", async () => {
+test("a new kubelet knows the owners of all devices, and waits for the plugin", async () => {
   await h.stop(true);
   const again = await startHarness({ runtime: h.runtime, api: h.api, root: h.root });
   h = again;
@@ -89,5 +89,5 @@ test("a new kubelet knows the owners of all devices, and waits for the plug-in",
   await eventually("the container", () => h.runtime.byName("third"));
   assert.deepEqual(back.calls, ["allocate d", "pre-start d"]);
   await back.stop();
-  await eventually("unhealthy without its plug-in", () => offered() === "3/0");
+  await eventually("unhealthy without its plugin", () => offered() === "3/0");
 });

@@ -31,31 +31,31 @@ interface Resource {
 export type Devices = Pick<DeviceManager, keyof DeviceManager>;
 
 /**
- * Manages the devices of this node. Plug-ins register through `<folder>/kubelet.sock` and list their devices, which are then
+ * Manages the devices of this node. Plugins register through `<directory>/kubelet.sock` and list their devices, which are then
  * given to pods. Invariants:
  * 1. A device belongs to one container at a time. As an exception, init containers share theirs with later containers of the same
  *    pod.
  * 2. An allocation is saved before its container is created.
  */
 export class DeviceManager {
-  private readonly ports: { clock: Clock; log: Logger; changed(): void };
+  private readonly deps: { clock: Clock; log: Logger; changed(): void };
   private readonly dir: string;
   private readonly resources = new Map<string, Resource>();
   private readonly allocations: Allocations;
   private server: Promise<RunningServer> | undefined;
   private readonly mutex = new Mutex();
 
-  constructor(ports: DeviceManager["ports"], dir: string) {
-    this.ports = ports;
+  constructor(deps: DeviceManager["deps"], dir: string) {
+    this.deps = deps;
     this.dir = dir;
     this.allocations = new Allocations(new Checkpoint(join(dir, CHECKPOINT)));
-    const stopped_ms = ports.clock.monotonic();
+    const stopped_ms = deps.clock.monotonic();
     for (const name of this.allocations.resources)
       this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), gone_ms: stopped_ms });
   }
 
   /**
-   * Starts the server for registrations. It first removes the sockets of the plug-ins, because plug-ins watch the folder and
+   * Starts the server for registrations. It first removes the sockets of the plugins, because plugins watch the directory and
    * register again if their socket disappears.
    */
   async start(): Promise<void> {
@@ -85,35 +85,35 @@ export class DeviceManager {
     if (!isExtendedResource(resourceName)) throw new Error(`the ResourceName ${JSON.stringify(resourceName)} is invalid`);
     const resource: Resource = this.resources.get(resourceName) ?? { healthy: new Set(), unhealthy: new Set() };
     resource.plugin?.close();
-    const plugin = new DevicePlugin(this.ports.clock, join(this.dir, endpoint), options);
+    const plugin = new DevicePlugin(this.deps.clock, join(this.dir, endpoint), options);
     Object.assign(resource, { plugin, gone_ms: undefined });
     this.resources.set(resourceName, resource);
     this.allocations.resources.add(resourceName);
     this.allocations.save();
-    this.ports.log.info("device plug-in registered", { resource: resourceName, endpoint });
+    this.deps.log.info("device plugin registered", { resource: resourceName, endpoint });
     const listed = (devices: Device[]) => {
       if (resource.plugin !== plugin) return;
       resource.healthy = new Set(devices.filter((d) => d.health === HEALTHY).map((d) => d.ID));
       resource.unhealthy = new Set(devices.filter((d) => d.health !== HEALTHY).map((d) => d.ID));
       resource.topology = new Map(devices.map((d) => [d.ID, d.topology]));
-      this.ports.changed();
+      this.deps.changed();
     };
     void plugin.watch(listed).then(() => {
       plugin.close();
-      if (resource.plugin !== plugin) return; // a new plug-in has replaced this one
-      this.ports.log.warn("device plug-in has gone", { resource: resourceName });
+      if (resource.plugin !== plugin) return; // a new plugin has replaced this one
+      this.deps.log.warn("device plugin disconnected", { resource: resourceName });
       const unhealthy = new Set([...resource.unhealthy, ...resource.healthy]);
-      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, gone_ms: this.ports.clock.monotonic() });
-      this.ports.changed();
+      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, gone_ms: this.deps.clock.monotonic() });
+      this.deps.changed();
     });
   }
 
-  /** Returns the devices for the node's status. The capacity becomes "0" if the plug-in doesn't come back in time. */
+  /** Returns the devices for the node's status. The capacity becomes "0" if the plugin doesn't come back in time. */
   report(): { capacity: ResourceList; allocatable: ResourceList } {
     const capacity: ResourceList = {};
     const allocatable: ResourceList = {};
     for (const [name, { healthy, unhealthy, gone_ms: stopped_ms }] of this.resources) {
-      const absent = stopped_ms !== undefined && this.ports.clock.monotonic() - stopped_ms > ENDPOINT_STOP_GRACE_MS;
+      const absent = stopped_ms !== undefined && this.deps.clock.monotonic() - stopped_ms > ENDPOINT_STOP_GRACE_MS;
       capacity[name] = absent ? "0" : String(healthy.size + unhealthy.size);
       allocatable[name] = String(healthy.size);
     }
@@ -133,7 +133,7 @@ export class DeviceManager {
     return { resourceName, deviceIds: [id], topology: this.resources.get(resourceName)?.topology?.get(id) };
   }
 
-  /** Returns the health of a container's devices (KEP-4680). It is "Unknown" while their plug-in isn't connected. */
+  /** Returns the health of a container's devices (KEP-4680). It is "Unknown" while their plugin isn't connected. */
   health(pod: Pod, container: string): ContainerStatus["allocatedResourcesStatus"] {
     return this.allocations.of(pod.metadata.uid, container).map(({ resource, ids }) => {
       const { plugin, healthy, unhealthy } = this.resources.get(resource) ?? {};
@@ -192,7 +192,7 @@ export class DeviceManager {
   }
 
   /**
-   * Returns what a new container needs for its devices, such as mounts and variables. @throws Error if a plug-in can't prepare
+   * Returns what a new container needs for its devices, such as mounts and variables. @throws Error if a plugin can't prepare
    * them
    */
   async prepare(pod: Pod, container: Container): Promise<Allocation["response"][]> {

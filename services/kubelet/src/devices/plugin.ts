@@ -5,7 +5,7 @@ import { type ContainerAllocateResponse, type Device, type DevicePluginOptions, 
 const ALLOCATE_LIMIT_MS = 30_000;
 const PRE_START_LIMIT_MS = 30_000;
 
-/** The connection to a registered device plug-in. */
+/** The connection to a registered device plugin. */
 export class DevicePlugin {
   readonly options: DevicePluginOptions;
   private readonly channel: Channel;
@@ -30,7 +30,7 @@ export class DevicePlugin {
     return containerResponses[0] ?? { envs: {}, mounts: [], devices: [], annotations: {} };
   }
 
-  /** Returns the devices that the plug-in would choose, or an empty list if it has no preference. */
+  /** Returns the devices that the plugin would choose, or an empty list if it has no preference. */
   async prefer(availableDeviceIDs: string[], mustIncludeDeviceIDs: string[], allocationSize: number): Promise<string[]> {
     if (!this.options.getPreferredAllocationAvailable) return [];
     const request = { containerRequests: [{ availableDeviceIDs, mustIncludeDeviceIDs, allocationSize }] };

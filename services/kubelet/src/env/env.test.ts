@@ -49,7 +49,10 @@ test("resources are given in units of the divisor and rounded up, and the node's
   assert.equal(resourceValue(container, { resource: "limits.cpu", divisor: "1m" }, node), "250");
   assert.equal(resourceValue(container, { resource: "requests.memory", divisor: "1Mi" }, node), "100");
   assert.equal(resourceValue(container, { resource: "limits.memory", divisor: "1Gi" }, node), "4");
-  const limited = availableTo({ metadata: {}, spec: { containers: [], resources: { limits: { memory: "2Gi" } } } }, node);
+  const limited = availableTo(
+    { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], resources: { limits: { memory: "2Gi" } } } },
+    node,
+  );
   assert.equal(resourceValue(container, { resource: "limits.memory", divisor: "1Gi" }, limited), "2");
 });
 
@@ -119,7 +122,7 @@ test("a limit of 0 is replaced like a missing one, but a missing limit for huge 
   assert.equal(resourceValue(container, { resource: "limits.hugepages-2Mi" }, node), "0");
 });
 
-test("links in the volume can't lead to files outside of it, and a missing file is an error", async () => {
+test("symlinks in the volume can't lead to files outside of it, and a missing file is an error", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-env-"));
   writeFileSync(join(dir, "f"), "A='1'");
   symlinkSync("f", join(dir, "inside"));

@@ -1,7 +1,7 @@
 import type { Container } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
 import { fieldPathOf, type Pod } from "../pods/pod.ts";
-import type { EventSink } from "../worker/kit.ts";
+import type { EventSink } from "../worker/deps.ts";
 
 /** Creates events about this node's pods. An event about a container names it in fieldPath. */
 export function createPodEvents(recorder: EventRecorder | undefined): EventSink {

@@ -33,7 +33,7 @@ export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | u
   return undefined;
 }
 
-/** Returns how much more than its request a pod uses of a resource. Inodes and process ids can't be requested. */
+/** Returns how much more than its request a pod uses of a resource. Inodes and PIDs can't be requested. */
 function excessOf(resource: string, { pod, memory, disk, volumes, processes = 0 }: EvictionCandidate): number {
   const used = resource === "pids" ? processes : resource === "memory" ? sum(memory) : sum(disk) + sum(volumes);
   return used - quantityValue(podRequests(pod.spec)[resource]);
@@ -41,14 +41,14 @@ function excessOf(resource: string, { pod, memory, disk, volumes, processes = 0 
 
 /**
  * Sorts pods in the order of their eviction. Pods that use more than they have requested come first, then those with a lower
- * priority, then those that exceed their request the most. Critical pods are never evicted, so they are left out.
+ * priority, then those that exceed their request the most. Critical pods are never evicted, so they are omitted.
  */
 export function rank(threshold: Threshold, usages: readonly EvictionCandidate[]): EvictionCandidate[] {
   const { resource } = SIGNALS[threshold.signal];
   const excess = (u: EvictionCandidate) => excessOf(resource, u);
   const over = (u: EvictionCandidate) => (resource !== "pids" && excess(u) > 0 ? 0 : 1);
   const priority = (u: EvictionCandidate) => u.pod.spec?.priority ?? 0;
-  // On a machine whose cgroups don't count processes, the memory is the best hint at them.
+  // On a node whose cgroups don't count processes, the memory is the best hint at them.
   return usages
     .filter((u) => !isCritical(u.pod))
     .sort((a, b) => over(a) - over(b) || priority(a) - priority(b) || excess(b) - excess(a) || sum(b.memory) - sum(a.memory));

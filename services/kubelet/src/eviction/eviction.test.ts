@@ -83,22 +83,22 @@ test("pods above their requests are evicted first, then by priority, then by usa
   );
 });
 
-test("if process ids are short, pods are evicted by priority, and then by the number of their processes", async () => {
+test("if PIDs are short, pods are evicted by priority, and then by the number of their processes", async () => {
   const [threshold] = flags({ hard: ["pid.available<100"] }) as [Threshold];
   const processes: Record<string, number[]> = { few: [40], many: [30, 30], dear: [900] };
   const pods = Object.keys(processes).map((uid) => ({ metadata: { uid }, spec: { containers: [], priority: uid === "dear" ? 1 : 0 } }));
-  const kit = {
+  const deps = {
     podCache: { peek: (uid: string) => ({ containers: processes[uid]!.map((count) => ({ id: String(count), state: "running" })) }) },
     runtime: { listContainerStats: async () => [], mainProcess: async () => 1 },
   };
-  const usages = await processUsage(kit as never, pods, async (_pid, id) => ({ processes: Number(id) }));
+  const usages = await processUsage(deps as never, pods, async (_pid, id) => ({ processes: Number(id) }));
   assert.deepEqual(
     rank(threshold, usages).map((u) => u.pod.metadata.uid),
     ["many", "few", "dear"],
   );
 });
 
-test("the message of an eviction also names sidecars, and the request of the pod as a whole", () => {
+test("the message of an eviction also names sidecars, and the request of the pod", () => {
   const [threshold] = flags({ hard: ["memory.available<100"] }) as [Threshold];
   const spec = { resources: { requests: { memory: "1Mi" } }, containers: [], initContainers: [{ name: "s", restartPolicy: "Always" }] };
   const candidate = { ...usage("s", 2 ** 21, "0"), pod: { metadata: { name: "p" }, spec } };
@@ -107,7 +107,7 @@ test("the message of an eviction also names sidecars, and the request of the pod
 });
 
 test("a soft eviction's grace period is at most the pod's own, and at least one second", () => {
-  const pod = { metadata: {}, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
+  const pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
   assert.deepEqual([softGraceOf(pod, 60), softGraceOf(pod, 5), softGraceOf(pod, 0)], [10, 5, 1]);
 });
 
@@ -159,7 +159,7 @@ test("a pod that writes more than the size limit of its emptyDir is evicted", as
   assert.deepEqual([reason, message], ["Evicted", 'Usage of EmptyDir volume "d" exceeds the limit "1Mi". ']);
 });
 
-test("a node with too little memory reports this, evicts one pod and refuses pods without requests", async () => {
+test("a node with too little memory reports this, evicts one pod and rejects pods without requests", async () => {
   for (const name of ["small", "large"]) await run(name);
   h.runtime.memory.set("small", 10).set("large", 20);
   const evicted = await h.kubelet.kubelet.components.eviction.synchronize(memory(50));

@@ -1,4 +1,4 @@
-import type { Disk } from "../images/collector.ts";
+import type { Disk } from "../images/image-gc-manager.ts";
 import type { Observations } from "./observe.ts";
 
 export type DiskUnit = "bytes" | "inodes";
@@ -9,7 +9,7 @@ export interface HostStats {
   observe(directories: { node: string; images?: string }): Promise<Observations>;
   /** Measures the file system that contains the path. */
   disk(path: string): Promise<Disk>;
-  /** Returns the sizes of directories by path. Missing ones are left out. */
+  /** Returns the sizes of directories by path. Missing ones are omitted. */
   directorySizes(paths: readonly string[], followLinks: boolean, unit: DiskUnit): Promise<Map<string, number>>;
   /** Reads the cgroup of a container's main process. */
   cgroup(pid: number, containerId: string): Promise<{ processes?: number } | undefined>;

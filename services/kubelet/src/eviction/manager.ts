@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { sleep } from "@flotilla/base";
 import { messageOf } from "../errors.ts";
-import { ImageGCManager, type ImageGCPolicy } from "../images/collector.ts";
+import { ImageGCManager, type ImageGCPolicy } from "../images/image-gc-manager.ts";
 import { describePod, isCritical, type Pod } from "../pods/pod.ts";
-import type { WorkerDeps } from "../worker/kit.ts";
-import type { PodWorkers } from "../worker/workers.ts";
+import type { WorkerDeps } from "../worker/deps.ts";
+import type { PodWorkers } from "../worker/pod-workers.ts";
 import { overLimit, rank, shortageMessage, softGraceOf } from "./choose.ts";
 import type { HostStats } from "./host-stats.ts";
 import type { Observations } from "./observe.ts";
@@ -12,7 +12,7 @@ import { evaluateThresholds, NO_PRESSURE } from "./pressure.ts";
 import { type Pressure, SIGNALS, type Threshold } from "./thresholds.ts";
 import { diskUsage, type EvictionCandidate, hasDiskLimits, memoryUsage, processUsage } from "./usage.ts";
 
-/** How often the resources are checked, as in upstream. */
+/** How often the resources are checked, as upstream. */
 const PERIOD_MS = 10_000;
 /** How long to wait for an evicted pod to terminate before evicting another. */
 const CLEAN_UP_MS = 30_000;
@@ -27,8 +27,8 @@ export interface EvictionSettings {
   softGrace_s: number;
 }
 
-export interface EvictionPorts {
-  kit: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
+export interface EvictionDeps {
+  workerDeps: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
   stats: HostStats;
   workers: PodWorkers;
   /** Called when a pressure condition begins or ends, so that the node's status is updated. */
@@ -43,21 +43,21 @@ export interface EvictionPorts {
  */
 export class EvictionManager {
   pressures: readonly Pressure[] = [];
-  private readonly ports: EvictionPorts;
+  private readonly deps: EvictionDeps;
   private readonly settings: EvictionSettings;
   private readonly images: ImageGCManager;
   private state = NO_PRESSURE;
 
-  constructor(ports: EvictionPorts, settings: EvictionSettings, images: ImageGCPolicy) {
-    const { clock, log, runtime } = ports.kit;
-    this.images = new ImageGCManager({ clock, log, runtime, event: ports.event }, images);
-    this.ports = ports;
+  constructor(deps: EvictionDeps, settings: EvictionSettings, images: ImageGCPolicy) {
+    const { clock, log, runtime } = deps.workerDeps;
+    this.images = new ImageGCManager({ clock, log, runtime, event: deps.event }, images);
+    this.deps = deps;
     this.settings = settings;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, log, runtime, rootDirectory } = this.ports.kit;
-    const { stats } = this.ports;
+    const { clock, log, runtime, rootDirectory } = this.deps.workerDeps;
+    const { stats } = this.deps;
     void this.images.run(stats.disk, signal);
     let images: string | undefined;
     while (!signal.aborted) {
@@ -67,7 +67,7 @@ export class EvictionManager {
         const evicted = await this.synchronize(await stats.observe({ node: rootDirectory, images }));
         if (evicted.length > 0) await this.waitForPodsCleanup(evicted, signal);
       } catch (error) {
-        log.warn("could not look for pods to evict", { error: messageOf(error) });
+        log.warn("eviction check failed", { error: messageOf(error) });
       }
       await sleep(clock, PERIOD_MS, signal);
     }
@@ -76,13 +76,19 @@ export class EvictionManager {
   /** Checks everything once. Returns the pods that are being evicted. */
   async synchronize(observations: Observations): Promise<Pod[]> {
     const { thresholds, pressureTransition_ms } = this.settings;
-    const evaluation = evaluateThresholds(this.state, thresholds, observations, this.ports.kit.clock.monotonic(), pressureTransition_ms);
+    const evaluation = evaluateThresholds(
+      this.state,
+      thresholds,
+      observations,
+      this.deps.workerDeps.clock.monotonic(),
+      pressureTransition_ms,
+    );
     this.state = evaluation.state;
     if (!isDeepStrictEqual(this.pressures, evaluation.pressures)) {
       this.pressures = evaluation.pressures;
-      this.ports.changed();
+      this.deps.changed();
     }
-    const pods = this.ports.workers.running().map((w) => w.allocated);
+    const pods = this.deps.workers.running().map((w) => w.allocated);
     const overLimits = await this.localStorageEviction(pods);
     if (overLimits.length > 0 || !evaluation.due[0]) return overLimits;
     return this.reclaim(evaluation.due[0], observations, pods);
@@ -92,7 +98,7 @@ export class EvictionManager {
   private async localStorageEviction(pods: readonly Pod[]): Promise<Pod[]> {
     const evicted: Pod[] = [];
     for (const pod of pods.filter((p) => hasDiskLimits(p) && !isCritical(p))) {
-      const why = overLimit(await diskUsage(this.ports.kit, this.ports.stats, pod));
+      const why = overLimit(await diskUsage(this.deps.workerDeps, this.deps.stats, pod));
       if (why) evicted.push(this.evict(pod, why, HARD_GRACE_S, false));
     }
     return evicted;
@@ -100,7 +106,7 @@ export class EvictionManager {
 
   /** Evicts a single pod. The next check shows whether this was enough. */
   private async reclaim(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
-    const { event } = this.ports;
+    const { event } = this.deps;
     const { condition, resource } = SIGNALS[threshold.signal];
     event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
     // The next check shows whether this was enough.
@@ -114,24 +120,24 @@ export class EvictionManager {
   }
 
   private measure(resource: string, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
-    const { kit, stats } = this.ports;
-    if (resource === "memory") return memoryUsage(kit, pods);
-    if (resource === "pids") return processUsage(kit, pods, stats.cgroup);
-    return Promise.all(pods.map((pod) => diskUsage(kit, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
+    const { workerDeps, stats } = this.deps;
+    if (resource === "memory") return memoryUsage(workerDeps, pods);
+    if (resource === "pids") return processUsage(workerDeps, pods, stats.cgroup);
+    return Promise.all(pods.map((pod) => diskUsage(workerDeps, stats, pod, resource === "inodes" ? "inodes" : "bytes")));
   }
 
   private evict(pod: Pod, message: string, grace_s: number, isDisruption: boolean): Pod {
-    const { kit, workers } = this.ports;
-    kit.log.warn("evicting pod", { pod: describePod(pod), why: message });
-    kit.events.emit(pod, "Warning", "Evicted", message);
+    const { workerDeps, workers } = this.deps;
+    workerDeps.log.warn("evicting pod", { pod: describePod(pod), why: message });
+    workerDeps.events.emit(pod, "Warning", "Evicted", message);
     workers.get(pod.metadata.uid)?.terminate(grace_s, { reason: "Evicted", message, disruption: isDisruption ? message : undefined });
     return pod;
   }
 
   private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
-    const { kit, workers } = this.ports;
-    const end_ms = kit.clock.monotonic() + CLEAN_UP_MS;
-    const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "ending");
-    while (!signal.aborted && left() && kit.clock.monotonic() < end_ms) await sleep(kit.clock, CLEAN_UP_POLL_MS, signal);
+    const { workerDeps, workers } = this.deps;
+    const end_ms = workerDeps.clock.monotonic() + CLEAN_UP_MS;
+    const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
+    while (!signal.aborted && left() && workerDeps.clock.monotonic() < end_ms) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
   }
 }

@@ -9,7 +9,7 @@ export interface Observation {
 
 export type Observations = ReadonlyMap<Signal, Observation>;
 
-/** Returns the machine's free resources. Those that can't be read are left out, so no pod is evicted because of them. */
+/** Returns the node's free resources. Those that can't be read are omitted, so no pod is evicted because of them. */
 export async function observe(dirs: { node: string; images?: string }): Promise<Observations> {
   const found: [Signal, Observation | undefined][] = [
     ["memory.available", memory()],
@@ -30,7 +30,7 @@ function readProc(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    return ""; // this signal is left out, and the others are still watched
+    return ""; // this signal is omitted, and the others are still watched
   }
 }
 

@@ -4,7 +4,7 @@ import { podLogDirectory } from "../containers/sandbox-config.ts";
 import { latest } from "../cri/observed.ts";
 import { allContainers, type Pod } from "../pods/pod.ts";
 import { planVolume } from "../volumes/plan.ts";
-import type { WorkerDeps } from "../worker/kit.ts";
+import type { WorkerDeps } from "../worker/deps.ts";
 import type { DiskUnit, HostStats } from "./host-stats.ts";
 
 /** The resources that a pod uses on its node, in bytes. If inodes are short, `disk` and `volumes` are numbers of inodes. */
@@ -28,26 +28,26 @@ export function hasDiskLimits(pod: Pod): boolean {
   return limited || podLimits(pod.spec)["ephemeral-storage"] !== undefined;
 }
 
-export async function memoryUsage(kit: Pick<WorkerDeps, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
-  const stats = await kit.runtime.listContainerStats();
+export async function memoryUsage(deps: Pick<WorkerDeps, "podCache" | "runtime">, pods: readonly Pod[]): Promise<EvictionCandidate[]> {
+  const stats = await deps.runtime.listContainerStats();
   const working = new Map(stats.map((s) => [s.attributes?.id ?? "", Number(s.memory?.workingSetBytes?.value ?? 0)]));
   return pods.map((pod) => {
-    const running = (kit.podCache.peek(pod.metadata.uid)?.containers ?? []).filter((c) => working.has(c.id));
+    const running = (deps.podCache.peek(pod.metadata.uid)?.containers ?? []).filter((c) => working.has(c.id));
     return { pod, memory: new Map(running.map((c) => [c.name, working.get(c.id)!])), disk: new Map(), volumes: new Map() };
   });
 }
 
-/** Counts the process ids that pods use. A container whose cgroup can't be read counts as having none. */
+/** Counts the PIDs that pods use. A container whose cgroup can't be read counts as having none. */
 export async function processUsage(
-  kit: Pick<WorkerDeps, "podCache" | "runtime">,
+  deps: Pick<WorkerDeps, "podCache" | "runtime">,
   pods: readonly Pod[],
   cgroupOf: HostStats["cgroup"],
 ): Promise<EvictionCandidate[]> {
-  const usages = await memoryUsage(kit, pods);
+  const usages = await memoryUsage(deps, pods);
   for (const usage of usages) {
-    for (const { id, state } of kit.podCache.peek(usage.pod.metadata.uid)?.containers ?? []) {
+    for (const { id, state } of deps.podCache.peek(usage.pod.metadata.uid)?.containers ?? []) {
       // A container that can't be measured counts as empty, so that an eviction never waits for it.
-      const pid = state === "running" ? await kit.runtime.mainProcess(id).catch(() => undefined) : undefined;
+      const pid = state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
       if (pid !== undefined) usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
     }
   }
@@ -56,17 +56,17 @@ export async function processUsage(
 
 /** Measures all files of the pod. This is slow, so it is only done for pods with limits, or if disk space is short. */
 export async function diskUsage(
-  kit: Pick<WorkerDeps, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
+  deps: Pick<WorkerDeps, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
   { directorySizes }: HostStats,
   pod: Pod,
   unit: DiskUnit = "bytes",
 ): Promise<EvictionCandidate> {
-  const observed = kit.podCache.peek(pod.metadata.uid);
+  const observed = deps.podCache.peek(pod.metadata.uid);
   const disk = new Map<string, number>();
-  const logs = podLogDirectory(kit.logDirectory, pod);
+  const logs = podLogDirectory(deps.logDirectory, pod);
   const containers = allContainers(pod).map((c) => c.name);
   const volumes = (pod.spec?.volumes ?? []).flatMap((volume) => {
-    const plan = planVolume(kit.rootDirectory, pod, volume);
+    const plan = planVolume(deps.rootDirectory, pod, volume);
     return plan.kind === "emptyDir" && !plan.memory ? [{ name: volume.name, path: plan.path }] : [];
   });
   const volumePaths = volumes.map((v) => v.path);
@@ -77,7 +77,7 @@ export async function diskUsage(
   for (const name of containers) {
     const container = observed && latest(observed, name);
     // A container that can't be measured counts as empty, so that an eviction never waits for it.
-    const layer = container ? await kit.runtime.containerStats(container.id).catch(() => undefined) : undefined;
+    const layer = container ? await deps.runtime.containerStats(container.id).catch(() => undefined) : undefined;
     const written = layer?.writableLayer?.[unit === "bytes" ? "usedBytes" : "inodesUsed"];
     disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));
   }

@@ -3,12 +3,12 @@ import type { PodCache } from "../cri/pod-cache.ts";
 import type { Devices } from "../devices/manager.ts";
 import type { HostStats } from "../eviction/host-stats.ts";
 import type { HostFiles } from "../files/host-files.ts";
+import type { NodeHardware } from "../node/local-node.ts";
 import type { NodeNetwork } from "../node/network.ts";
-import type { NodeHardware } from "../node/own-node.ts";
-import type { NodePluginPorts, NodePlugins } from "../plugins/node-plugins.ts";
+import type { NodePluginDeps, NodePlugins } from "../plugins/node-plugins.ts";
 import type { Pod } from "../pods/pod.ts";
 import type { ProbeClient } from "../probes/handler.ts";
-import type { ManifestPorts } from "../sources/manifests.ts";
+import type { ManifestDeps } from "../sources/manifests.ts";
 import type { Slots } from "../starts/slots.ts";
 import type { VolumeMounter } from "../volumes/manager.ts";
 
@@ -33,10 +33,10 @@ export interface Host extends NodeHardware {
   /** @param changed called when devices are added or removed, or their health changes */
   createDevices(changed: () => void): Devices;
   /** Returns the CSI and DRA plugins, or undefined if the host can't run any. */
-  createPlugins(deps: NodePluginPorts): NodePlugins | undefined;
+  createPlugins(deps: NodePluginDeps): NodePlugins | undefined;
   createMounter(plugins: NodePlugins | undefined): VolumeMounter;
   /** Delivers the static pods at the start and after each change, until the signal aborts. */
-  watchStaticPods(deps: ManifestPorts & { podCache: PodCache }, deliver: (pods: Pod[]) => void, signal: AbortSignal): Promise<void>;
+  watchStaticPods(deps: ManifestDeps & { podCache: PodCache }, deliver: (pods: Pod[]) => void, signal: AbortSignal): Promise<void>;
   /** Rotates the logs of running containers until the signal aborts. */
   rotateLogs(podCache: PodCache, signal: AbortSignal): Promise<void>;
 }

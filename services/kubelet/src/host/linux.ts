@@ -13,7 +13,7 @@ import type { Exec } from "../exec.ts";
 import { readMachine, readResources } from "../node/machine.ts";
 import { PodNetwork } from "../node/network.ts";
 import { createNodePlugins } from "../plugins/node-plugins.ts";
-import { createProbeClient } from "../probes/reach.ts";
+import { createProbeClient } from "../probes/client.ts";
 import { isStarved } from "../probes/starved.ts";
 import { runStaticPods } from "../sources/static-pods.ts";
 import { sharedSlots } from "../starts/slots.ts";

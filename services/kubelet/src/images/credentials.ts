@@ -4,7 +4,7 @@ import type { AuthConfig } from "@flotilla/rpc/cri";
 
 /** Returns the credentials from pull secrets that match the image, the most specific first. Malformed secrets are ignored. */
 export function pullCredentials(image: string, secrets: readonly Secret[]): AuthConfig[] {
-  // As upstream, this doesn't name the server. Containerd would keep the credentials from a registry's mirrors then.
+  // As upstream, this doesn't name the server. containerd would keep the credentials from a registry's mirrors then.
   return matchingAuths(image, secrets.flatMap(dockerAuths)).map(({ credentials }) => ({ ...credentials, auth: "", serverAddress: "" }));
 }
 

@@ -48,7 +48,7 @@ test("pull secrets are matched by registry and path, the most specific first", (
   assert.deepEqual(pullCredentials("redis", [{ metadata: {}, data: { ".dockerconfigjson": "bm90IGpzb24=" } } as Secret]), []);
 });
 
-test("a private image on this machine can only be used by pods that could pull it themselves", () => {
+test("a private image on this node can only be used by pods that could pull it themselves", () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-images-"));
   const file = new Checkpoint<never>(join(dir, "pulled"));
   const records = (policy: VerificationSettings["policy"] = "NeverVerifyPreloadedImages") =>

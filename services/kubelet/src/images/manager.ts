@@ -33,18 +33,18 @@ function repositoryOf(image: string): string {
 
 /**
  * Makes sure that an image of a container or a volume exists, according to its pull policy. A failed pull is repeated after a
- * back-off.
+ * backoff.
  */
 export class ImageManager {
-  private readonly ports: { clock: Clock; log: Logger; runtime: Pick<Runtime, "imageStatus" | "listImages" | "pullImage"> };
+  private readonly deps: { clock: Clock; log: Logger; runtime: Pick<Runtime, "imageStatus" | "listImages" | "pullImage"> };
   private readonly records: PullRecords;
   private readonly backoff = new KeyedBackoff();
   private readonly failures = new Map<string, string>();
   private readonly failed = new Map<string, number>();
   private readonly pulls = new SharedPulls<cri.AuthConfig | undefined>();
 
-  constructor(ports: ImageManager["ports"], records: PullRecords) {
-    this.ports = ports;
+  constructor(deps: ImageManager["deps"], records: PullRecords) {
+    this.deps = deps;
     this.records = records;
   }
 
@@ -76,7 +76,7 @@ export class ImageManager {
   private async inspect(image: string, request: ImageRequest): Promise<cri.Image | undefined> {
     const name = request.image;
     try {
-      return await this.ports.runtime.imageStatus(image, request.runtimeHandler);
+      return await this.deps.runtime.imageStatus(image, request.runtimeHandler);
     } catch (error) {
       const message = `Failed to inspect image "${name}": ${messageOf(error)}`;
       request.emit("Warning", "InspectFailed", message);
@@ -85,7 +85,7 @@ export class ImageManager {
   }
 
   private async pull(image: string, request: ImageRequest): Promise<cri.Image> {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     const name = request.image; // events contain the pod's own spelling, without an added tag
     const key = `${request.pod.metadata.uid}_${image}`;
     if (this.backoff.remaining_ms(key, this.failedAt(key), clock.now()) > 0) {
@@ -113,9 +113,9 @@ export class ImageManager {
     this.failed.delete(key);
     const took = formatDuration(Math.round(clock.monotonic() - began_ms));
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
-    const present = await this.ports.runtime.listImages().then(
+    const present = await this.deps.runtime.listImages().then(
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),
-      (error) => void this.ports.log.warn("could not list images", { error: messageOf(error) }),
+      (error) => void this.deps.log.warn("could not list images", { error: messageOf(error) }),
     );
     this.records.pulled(found.id, repositoryOf(image), auth, present);
     request.emit(
@@ -135,7 +135,7 @@ export class ImageManager {
     let least = Number.POSITIVE_INFINITY;
     for (const [key, at_ms] of this.failed) {
       if (!key.startsWith(`${uid}_`)) continue;
-      const left_ms = this.backoff.remaining_ms(key, at_ms, this.ports.clock.now());
+      const left_ms = this.backoff.remaining_ms(key, at_ms, this.deps.clock.now());
       if (left_ms > 0) least = Math.min(least, left_ms);
     }
     return least;
@@ -168,7 +168,7 @@ export class ImageManager {
           userSpecifiedImage: request.image,
           runtimeHandler: request.runtimeHandler,
         });
-        await this.ports.runtime.pullImage({ image: spec, auth, sandboxConfig: request.sandbox }, signal);
+        await this.deps.runtime.pullImage({ image: spec, auth, sandboxConfig: request.sandbox }, signal);
         return auth;
       } catch (error) {
         signal.throwIfAborted();

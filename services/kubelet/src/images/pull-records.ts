@@ -22,7 +22,7 @@ type Access = Record<string, string[] | "everyone">;
 const hashOf = (auth: AuthConfig): string => createHash("sha256").update(JSON.stringify(auth)).digest("hex");
 
 /**
- * Records which images this kubelet has pulled, by image id (KEP-2535). A pod may use a private image on this machine only if it
+ * Records which images this kubelet has pulled, by image ID (KEP-2535). A pod may use a private image on this node only if it
  * could pull the image itself. Images without a record existed before the kubelet.
  */
 export class PullRecords {
@@ -49,7 +49,7 @@ export class PullRecords {
 
   /**
    * Records a successful pull.
-   * @param present the ids of all images on this machine; records of other images are removed. If they are unknown, all records
+   * @param present the IDs of all images on this node; records of other images are removed. If they are unknown, all records
    * stay, because any pod may use a private image that has none.
    */
   pulled(id: string, repository: string, auth: AuthConfig | undefined, present: ReadonlySet<string> | undefined): void {

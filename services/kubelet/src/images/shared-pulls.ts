@@ -5,7 +5,7 @@ interface Pull<T> {
   end: AbortController;
 }
 
-/** Lets pods that need the same image share one pull. The pull is cancelled when the last of these pods doesn't need it any more. */
+/** Lets pods that need the same image share one pull. The pull is canceled when the last of these pods doesn't need it anymore. */
 export class SharedPulls<T> {
   private readonly running = new Map<string, Pull<T>>();
 

@@ -6,7 +6,7 @@ export interface HostResources {
   disk_bytes: number;
 }
 
-/** Returns the machine's resources. Those in `override` replace them. */
+/** Returns the node's resources. Those in `override` replace them. */
 export function machineCapacity(host: HostResources, settings: { maxPods: number; override: ResourceList }): ResourceList {
   return {
     cpu: String(host.cpus),

@@ -21,11 +21,11 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
           type: "host-local",
           ranges: podCIDRs.map((subnet) => [{ subnet }]),
           routes: podCIDRs.map((subnet) => ({ dst: familyOf(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0" })),
-          // Several machines may share a file system, so each has its own folder for the addresses in use.
+          // Several nodes may share a file system, so each has its own directory for the addresses in use.
           dataDir: ipamDirectory,
         },
       },
-      // The portmap plug-in needs iptables. It is only used if a pod of this node has a host port.
+      // The portmap plugin needs iptables. It is only used if a pod of this node has a host port.
       ...(hostPorts ? [{ type: "portmap", capabilities: { portMappings: true } }] : []),
     ],
   };

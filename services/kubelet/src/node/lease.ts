@@ -7,7 +7,7 @@ const RETRY_MS = 500;
 
 /** Renews the node's Lease after each quarter of its duration. The cluster considers the node dead if this stops. */
 export async function runLease(
-  ports: { client: ApiClient; clock: Clock; log: Logger; node(): Node | undefined },
+  deps: { client: ApiClient; clock: Clock; log: Logger; node(): Node | undefined },
   name: string,
   duration_s: number,
   signal: AbortSignal,
@@ -16,32 +16,32 @@ export async function runLease(
   let failing = false;
   while (!signal.aborted) {
     try {
-      lease = await renew(ports, name, duration_s, lease);
+      lease = await renew(deps, name, duration_s, lease);
       failing = false;
-      await sleep(ports.clock, (duration_s * 1000) / 4, signal);
+      await sleep(deps.clock, (duration_s * 1000) / 4, signal);
     } catch (error) {
       lease = undefined;
-      if (!failing && !isConflict(error)) ports.log.warn("could not renew the node lease", { error: (error as Error).message });
+      if (!failing && !isConflict(error)) deps.log.warn("could not renew the node lease", { error: (error as Error).message });
       failing = true;
-      await sleep(ports.clock, RETRY_MS, signal);
+      await sleep(deps.clock, RETRY_MS, signal);
     }
   }
 }
 
 async function renew(
-  ports: { client: ApiClient; clock: Clock; node(): Node | undefined },
+  deps: { client: ApiClient; clock: Clock; node(): Node | undefined },
   name: string,
   duration_s: number,
   known: Lease | undefined,
 ): Promise<Lease> {
-  const { client, clock } = ports;
+  const { client, clock } = deps;
   const current =
     known ??
     (await client.get(Leases, name, { namespace: NAMESPACE }).catch((error) => {
       if (isNotFound(error)) return undefined;
       throw error;
     }));
-  const node = ports.node();
+  const node = deps.node();
   const owner = node ? [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid! }] : undefined;
   const metadata = { ...current?.metadata, name, namespace: NAMESPACE, ...(owner ? { ownerReferences: owner } : {}) };
   const spec = { ...current?.spec, holderIdentity: name, leaseDurationSeconds: duration_s, renewTime: rfc3339Micro(clock.now()) };

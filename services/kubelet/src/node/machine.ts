@@ -4,7 +4,7 @@ import { goArchitecture } from "@flotilla/base";
 import type { HostResources } from "./capacity.ts";
 import type { MachineInfo } from "./status.ts";
 
-/** Reads the properties of the machine that don't change while it runs. */
+/** Reads the properties of the node that don't change while it runs. */
 export function readMachine(hostname: string): MachineInfo & { appArmor: boolean } {
   return {
     hostname,

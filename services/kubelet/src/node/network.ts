@@ -24,7 +24,7 @@ export type NodeNetwork = Pick<PodNetwork, "problem" | "serves" | "update">;
  * requested in the meantime are coalesced.
  */
 export class PodNetwork {
-  private readonly ports: { log: Logger; exec: Exec };
+  private readonly deps: { log: Logger; exec: Exec };
   private readonly settings: { nodeName: string; cniDirectory: string; ipamDirectory: string };
   private running: Promise<void> | undefined;
   private again = false;
@@ -33,13 +33,13 @@ export class PodNetwork {
   private routes: readonly PodRoute[] | undefined;
   private podCIDRs: readonly string[] = [];
   private hostPorts = false;
-  /** Why pods can't get addresses yet. Undefined if they can, or if a network add-on writes the configuration and the runtime knows. */
+  /** Why pods can't get addresses yet. Undefined if they can, or if a network addon writes the configuration and the runtime knows. */
   private missing: string | undefined;
   private forwards = false;
 
-  /** @param settings.cniDirectory is empty if a network add-on writes the configuration */
-  constructor(ports: PodNetwork["ports"], settings: PodNetwork["settings"]) {
-    this.ports = ports;
+  /** @param settings.cniDirectory is empty if a network addon writes the configuration */
+  constructor(deps: PodNetwork["deps"], settings: PodNetwork["settings"]) {
+    this.deps = deps;
     this.settings = settings;
     if (settings.cniDirectory) this.missing = "container runtime network not ready: cni config uninitialized";
   }
@@ -72,8 +72,8 @@ export class PodNetwork {
   private async run(): Promise<void> {
     do {
       this.again = false;
-      await this.configure().catch((error) => this.ports.log.error("could not write the CNI configuration", { error }));
-      await this.route().catch((error) => this.ports.log.error("could not set routes", { error: (error as Error).message }));
+      await this.configure().catch((error) => this.deps.log.error("could not write the CNI configuration", { error }));
+      await this.route().catch((error) => this.deps.log.error("could not set routes", { error: (error as Error).message }));
     } while (this.again);
   }
 
@@ -83,7 +83,7 @@ export class PodNetwork {
     if (cniDirectory) await writeCniConfig(cniDirectory, cniConfig(this.podCIDRs, ipamDirectory, this.hostPorts));
     if (!this.forwards) {
       this.forwards = true;
-      await writeFile("/proc/sys/net/ipv4/ip_forward", "1").catch((error) => this.ports.log.warn("could not enable forwarding", { error }));
+      await writeFile("/proc/sys/net/ipv4/ip_forward", "1").catch((error) => this.deps.log.warn("could not enable forwarding", { error }));
     }
     this.missing = undefined;
   }
@@ -105,14 +105,14 @@ export class PodNetwork {
       wanted,
       ours.filter((route) => kernel.some((other) => equalRoutes(route, other))),
     );
-    if (changes.length > 0) await this.ports.exec("sh", ["-c", SET_ROUTES, "sh", ...changes.flat()]);
+    if (changes.length > 0) await this.deps.exec("sh", ["-c", SET_ROUTES, "sh", ...changes.flat()]);
     this.routes = wanted;
   }
 
   /** Reads the routes that an earlier kubelet has set. */
   private async present(families: ReadonlySet<IpFamily>): Promise<PodRoute[]> {
     const shown = [...families].map((family) =>
-      this.ports.exec("ip", [family === "IPv6" ? "-6" : "-4", "route", "show", "proto", ROUTE_PROTOCOL]),
+      this.deps.exec("ip", [family === "IPv6" ? "-6" : "-4", "route", "show", "proto", ROUTE_PROTOCOL]),
     );
     return (await Promise.all(shown)).flatMap(parseRoutes);
   }

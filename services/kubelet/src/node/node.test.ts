@@ -96,7 +96,7 @@ test("a new heartbeat isn't a change, and a problem sets Ready to False with the
 });
 
 test("a node without images doesn't rewrite its status in a loop", () => {
-  const { images: _omitted, ...stored } = nodeStatus(undefined, report([], 0)); // the API server leaves out an empty list
+  const { images: _omitted, ...stored } = nodeStatus(undefined, report([], 0)); // the API server omits an empty list
   assert.equal(statusChanged(stored, nodeStatus(stored, report([], 60_000))), false);
 });
 

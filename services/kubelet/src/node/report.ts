@@ -19,19 +19,19 @@ const IMAGES_FRESH_MS = 10_000;
 
 /** Returns a function that collects the current inputs of the node's status. */
 export function createNodeReport(
-  ports: { clock: Clock; runtime: Runtime; network: NodeNetwork; watch: RuntimeWatch },
+  deps: { clock: Clock; runtime: Runtime; network: NodeNetwork; watch: RuntimeWatch },
   fixed: () => Fixed,
 ): () => Promise<NodeReport> {
   let images: NodeReport["images"] = [];
   let listed_ms = Number.NEGATIVE_INFINITY;
   return async () => {
-    const { name, version, supplementalGroupsPolicy, handlers, ...state } = ports.watch.state;
+    const { name, version, supplementalGroupsPolicy, handlers, ...state } = deps.watch.state;
     const { problem, ...facts } = fixed();
     const problems = [...(problem ? [problem] : []), ...state.problems];
-    const missing = ports.network.problem();
-    if (ports.clock.monotonic() - listed_ms >= IMAGES_FRESH_MS) {
-      images = await listImages(ports.runtime).catch(() => images); // the Ready condition reports a runtime that is down
-      listed_ms = ports.clock.monotonic();
+    const missing = deps.network.problem();
+    if (deps.clock.monotonic() - listed_ms >= IMAGES_FRESH_MS) {
+      images = await listImages(deps.runtime).catch(() => images); // the Ready condition reports a runtime that is down
+      listed_ms = deps.clock.monotonic();
     }
     return {
       ...facts,
@@ -40,7 +40,7 @@ export function createNodeReport(
       handlers,
       images,
       problems: missing && !problems.some((p) => p.includes("NetworkReady")) ? [...problems, missing] : problems,
-      now_ms: ports.clock.now(),
+      now_ms: deps.clock.now(),
     };
   };
 }

@@ -27,15 +27,15 @@ export class RuntimeWatch {
     supplementalGroupsPolicy: false,
     handlers: [],
   };
-  private readonly ports: { clock: Clock; log: Logger; runtime: Runtime };
+  private readonly deps: { clock: Clock; log: Logger; runtime: Runtime };
   private responded_ms = Number.NEGATIVE_INFINITY;
   private wakeUp = new AbortController();
 
-  constructor(ports: RuntimeWatch["ports"]) {
-    this.ports = ports;
+  constructor(deps: RuntimeWatch["deps"]) {
+    this.deps = deps;
   }
 
-  /** Checks the runtime at once, for instance because the network's configuration was just written. */
+  /** Checks the runtime immediately, for instance because the network's configuration was just written. */
   poke(): void {
     this.wakeUp.abort();
   }
@@ -46,21 +46,21 @@ export class RuntimeWatch {
       const before = JSON.stringify(this.state);
       this.state = await this.poll();
       if (JSON.stringify(this.state) !== before) {
-        this.ports.log.info("runtime state changed", { ...this.state });
+        this.deps.log.info("runtime state changed", { ...this.state });
         changed();
       }
       const period_ms = this.state.problems.length === 0 ? READY_PERIOD_MS : WAITING_PERIOD_MS;
-      await sleep(this.ports.clock, period_ms, this.wakeUp.signal, signal);
+      await sleep(this.deps.clock, period_ms, this.wakeUp.signal, signal);
     }
   }
 
   private async poll(): Promise<RuntimeState> {
-    const { runtime } = this.ports;
+    const { runtime } = this.deps;
     try {
       const known = this.state.version !== "0" && this.state.problems.length === 0;
       const version = known ? undefined : await runtime.version();
       const { status, features, runtimeHandlers } = await runtime.status();
-      this.responded_ms = this.ports.clock.monotonic();
+      this.responded_ms = this.deps.clock.monotonic();
       const problems = (status?.conditions ?? [])
         .filter((c) => !c.status && (c.type === "RuntimeReady" || c.type === "NetworkReady"))
         .map((c) =>
@@ -77,7 +77,7 @@ export class RuntimeWatch {
       };
     } catch {
       // A restarting runtime is back within moments, so the node doesn't become NotReady immediately.
-      if (this.ports.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
+      if (this.deps.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }

@@ -21,7 +21,7 @@ test("a pod belongs to the step with the highest priority that isn't above its o
   );
 });
 
-test("contradictory settings are refused", () => {
+test("contradictory settings are rejected", () => {
   assert.throws(() => shutdownSteps(10_000, 20_000, {}), /must be <= shutdownGracePeriod/);
   assert.throws(() => shutdownSteps(10_000, 0, { "0": "1" }), /cannot specify both/);
   assert.throws(() => shutdownSteps(500, 0, {}), />= 1 sec/);

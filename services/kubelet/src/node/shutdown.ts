@@ -1,9 +1,9 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ShutdownStep } from "../config.ts";
 import { describePod, gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
-import type { PodWorkers } from "../worker/workers.ts";
+import type { PodWorkers } from "../worker/pod-workers.ts";
 
-/** The lowest priority of critical pods, as in upstream. */
+/** The lowest priority of critical pods, as upstream. */
 const CRITICAL = 2_000_000_000;
 const POLL_MS = 50;
 const MESSAGE = "Pod was terminated in response to imminent node shutdown.";
@@ -42,25 +42,25 @@ export function stepOf(pod: Pod, steps: readonly ShutdownStep[]): ShutdownStep {
 export class NodeShutdownManager {
   /** Set once the node is shutting down. New pods are rejected from then on, and the node is NotReady. */
   active = false;
-  private readonly ports: { clock: Clock; log: Logger; workers: PodWorkers; event(reason: string, message: string): void; changed(): void };
+  private readonly deps: { clock: Clock; log: Logger; workers: PodWorkers; event(reason: string, message: string): void; changed(): void };
   readonly steps: readonly ShutdownStep[];
 
-  constructor(ports: NodeShutdownManager["ports"], steps: readonly ShutdownStep[]) {
-    this.ports = ports;
+  constructor(deps: NodeShutdownManager["deps"], steps: readonly ShutdownStep[]) {
+    this.deps = deps;
     this.steps = steps;
   }
 
   async run(): Promise<void> {
     if (this.active) return;
     this.active = true;
-    this.ports.event("NodeShutdown", "Shutdown manager detected shutdown event");
-    this.ports.changed();
-    const { clock, log, workers } = this.ports;
+    this.deps.event("NodeShutdown", "Shutdown manager detected shutdown event");
+    this.deps.changed();
+    const { clock, log, workers } = this.deps;
     const all = workers.running().filter(({ pod }) => !isStaticPod(pod));
     for (const step of this.steps) {
       const inStep = all.filter(({ pod }) => stepOf(pod, this.steps) === step);
       for (const worker of inStep) {
-        log.info("ending pod before the machine stops", { pod: describePod(worker.pod), limit_s: step.period_s });
+        log.info("terminating pod for node shutdown", { pod: describePod(worker.pod), limit_s: step.period_s });
         worker.terminate(Math.min(gracePeriodOf(worker.pod), step.period_s), {
           reason: "Terminated",
           message: MESSAGE,
@@ -68,7 +68,7 @@ export class NodeShutdownManager {
         });
       }
       const end_ms = clock.monotonic() + step.period_s * 1000;
-      while (inStep.some(({ phase }) => phase.kind === "ending") && clock.monotonic() < end_ms) await sleep(clock, POLL_MS);
+      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < end_ms) await sleep(clock, POLL_MS);
     }
   }
 }

@@ -27,11 +27,11 @@ export interface NodeReport {
   machine: MachineInfo;
   nodeIPs: readonly string[];
   port: number;
-  /** The resources of the machine itself. */
+  /** The resources of the node itself. */
   capacity: ResourceList;
   /** Resources that pods can't request: those for the system, and those that evictions keep free. */
   reserved: readonly ResourceList[];
-  /** The resources that device plug-ins have reported. */
+  /** The resources that device plugins have reported. */
   devices: { capacity: ResourceList; allocatable: ResourceList };
   containerRuntimeVersion: string;
   supplementalGroupsPolicy: boolean;
@@ -152,7 +152,7 @@ function strip(status: Node["status"]): unknown {
     sorted(status?.capacity),
     sorted(status?.allocatable),
     sorted(status?.nodeInfo),
-    // The API server leaves out an empty list.
+    // The API server omits an empty list.
     (status?.images ?? []).map((i) => i.names),
     status?.daemonEndpoints?.kubeletEndpoint,
     status?.features,

@@ -3,7 +3,7 @@ import type { Clock } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import { sameRoute } from "./routes.ts";
 
-/** How often the routes are checked, in case another program has changed them. */
+/** How often the routes are checked, in case another process has changed them. */
 const ROUTE_CHECK_MS = 30_000;
 
 export interface NodeWatcher {
@@ -12,7 +12,7 @@ export interface NodeWatcher {
   routes(nodes: Node[]): void;
 }
 
-/** Reports changes of this machine's own node, and changes of other nodes that affect the routes to their pods. */
+/** Reports changes of this node's own node, and changes of other nodes that affect the routes to their pods. */
 export function watchNodes(clock: Clock, nodes: Informer<Node>, self: string, watcher: NodeWatcher, signal: AbortSignal): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {

@@ -12,7 +12,7 @@ import { syncVolumeLimits } from "../csi/volume-limits.ts";
 import { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
 import { DraManager } from "../resource-claims/manager.ts";
-import { PluginManager } from "./registry.ts";
+import { PluginManager } from "./plugin-manager.ts";
 
 const RETRY_MS = 2_000;
 /** How often failed unstage operations are retried. */
@@ -27,25 +27,25 @@ export interface NodePlugins {
   run(signal: AbortSignal): Promise<void>;
 }
 
-export interface NodePluginPorts {
+export interface NodePluginDeps {
   client: ApiClient;
   clock: Clock;
   log: Logger;
   recorder: EventRecorder;
-  /** Called with the uid of a pod whose devices have changed their health. */
+  /** Called with the UID of a pod whose devices have changed their health. */
   podChanged(uid: string): void;
 }
 
 /** Creates the components that manage the node's plugins: CSI drivers with their volumes, and DRA drivers with their claims. */
 export function createNodePlugins(
-  ports: NodePluginPorts,
+  deps: NodePluginDeps,
   { rootDirectory: root, nodeName, hostPathMounts }: Pick<KubeletConfig, "rootDirectory" | "nodeName" | "hostPathMounts">,
 ): NodePlugins {
-  const { client, clock, log, recorder } = ports;
+  const { client, clock, log, recorder } = deps;
   const writer = new CsiNodeWriter(client, nodeName);
-  const joined = (name: string, driver: CsiDriver) => writer.joined(name, driver);
-  const drivers = new CsiDrivers({ clock, joined, left: writer.left });
-  const claims = new DraManager({ client, clock, log, changed: ports.podChanged }, root, nodeName);
+  const onRegistered = (name: string, driver: CsiDriver) => writer.onRegistered(name, driver);
+  const drivers = new CsiDrivers({ clock, onRegistered, onDeregistered: writer.onDeregistered });
+  const claims = new DraManager({ client, clock, log, changed: deps.podChanged }, root, nodeName);
   const types = { CSIPlugin: drivers, DRAPlugin: claims };
   const registry = new PluginManager({ clock, log }, join(root, "plugins_registry"), types, hostPathMounts);
   const csiDriver = (name: string) => client.get(CSIDrivers, name);
@@ -57,7 +57,7 @@ export function createNodePlugins(
     {
       driver: (name) => drivers.registered.get(name),
       inUse,
-      updateLimit: joined,
+      updateLimit: onRegistered,
       expansion,
     },
     root,
@@ -82,7 +82,7 @@ export function createNodePlugins(
         log.debug("CSINode not written", { why });
         await sleep(clock, RETRY_MS, signal);
       }
-      void syncVolumeLimits({ clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: joined }, signal);
+      void syncVolumeLimits({ clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: onRegistered }, signal);
       await registry.run(signal);
       drivers.close();
       claims.close();

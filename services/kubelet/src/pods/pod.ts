@@ -15,10 +15,10 @@ export const DEFAULT_GRACE_S = 30;
 /** Returns "namespace/name". */
 export const podKey = (pod: Pod): string => `${pod.metadata.namespace}/${pod.metadata.name}`;
 
-/** Returns "name_namespace(uid)", as in upstream's messages. */
+/** Returns "name_namespace(UID)", as upstream's messages. */
 export const describePod = (pod: Pod): string => `${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
 
-/** Whether a pod comes from a manifest of this machine instead of the API server. */
+/** Whether a pod comes from a manifest of this node instead of the API server. */
 export function isStaticPod(pod: Pod): boolean {
   const source = pod.metadata.annotations?.[SOURCE_ANNOTATION];
   return source !== undefined && source !== "api";
@@ -27,10 +27,10 @@ export function isStaticPod(pod: Pod): boolean {
 /** Whether a pod is the mirror pod of a static pod. */
 export const isMirrorPod = (pod: Pod): boolean => pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
-/** The lowest priority of system pods, as in upstream. */
+/** The lowest priority of system pods, as upstream. */
 const SYSTEM_CRITICAL = 2_000_000_000;
 
-/** Whether the node needs this pod. Such pods are never refused or evicted because of missing resources. */
+/** Whether the node needs this pod. Such pods are never rejected or evicted because of missing resources. */
 export const isCritical = (pod: Pod): boolean => isStaticPod(pod) || isMirrorPod(pod) || (pod.spec?.priority ?? 0) >= SYSTEM_CRITICAL;
 
 export const usesHostNetwork = (pod: Pod): boolean => pod.spec?.hostNetwork === true;

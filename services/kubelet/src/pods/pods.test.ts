@@ -18,12 +18,12 @@ const host = (part: Partial<AdmissionContext> = {}): AdmissionContext => ({
   allocatable: { cpu: "2", memory: "1Gi", pods: "3", "example.com/gpu": "1" },
   pressures: [],
   allowedUnsafeSysctls: [],
-  switchingOff: false,
+  shuttingDown: false,
   appArmor: false,
   ...part,
 });
 
-test("a pod is refused if the node has too few resources left", () => {
+test("a pod is rejected if the node has too few resources left", () => {
   const one = pod("one", { requests: { cpu: "1500m" } });
   assert.equal(admit(one, [], host()), undefined);
   assert.deepEqual(admit(pod("two", { requests: { cpu: "1" } }), [one], host()), {
@@ -40,7 +40,7 @@ test("a pod is refused if the node has too few resources left", () => {
   assert.equal(admit(pod("two", { requests: { cpu: "1" } }), [finished], host()), undefined);
 });
 
-test("a pod is refused if its host port is in use", () => {
+test("a pod is rejected if its host port is in use", () => {
   const ports = (name: string, port: object, extra: object = {}) =>
     pod(name, {}, { containers: [{ name: "c", ports: [{ containerPort: 80, ...port }] }], ...extra });
   const web = ports("web", { hostPort: 80 });
@@ -55,7 +55,7 @@ test("a pod is refused if its host port is in use", () => {
   assert.equal(admit(web, [b!], host())?.reason, "NodePorts");
 });
 
-test("a pod on the wrong node is refused", () => {
+test("a pod on the wrong node is rejected", () => {
   const reason = (extra: object, part: Partial<AdmissionContext> = {}) => admit(pod("p", {}, extra), [], host(part))?.reason;
   assert.equal(reason({ nodeSelector: { disk: "hdd" } }), "NodeAffinity");
   const terms = [{ matchExpressions: [{ key: "disk", operator: "NotIn", values: ["ssd"] }] }];

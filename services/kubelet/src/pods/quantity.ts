@@ -32,6 +32,6 @@ export const milliCpu = (text: string | undefined): number => Math.ceil(Math.rou
 export const bytes = (text: string | undefined): number => Math.ceil(quantity(text));
 
 /**
- * Whether a resource isn't one of Kubernetes' own, such as nvidia.com/gpu. Device plug-ins or users add such resources to a node.
+ * Whether a resource isn't one of Kubernetes' own, such as nvidia.com/gpu. Device plugins or users add such resources to a node.
  */
 export const isExtendedResource = (name: string): boolean => name.includes("/") && !name.includes("kubernetes.io/");

@@ -33,14 +33,14 @@ export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.User
     replaceFile(join(own, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
     return mapped(first);
   }
-  throw new Error("all user ids of this machine belong to other pods");
+  throw new Error("no free user namespace ID range on this node");
 }
 
 function read(dir: string): number | undefined {
   try {
     return (JSON.parse(readFileSync(join(dir, FILE), "utf8")) as Mappings).uidMappings[0]?.hostId;
   } catch (error) {
-    // After any other error, two pods could get the same ids.
+    // After any other error, two pods could get the same IDs.
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the pod has no user namespace
   }

@@ -6,8 +6,8 @@ import { type TestContext, test } from "node:test";
 import type { Container } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import type { Runtime } from "../cri/runtime.ts";
+import { createProbeClient } from "./client.ts";
 import { runProbe } from "./handler.ts";
-import { createProbeClient } from "./reach.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
 async function portOf(t: TestContext, server: Server): Promise<number> {

@@ -8,8 +8,8 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { eventually, FakeClock, freePort } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
+import { createProbeClient } from "./client.ts";
 import { ProbeManager } from "./manager.ts";
-import { createProbeClient } from "./reach.ts";
 
 const starved = async () => false;
 

@@ -3,7 +3,7 @@ import type { Random, Timer } from "@flotilla/base";
 import type { ProbeResults } from "../actions/compute.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type ProbeClient, runProbe } from "./handler.ts";
-import { runWithStarvationRetry, type StarvationRetryDeps } from "./patience.ts";
+import { runWithStarvationRetry, type StarvationRetryDeps } from "./starvation-retry.ts";
 import { initialState, type ProbeKind, type ProbeSpec, type ProbeState, probeOf, schedule, step } from "./thresholds.ts";
 
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
@@ -24,7 +24,7 @@ export interface Probed {
   success: boolean;
 }
 
-export interface ProbePorts extends StarvationRetryDeps {
+export interface ProbeDeps extends StarvationRetryDeps {
   random: Random;
   reach: ProbeClient;
   /** Called when a probe result has changed, so the pod needs a sync. */
@@ -61,16 +61,16 @@ export interface PreviousStatus {
 
 /**
  * Runs the probes of all running containers. Invariants:
- * 1. Each container id has at most one set of probes. A restarted container has a new id, so its probes start from the beginning.
+ * 1. Each container ID has at most one set of probes. A restarted container has a new ID, so its probes start from the beginning.
  * 2. Liveness and readiness probes wait until the startup probe has succeeded.
  */
 export class ProbeManager implements ProbeResults {
-  private readonly ports: ProbePorts;
+  private readonly deps: ProbeDeps;
   private readonly probed = new Map<string, ProbedContainer>();
   private closed = false;
 
-  constructor(ports: ProbePorts) {
-    this.ports = ports;
+  constructor(deps: ProbeDeps) {
+    this.deps = deps;
   }
 
   /**
@@ -133,15 +133,15 @@ export class ProbeManager implements ProbeResults {
 
   private firstDelay_ms(probed: ProbedContainer, watch: ProbeWorker, adopted: boolean): number {
     const { initial_ms, period_ms } = schedule(watch.spec);
-    const since_ms = this.ports.clock.now() - probed.startedAt_ms;
-    // After a restart of the kubelet all probes would run at the same time, so they are spread over their period.
-    return Math.max(0, initial_ms - since_ms) + (adopted ? this.ports.random.next() * period_ms : 0);
+    const since_ms = this.deps.clock.now() - probed.startedAt_ms;
+    // After a kubelet restart all probes would run at the same time, so they are spread over their period.
+    return Math.max(0, initial_ms - since_ms) + (adopted ? this.deps.random.next() * period_ms : 0);
   }
 
   private arm(probed: ProbedContainer, watch: ProbeWorker, delay_ms: number, isExtra = false): void {
     if (probed.stopped) return;
     watch.timer?.cancel();
-    watch.timer = this.ports.clock.setTimeout(() => void this.probe(probed, watch, isExtra), delay_ms);
+    watch.timer = this.deps.clock.setTimeout(() => void this.probe(probed, watch, isExtra), delay_ms);
   }
 
   /** @param isExtra the clock can't tell this, because the timer of a regular probe may fire a moment before it is due */
@@ -151,30 +151,30 @@ export class ProbeManager implements ProbeResults {
     const hasStartup = probed.watches.some((w) => w.kind === "startup");
     if (watch.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, watch, Math.min(period_ms, 1000));
     if (watch.kind === "startup" && startup === true) return;
-    const result = await runWithStarvationRetry(this.ports, timeout_ms, (ms) => runProbe(this.ports.reach, watch.spec, probed, ms));
+    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.reach, watch.spec, probed, ms));
     if (probed.stopped || !probed.watches.includes(watch)) return;
     if (!result) return this.arm(probed, watch, period_ms);
     const { pod, container } = probed;
     const name = watch.kind === "startup" ? "Startup" : watch.kind === "liveness" ? "Liveness" : "Readiness";
     if (result.unknown) {
-      this.ports.event(pod, container, "Unhealthy", `${name} probe errored and resulted in unknown state: ${result.output}`);
+      this.deps.event(pod, container, "Unhealthy", `${name} probe errored and resulted in unknown state: ${result.output}`);
       return this.arm(probed, watch, period_ms);
     }
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     if (!result.success && isExtra && now_ms < watch.due_ms) return this.armExtra(probed, watch, now_ms);
     watch.due_ms = now_ms + period_ms;
-    this.ports.probed?.({ pod: probed.pod, container: probed.container, kind: watch.kind, success: result.success });
+    this.deps.probed?.({ pod: probed.pod, container: probed.container, kind: watch.kind, success: result.success });
     const before = watch.state.verdict;
     watch.state = step(watch.state, result.success, watch.spec);
-    if (!result.success) this.ports.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
-    else if (result.warning) this.ports.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
-    if (watch.state.verdict !== before) this.ports.changed(probed.pod.metadata.uid);
+    if (!result.success) this.deps.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
+    else if (result.warning) this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
+    if (watch.state.verdict !== before) this.deps.changed(probed.pod.metadata.uid);
     // The container is being killed. That may take a while, during which further failures would only be noise.
     if (watch.kind !== "readiness" && watch.state.verdict === false) return;
     if (watch.kind === "startup" && watch.state.verdict) {
       for (const other of probed.watches) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));
     }
-    const isNew = this.ports.clock.now() - probed.startedAt_ms < EXTRA_PROBES_MS;
+    const isNew = this.deps.clock.now() - probed.startedAt_ms < EXTRA_PROBES_MS;
     if (!result.success && isNew && watch.kind !== "liveness" && !watch.spec.exec) return this.armExtra(probed, watch, now_ms);
     this.arm(probed, watch, period_ms);
   }

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 
-/** A machine is starved if processes waited for a processor for a larger share of the time than this, in percent. */
+/** A node is starved if processes waited for a CPU for a larger share of the time than this, in percent. */
 const STARVED = 50;
 
 /**

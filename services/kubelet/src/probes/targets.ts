@@ -32,7 +32,7 @@ type HttpGet = NonNullable<NonNullable<Container["livenessProbe"]>["httpGet"]>;
 
 /**
  * Returns the target of an httpGet action, or undefined if its port doesn't exist.
- * @param podIP the pod's address; in the host's network this is that of the host
+ * @param podIP the pod's address; in the host network this is that of the host
  */
 export function httpTarget(action: HttpGet, container: Container, podIP: string, sender: Sender = "probe"): HttpTarget | undefined {
   const port = resolvePort(action.port, container);

@@ -11,7 +11,7 @@ export interface ProbeState {
   verdict: boolean | undefined;
 }
 
-/** Returns the state before the first result, as in upstream: a container isn't ready, is alive, and hasn't started. */
+/** Returns the state before the first result, as upstream: a container isn't ready, is alive, and hasn't started. */
 export function initialState(kind: ProbeKind): ProbeState {
   return { run: 0, last: undefined, verdict: kind === "readiness" ? false : kind === "liveness" ? true : undefined };
 }

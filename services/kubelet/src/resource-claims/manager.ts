@@ -15,11 +15,11 @@ const WIPING_DELAY_MS = 30_000;
 /** Stands for the claim that the scheduler has created for the pod's extended resources. Other claims can't have this name. */
 const EXTENDED = "";
 
-/** A claim whose devices were prepared on this machine, or are being prepared. */
+/** A claim whose devices were prepared on this node, or are being prepared. */
 interface ClaimInfo extends Claim {
   /** The devices by the name of their driver. Undefined until the driver has prepared them. */
   devices: Record<string, Device[] | undefined>;
-  /** The uids of the pods that use the claim. */
+  /** The UIDs of the pods that use the claim. */
   pods: string[];
 }
 
@@ -29,8 +29,8 @@ interface ClaimInfo extends Claim {
  * 2. A claim is unprepared only after the last pod that uses it has stopped.
  */
 export class DraManager {
-  /** `changed` is called with a pod's uid when the health of its devices has changed. */
-  private readonly ports: { client: ApiClient; clock: Clock; log: Logger; changed(pod: string): void };
+  /** `changed` is called with a pod's UID when the health of its devices has changed. */
+  private readonly deps: { client: ApiClient; clock: Clock; log: Logger; changed(pod: string): void };
   private readonly nodeName: string;
   /** The pending ResourceSlice wipes, by the name of the deregistered driver. */
   private readonly pendingWipes = new Map<string, Timer>();
@@ -41,16 +41,16 @@ export class DraManager {
   /** Calls are serialized, since several pods may share a claim. */
   private readonly mutex = new Mutex();
 
-  constructor(ports: DraManager["ports"], root: string, nodeName: string) {
-    this.ports = ports;
+  constructor(deps: DraManager["deps"], root: string, nodeName: string) {
+    this.deps = deps;
     this.nodeName = nodeName;
-    this.deviceHealth = new DeviceHealth(ports.clock);
+    this.deviceHealth = new DeviceHealth(deps.clock);
     this.file = new Checkpoint(join(root, CHECKPOINT));
     this.claims = new Map((this.file.load() ?? []).map((claim) => [claim.uid, claim]));
   }
 
-  async joined(name: string, socket: string, versions: readonly string[]): Promise<void> {
-    const driver = new ClaimDriver(this.ports.clock, name, socket, versions);
+  async onRegistered(name: string, socket: string, versions: readonly string[]): Promise<void> {
+    const driver = new ClaimDriver(this.deps.clock, name, socket, versions);
     this.pendingWipes.get(name)?.cancel();
     this.pendingWipes.delete(name);
     this.drivers.get(name)?.close();
@@ -59,11 +59,11 @@ export class DraManager {
       if (devices === undefined) return this.deviceHealth.forget(name);
       if (!this.deviceHealth.update(name, devices)) return;
       const users = [...this.claims.values()].filter((claim) => name in claim.devices).flatMap(({ pods }) => pods);
-      for (const uid of new Set(users)) this.ports.changed(uid);
+      for (const uid of new Set(users)) this.deps.changed(uid);
     });
   }
 
-  async left(name: string): Promise<void> {
+  async onDeregistered(name: string): Promise<void> {
     this.drivers.get(name)?.close();
     this.drivers.delete(name);
     this.deviceHealth.forget(name);
@@ -74,7 +74,7 @@ export class DraManager {
     this.pendingWipes.get(driver)?.cancel();
     this.pendingWipes.set(
       driver,
-      this.ports.clock.setTimeout(() => void this.wipeResourceSlices(driver), WIPING_DELAY_MS),
+      this.deps.clock.setTimeout(() => void this.wipeResourceSlices(driver), WIPING_DELAY_MS),
     );
   }
 
@@ -83,9 +83,9 @@ export class DraManager {
     this.pendingWipes.delete(driver);
     const fieldSelector = `spec.nodeName=${this.nodeName},spec.driver=${driver}`;
     try {
-      await this.ports.client.deleteCollection(ResourceSlices, { fieldSelector });
+      await this.deps.client.deleteCollection(ResourceSlices, { fieldSelector });
     } catch (error) {
-      this.ports.log.warn("could not remove the devices of a driver that is gone", { driver, why: messageOf(error) });
+      this.deps.log.warn("could not wipe the ResourceSlices of a deregistered driver", { driver, why: messageOf(error) });
       if (!this.drivers.has(driver)) this.scheduleWipe(driver);
     }
   }
@@ -172,7 +172,7 @@ export class DraManager {
     const uid = pod.metadata.uid;
     const known = this.known(pod, name);
     if (known) return known;
-    const claim = await this.ports.client.get(ResourceClaims, name, { namespace });
+    const claim = await this.deps.client.get(ResourceClaims, name, { namespace });
     if (!claim.status?.reservedFor?.some((user) => user.uid === uid))
       throw new Error(`pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`);
     // Both claims may have the same devices, which the old one's pod still uses.
@@ -205,7 +205,7 @@ export class DraManager {
   }
 }
 
-/** Returns the pod's claims by the names that its containers use. Claims that don't exist yet are left out. */
+/** Returns the pod's claims by the names that its containers use. Claims that don't exist yet are omitted. */
 function claimNames({ spec, status }: Pod): Map<string, string> {
   const made = new Map(status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]));
   const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? made.get(name)]);

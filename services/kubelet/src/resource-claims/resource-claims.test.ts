@@ -153,9 +153,9 @@ describe("DRA resource claims", { concurrency: true }, () => {
     const manager = new DraManager({ client, clock, log: silentLogger, changed() {} }, dir, "n1");
     const versions = ["v1.DRAPlugin"];
     for (const back of [true, false]) {
-      await manager.joined(DRIVER, "/none", versions);
+      await manager.onRegistered(DRIVER, "/none", versions);
       await manager.left(DRIVER);
-      if (back) await manager.joined(DRIVER, "/none", versions);
+      if (back) await manager.onRegistered(DRIVER, "/none", versions);
       await clock.advance(31_000);
       if (back) assert.deepEqual(deleted, []);
     }

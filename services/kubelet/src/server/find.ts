@@ -1,19 +1,19 @@
 import { apiError, type ContainerStatus } from "@flotilla/api";
+import type { KubeletComponents } from "../components.ts";
 import type { ObservedContainer, ObservedSandbox } from "../cri/observed.ts";
-import type { KubeletComponents } from "../parts.ts";
 import { allContainers, type Pod } from "../pods/pod.ts";
 import { HttpError } from "./http.ts";
 
 /** What handlers need to look up pods and containers. */
 export interface HandlerDeps {
   readonly sources: Pick<KubeletComponents["sources"], "byName">;
-  readonly kit: Pick<KubeletComponents["kit"], "clock"> & {
-    readonly podCache: Pick<KubeletComponents["kit"]["podCache"], "get" | "look">;
+  readonly workerDeps: Pick<KubeletComponents["workerDeps"], "clock"> & {
+    readonly podCache: Pick<KubeletComponents["workerDeps"]["podCache"], "get" | "fetch">;
   };
 }
 
 /** What handlers need to run something in a container. */
-export type RuntimeHandlerDeps = HandlerDeps & { readonly kit: Pick<KubeletComponents["kit"], "runtime"> };
+export type RuntimeHandlerDeps = HandlerDeps & { readonly workerDeps: Pick<KubeletComponents["workerDeps"], "runtime"> };
 
 /** The parameters of a path such as /exec/NAMESPACE/POD/UID/CONTAINER. Only legacy forms contain the UID. */
 export interface PathParams {
@@ -24,32 +24,32 @@ export interface PathParams {
 }
 
 /** Returns the pod that a path names. @throws HttpError if it doesn't exist */
-export function findPod(parts: HandlerDeps, { namespace = "", pod: name = "", uid }: PathParams): Pod {
-  const pod = parts.sources.byName(namespace, name);
+export function findPod(components: HandlerDeps, { namespace = "", pod: name = "", uid }: PathParams): Pod {
+  const pod = components.sources.byName(namespace, name);
   if (!pod || (uid && pod.metadata.uid !== uid)) throw new HttpError(404, "pod does not exist");
   return pod;
 }
 
 /** Returns the running container that a path names. @throws HttpError if there is none */
-export async function findRunning(parts: HandlerDeps, named: PathParams): Promise<ObservedContainer> {
-  const pod = findPod(parts, named);
-  const observed = await parts.kit.podCache.fetch(pod.metadata.uid);
+export async function findRunning(components: HandlerDeps, named: PathParams): Promise<ObservedContainer> {
+  const pod = findPod(components, named);
+  const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
   const found = observed.containers.find((c) => c.name === named.container && c.state === "running");
   if (!found) throw new HttpError(500, `container not found (${JSON.stringify(named.container)})`);
   return found;
 }
 
 /** Returns the current sandbox of the pod that a path names. @throws HttpError if there is none */
-export async function findSandbox(parts: HandlerDeps, named: PathParams): Promise<ObservedSandbox> {
-  const pod = findPod(parts, named);
-  const observed = await parts.kit.podCache.fetch(pod.metadata.uid);
+export async function findSandbox(components: HandlerDeps, named: PathParams): Promise<ObservedSandbox> {
+  const pod = findPod(components, named);
+  const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
   const found = observed.sandboxes.find((s) => s.ready);
   if (!found) throw new HttpError(500, `pod not found ("${named.pod}_${named.namespace}")`);
   return found;
 }
 
 /**
- * Returns the id of the container whose log is requested.
+ * Returns the ID of the container whose log is requested.
  * @param previous whether the log of the instance before the last restart is requested
  * @throws ApiError (BadRequest) with upstream's message
  */

@@ -7,6 +7,6 @@ export function startHealthz(address: string, port: number, healthy: () => boole
   return servePages(address, port, async (path) => {
     if (!PATHS.includes(path)) return undefined;
     if (healthy()) return { code: 200, body: "ok" };
-    return { code: 500, body: "[-]container runtime does not answer\nhealthz check failed\n" };
+    return { code: 500, body: "[-]container runtime is not responding\nhealthz check failed\n" };
   });
 }

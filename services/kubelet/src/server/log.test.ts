@@ -21,9 +21,9 @@ async function read(text: string, options: Partial<LogOptions>): Promise<string>
   const path = join(dir, "0.log");
   writeFileSync(path, text.endsWith("li") ? text : `${text}\n`);
   let out = "";
-  const ports = { clock: systemClock, running: async () => false, write: async (data: Buffer) => void (out += data) };
+  const deps = { clock: systemClock, running: async () => false, write: async (data: Buffer) => void (out += data) };
   try {
-    await streamLog(path, { follow: false, timestamps: false, ...options }, ports, new AbortController().signal);
+    await streamLog(path, { follow: false, timestamps: false, ...options }, deps, new AbortController().signal);
   } finally {
     rmSync(dir, { recursive: true });
   }
@@ -61,8 +61,8 @@ test("a followed log continues while the container runs, and ends after its last
       running = false;
     }
   };
-  const ports = { clock: systemClock, running: async () => running, write };
-  await streamLog(path, { follow: true, timestamps: false }, ports, new AbortController().signal);
+  const deps = { clock: systemClock, running: async () => running, write };
+  await streamLog(path, { follow: true, timestamps: false }, deps, new AbortController().signal);
   assert.equal(out, "1\n2\n3\n");
   rmSync(dir, { recursive: true });
 });
@@ -111,8 +111,8 @@ test("no line is lost if a followed log is rotated or truncated", async () => {
     out += data;
     steps[out]?.();
   };
-  const ports = { clock: systemClock, running: async () => running, write };
-  await streamLog(path, { follow: true, timestamps: false, tailLines: 1 }, ports, new AbortController().signal);
+  const deps = { clock: systemClock, running: async () => running, write };
+  await streamLog(path, { follow: true, timestamps: false, tailLines: 1 }, deps, new AbortController().signal);
   assert.equal(out, "2\n3\n4\n5\n6\n");
   rmSync(dir, { recursive: true });
 });

@@ -7,7 +7,7 @@ import { ConnectionLimiter } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { BaseDeps } from "@flotilla/process";
 import type { KubeletConfig } from "../config.ts";
-import { createAuthFilter } from "./gatekeeper.ts";
+import { createAuthFilter } from "./auth-filter.ts";
 import { errorResponse, type HandlerRequest, HttpError, TEXT } from "./http.ts";
 import { findRoute, type Route } from "./routes.ts";
 import type { KubeletMetrics } from "./stats/kubelet-metrics.ts";
@@ -20,7 +20,7 @@ export interface NodeServer {
 /** How long a client may take to send the header of a request. */
 const HEAD_MS_MAX = 60_000;
 
-type Ports = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
+type Deps = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
 type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ page: HandlerRequest; route: Route }>;
 
 /**
@@ -31,7 +31,7 @@ type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) 
  * @throws Error if the port is in use
  */
 export async function startNodeServer(
-  ports: Ports,
+  deps: Deps,
   config: Pick<KubeletConfig, "nodeName" | "server">,
   routes: readonly Route[],
 ): Promise<NodeServer> {
@@ -47,7 +47,7 @@ export async function startNodeServer(
     // The URL of an exec request contains the whole command line. This is the limit of Go's net/http.
     maxHeaderSize: 1024 * 1024,
   });
-  const dispatch = createDispatcher(ports, config, routes, new ConnectionLimiter(server, ports.clock));
+  const dispatch = createDispatcher(deps, config, routes, new ConnectionLimiter(server, deps.clock));
   server.on("request", (request: IncomingMessage, response: ServerResponse) => void serveRequest(dispatch, request, response));
   const upgraded = new Set<Duplex>();
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -68,13 +68,13 @@ export async function startNodeServer(
 
 /** Returns the function that takes each request through the steps above, and records its metrics when the connection closes. */
 function createDispatcher(
-  ports: Ports,
+  deps: Deps,
   config: Pick<KubeletConfig, "nodeName" | "server">,
   routes: readonly Route[],
   connections: ConnectionLimiter,
 ): Dispatch {
-  const { clock, metrics } = ports;
-  const admit = createAuthFilter(ports, config);
+  const { clock, metrics } = deps;
+  const admit = createAuthFilter(deps, config);
   return async (request, connection) => {
     const closed = new AbortController();
     const started_ms = clock.monotonic();

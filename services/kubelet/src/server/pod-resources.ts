@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Container } from "@flotilla/api";
 import { bind, type RunningServer, startServer } from "@flotilla/rpc";
 import { type ContainerResources, type PodResources, PodResourcesListerService } from "@flotilla/rpc/pod-resources";
-import type { KubeletComponents } from "../parts.ts";
+import type { KubeletComponents } from "../components.ts";
 import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 
 /**
@@ -11,13 +11,13 @@ import { initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod
  * `<root>/pod-resources/kubelet.sock`.
  */
 export async function startPodResources(
-  { kit, workers }: Pick<KubeletComponents, "kit" | "workers">,
+  { workerDeps, workers }: Pick<KubeletComponents, "workerDeps" | "workers">,
   root: string,
 ): Promise<RunningServer> {
   const containerOf = (pod: Pod, container: Container): ContainerResources => ({
     name: container.name,
-    devices: kit.devices.assigned(pod, container.name),
-    dynamicResources: (kit.claims?.assigned(pod, container) ?? []).map(({ claim, devices }) => ({
+    devices: workerDeps.devices.assigned(pod, container.name),
+    dynamicResources: (workerDeps.claims?.assigned(pod, container) ?? []).map(({ claim, devices }) => ({
       claimName: claim.name,
       claimNamespace: claim.namespace,
       claimResources: devices.map(({ driver, poolName, deviceName, cdiDeviceIds }) => ({
@@ -36,7 +36,7 @@ export async function startPodResources(
   const active = () => workers.active().map(({ pod }) => pod);
   const service = bind(PodResourcesListerService, {
     list: () => ({ podResources: active().map(resourcesOf) }),
-    getAllocatableResources: () => ({ devices: kit.devices.available() }),
+    getAllocatableResources: () => ({ devices: workerDeps.devices.available() }),
     get({ podName, podNamespace }) {
       const pod = active().find(({ metadata }) => metadata.name === podName && metadata.namespace === podNamespace);
       if (!pod) throw new Error(`pod ${podName} in namespace ${podNamespace} not found`);

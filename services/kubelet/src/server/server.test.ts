@@ -136,7 +136,7 @@ test("the other endpoints show pods, configuration and logs", async () => {
   assert.equal((await get("/exec/default/web/app?command=ls&output=1"))[0], 400);
 });
 
-test("queries return the logs of the machine's services, if the kubelet allows it", async () => {
+test("queries return the logs of the node's services, if the kubelet allows it", async () => {
   const lines = [1, 2, 3].map((second) => `{"time":"2025-01-01T00:00:0${second}.5Z","msg":"sync ${second}"}\n`);
   writeFileSync(join(h.root, "kubelet.log"), lines.join(""));
   const ask = (query: string) => get(`/logs/?${query}`);

@@ -80,7 +80,7 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
     return events.length === 3 ? events : undefined;
   });
   assert.match(told.map((e) => e.message).join("\n"), /needs.yaml cannot be used: static pods may not reference secrets/);
-  assert.match(told.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod goes on as it was/s);
+  assert.match(told.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod keeps running unchanged/s);
   assert.match(told.map((e) => e.message).join("\n"), /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/);
   await h.stop();
 });

@@ -1,14 +1,14 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type Clock, hasErrorCode, ignoreErrorCodes, type Logger, sleep } from "@flotilla/base";
-import { DirectoryWatcher } from "../files/folder-watch.ts";
+import { DirectoryWatcher } from "../files/directory-watcher.ts";
 import { type Pod, podKey } from "../pods/pod.ts";
 import { parseManifest } from "./static-pod.ts";
 
 /** The debounce delay after a change. Editors write, rename and touch files in several steps. */
 const DEBOUNCE_MS = 50;
 
-export interface ManifestPorts {
+export interface ManifestDeps {
   clock: Clock;
   log: Logger;
   /** Reports a manifest that can't be used. It is called once for each problem. */
@@ -16,11 +16,11 @@ export interface ManifestPorts {
 }
 
 /**
- * Reads the manifests of a folder (or a single one) at the start, after each change, and every `period_ms` milliseconds. Resolves
+ * Reads the manifests of a directory (or a single one) at the start, after each change, and every `period_ms` milliseconds. Resolves
  * when the signal is aborted.
  */
 export async function watchManifests(
-  ports: ManifestPorts,
+  deps: ManifestDeps,
   path: string,
   nodeName: string,
   period_ms: number,
@@ -28,13 +28,13 @@ export async function watchManifests(
   signal: AbortSignal,
 ): Promise<void> {
   const changes = new DirectoryWatcher(path);
-  const dir = new ManifestDirectory(ports, path, nodeName);
+  const dir = new ManifestDirectory(deps, path, nodeName);
   while (!signal.aborted) {
     const changed = changes.next();
     const pods = await dir.read();
     if (pods) deliver(pods);
-    await sleep(ports.clock, period_ms, changed, signal);
-    if (changed.aborted) await sleep(ports.clock, DEBOUNCE_MS, signal);
+    await sleep(deps.clock, period_ms, changed, signal);
+    if (changed.aborted) await sleep(deps.clock, DEBOUNCE_MS, signal);
   }
   changes.close();
 }
@@ -47,25 +47,25 @@ interface Manifest {
 }
 
 /**
- * Reads the manifests of a folder, and keeps the last valid version of each. Invariants:
+ * Reads the manifests of a directory, and keeps the last valid version of each. Invariants:
  * 1. An invalid manifest changes nothing. Its pod stays as it was, and so do all others.
  * 2. Each pod comes from one file. If several files contain the same pod, the one with the shortest name is used, since backups
  *    have longer names.
  */
 export class ManifestDirectory {
-  private readonly ports: ManifestPorts;
+  private readonly deps: ManifestDeps;
   private readonly path: string;
   private readonly nodeName: string;
   private usable = new Map<string, Manifest>();
   private reported = new Set<string>();
 
-  constructor(ports: ManifestPorts, path: string, nodeName: string) {
-    this.ports = ports;
+  constructor(deps: ManifestDeps, path: string, nodeName: string) {
+    this.deps = deps;
     this.path = path;
     this.nodeName = nodeName;
   }
 
-  /** Returns the pods of all manifests, or undefined if the folder can't be read. The running pods should stay in this case. */
+  /** Returns the pods of all manifests, or undefined if the directory can't be read. The running pods should stay in this case. */
   async read(): Promise<Pod[] | undefined> {
     try {
       const files = await this.files();
@@ -77,7 +77,7 @@ export class ManifestDirectory {
       this.reportProblems(problems);
       return pods;
     } catch (error) {
-      this.ports.log.warn("manifests cannot be read", { path: this.path, error: (error as Error).message });
+      this.deps.log.warn("manifests cannot be read", { path: this.path, error: (error as Error).message });
       return undefined;
     }
   }
@@ -97,9 +97,9 @@ export class ManifestDirectory {
     try {
       const text = await readFile(file, "utf8");
       if (text === before?.text) return before;
-      return { text, pods: parseManifest(text, file, this.nodeName, this.ports.clock.now()) };
+      return { text, pods: parseManifest(text, file, this.nodeName, this.deps.clock.now()) };
     } catch (error) {
-      const meanwhile = before?.pods.length ? "; its pod goes on as it was" : "";
+      const meanwhile = before?.pods.length ? "; its pod keeps running unchanged" : "";
       // Only the first line of a YAML error is used. The others show the position in the file.
       const [why] = (error as Error).message.split("\n");
       problems.push(`manifest ${basename(file)} cannot be used: ${why}${meanwhile}`);
@@ -124,7 +124,7 @@ export class ManifestDirectory {
   }
 
   private reportProblems(problems: readonly string[]): void {
-    for (const problem of problems) if (!this.reported.has(problem)) this.ports.refused(problem);
+    for (const problem of problems) if (!this.reported.has(problem)) this.deps.refused(problem);
     this.reported = new Set(problems);
   }
 }

@@ -1,11 +1,11 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import type { Emitters } from "../emitters.ts";
 import { messageOf } from "../errors.ts";
-import type { LocalNode } from "../node/own-node.ts";
-import type { Emitters } from "../notices.ts";
+import type { LocalNode } from "../node/local-node.ts";
 import { isStaticPod, type Pod } from "../pods/pod.ts";
-import type { PodManager } from "./known-pods.ts";
 import { reconcileMirror, removeMirror } from "./mirror.ts";
+import type { PodManager } from "./pod-manager.ts";
 
 /**
  * The retry delay after a failed mirror pod update. It is short, because control plane pods start before the API server is up, and users
@@ -19,34 +19,34 @@ export interface MirrorClientDeps {
   client: ApiClient;
   known: PodManager;
   node: LocalNode;
-  notices: Emitters;
+  emitters: Emitters;
 }
 
 /** Maintains the mirror pods of static pods. A static pod runs without its mirror pod, so nothing here waits for the API server. */
 export class MirrorClient {
-  private readonly ports: MirrorClientDeps;
+  private readonly deps: MirrorClientDeps;
   private readonly shutdown: AbortSignal;
 
-  constructor(ports: MirrorClientDeps, shutdown: AbortSignal) {
-    this.ports = ports;
+  constructor(deps: MirrorClientDeps, shutdown: AbortSignal) {
+    this.deps = deps;
     this.shutdown = shutdown;
   }
 
   /** Creates or replaces the mirror pod of a static pod. On failure, the pod is requeued. */
   reconcile(pod: Pod): void {
-    const { clock, log, client, known, node, notices } = this.ports;
+    const { clock, log, client, known, node, emitters } = this.deps;
     if (!isStaticPod(pod) || !known.api?.hasSynced()) return;
-    const ports = { client, mirror: (p: Pod) => known.mirror(p), node: () => node.object };
-    void reconcileMirror(ports, pod).catch(async (error) => {
-      log.debug("mirror pod not kept", { error: messageOf(error) });
+    const deps = { client, mirror: (p: Pod) => known.mirror(p), node: () => node.object };
+    void reconcileMirror(deps, pod).catch(async (error) => {
+      log.debug("could not reconcile mirror pod", { error: messageOf(error) });
       await sleep(clock, RETRY_MS, this.shutdown);
-      notices.pod.send(pod.metadata.uid);
+      emitters.pod.send(pod.metadata.uid);
     });
   }
 
   /** Deletes the mirror pod of a removed static pod, unless it belongs to a newer manifest. */
   delete(pod: Pod): void {
-    const { log, client, known } = this.ports;
+    const { log, client, known } = this.deps;
     const mirror = isStaticPod(pod) ? known.mirror(pod) : undefined;
     if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid) return;
     void removeMirror(client, mirror).catch((error) => log.warn("could not delete mirror pod", { error: messageOf(error) }));

@@ -17,24 +17,24 @@ export function mirrorOf(pod: Pod, node: Node): ApiPod {
   };
 }
 
-export interface MirrorPorts {
+export interface MirrorDeps {
   client: ApiClient;
   mirror(pod: Pod): Pod | undefined;
   node(): Node | undefined;
 }
 
 /** Creates the mirror pod, or replaces one that belongs to an older manifest. @throws ApiError if this must be retried */
-export async function reconcileMirror(ports: MirrorPorts, pod: Pod): Promise<void> {
-  const node = ports.node();
+export async function reconcileMirror(deps: MirrorDeps, pod: Pod): Promise<void> {
+  const node = deps.node();
   if (!node) return;
-  const existing = ports.mirror(pod);
+  const existing = deps.mirror(pod);
   if (existing) {
     const current = existing.metadata.annotations?.[MIRROR_ANNOTATION] === pod.metadata.annotations?.[HASH_ANNOTATION];
     if (current && !existing.metadata.deletionTimestamp) return;
-    await removeMirror(ports.client, existing);
+    await removeMirror(deps.client, existing);
   }
   try {
-    await ports.client.create(Pods, mirrorOf(pod, node));
+    await deps.client.create(Pods, mirrorOf(pod, node));
   } catch (error) {
     if (!isAlreadyExists(error)) throw error;
   }

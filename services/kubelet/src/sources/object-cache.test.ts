@@ -45,7 +45,7 @@ test("an unresponsive API server doesn't block the call for long", async () => {
   assert.equal(await slow, "1");
 });
 
-test("a deleted object isn't returned any more", async () => {
+test("a deleted object isn't returned anymore", async () => {
   const { clock, api, read } = setUp();
   await read();
   await api.delete(ConfigMaps, "c", { namespace: "n" });

@@ -8,7 +8,7 @@ import { parseAllDocuments } from "yaml";
 import { HASH_ANNOTATION, type Pod, SEEN_ANNOTATION, SOURCE_ANNOTATION } from "../pods/pod.ts";
 
 /**
- * Parses the pods of a manifest. It adds the defaults that the API server would set, and a uid that is a hash of the content.
+ * Parses the pods of a manifest. It adds the defaults that the API server would set, and a UID that is a hash of the content.
  * @throws Error if the manifest is invalid
  */
 export function parseManifest(text: string, file: string, nodeName: string, now_ms: number): Pod[] {

@@ -25,7 +25,7 @@ test("a sandbox that times out isn't created twice, and the pod eventually runs 
   await h.api.create(Pods, makePod("web"));
   await eventually("an event says so", () => h.events("FailedCreatePodSandBox").length > 0);
   assert.match(h.events("FailedCreatePodSandBox")[0]!.message!, /code = DeadlineExceeded desc = context deadline exceeded$/);
-  await new Promise((resolve) => setTimeout(resolve, 1_500)); // the back-off after the first failure is shorter
+  await new Promise((resolve) => setTimeout(resolve, 1_500)); // the backoff after the first failure is shorter
   assert.equal(runtime.begun, 1);
   runtime.finish();
   await eventually("Running", () => h.pod("web")?.status?.phase === "Running");

@@ -72,7 +72,12 @@ test("a kubelet with a large backlog leaves one slot free until it has shrunk", 
 test("a critical pod is cleaned up immediately, and others when a slot is free", async () => {
   const { queue, started, kubelet, end, pass } = setUp(1);
   void kubelet()("a");
-  const pod = (priority: number): Pod => ({ apiVersion: "v1", kind: "Pod", metadata: {}, spec: { priority, containers: [] } });
+  const pod = (priority: number): Pod => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "p", namespace: "default", uid: "u" },
+    spec: { priority, containers: [] },
+  });
   void queue().remove(pod(0), async () => void started.push("ordinary"));
   void queue().remove(pod(2_000_001_000), async () => void started.push("critical"));
   await pass(100);

@@ -45,19 +45,19 @@ interface Waiting {
 }
 
 /**
- * Throttles container starts and removals to what the host can handle. If hundreds started at once, each would get so little CPU time that
+ * Throttles container starts and removals to what the host can handle. If hundreds started immediately, each would get so little CPU time that
  * calls and probes time out, and the retries would add even more load.
  */
 export class StartQueue {
-  private readonly ports: { clock: Clock; random: Random; slots: Slots };
+  private readonly deps: { clock: Clock; random: Random; slots: Slots };
   private readonly waiting = new Set<Waiting>();
   private polling = false;
   private served_ms = 0;
   /** How long the kubelet waits until a container has started. A sandbox may take twice as long. */
   readonly limit_ms: number;
 
-  constructor(ports: StartQueue["ports"], limit_ms: number) {
-    this.ports = ports;
+  constructor(deps: StartQueue["deps"], limit_ms: number) {
+    this.deps = deps;
     this.limit_ms = limit_ms;
   }
 
@@ -70,7 +70,7 @@ export class StartQueue {
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
     const release = await this.acquire(urgency, signal);
-    const limit = this.ports.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
+    const limit = this.deps.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
     try {
       return await start();
     } finally {
@@ -94,7 +94,7 @@ export class StartQueue {
         },
       };
       signal.addEventListener("abort", leave, { once: true });
-      if (this.waiting.size === 0) this.served_ms = this.ports.clock.monotonic();
+      if (this.waiting.size === 0) this.served_ms = this.deps.clock.monotonic();
       this.waiting.add(each);
       if (!this.polling) this.dispatch();
     });
@@ -102,7 +102,7 @@ export class StartQueue {
 
   /** Hands free slots to the waiters, and polls again shortly if there are too few. */
   private dispatch(): void {
-    const { clock, random, slots } = this.ports;
+    const { clock, random, slots } = this.deps;
     this.polling = false;
     for (let next = this.next(); next; next = this.next()) {
       const starved = clock.monotonic() - this.served_ms >= STARVED_MS;

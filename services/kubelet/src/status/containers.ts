@@ -3,7 +3,7 @@ import { rfc3339 } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { absoluteMountPath, ephemeralContainers, initContainers, isSidecar, mainContainers, type Pod } from "../pods/pod.ts";
 import { restartsAfter } from "../pods/restart.ts";
-import { UNKNOWN_TERMINATION } from "./ended.ts";
+import { UNKNOWN_TERMINATION } from "./terminal.ts";
 
 export interface StartFailure {
   reason: string;
@@ -11,7 +11,7 @@ export interface StartFailure {
 }
 
 export interface ContainerStatusInput {
-  /** The runtime's name, such as "docker" or "process". Container ids begin with it. */
+  /** The runtime's name, such as "docker" or "process". Container IDs begin with it. */
   runtimeName: string;
   /** Returns why the last attempt to start a container has failed, or undefined if it hasn't. */
   startFailure(name: string): StartFailure | undefined;
@@ -22,7 +22,7 @@ export interface ContainerStatusInput {
   terminationMessage(container: Container, id: string): string | undefined;
   devices(container: Container): ContainerStatus["allocatedResourcesStatus"];
   /** Whether all containers are being removed for a restart (RestartAllContainers). */
-  startsOver?: boolean;
+  restartingAll?: boolean;
   /** Whether the pod has terminated permanently. */
   terminal?: boolean;
 }
@@ -53,7 +53,7 @@ export function containerStatuses(
   list: ContainerList,
 ): ContainerStatus[] {
   const initialized = initContainers(pod).length === 0;
-  // No container of a deleted pod is started any more, so it doesn't matter why one couldn't be.
+  // No container of a deleted pod is started anymore, so it doesn't matter why one couldn't be.
   const shown = pod.metadata.deletionTimestamp ? { ...facts, startFailure: () => undefined } : facts;
   return LISTS[list](pod).map((container) => {
     const instances = observed.containers.filter((c) => c.name === container.name);
@@ -88,8 +88,8 @@ function statusOf(
     ...mountsOf(container, current),
   };
   if (!current) {
-    if (facts.startsOver && list !== "ephemeral") return removedForRestart(status, before);
-    // The runtime has no record of the container any more, so its status is based on the last one.
+    if (facts.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
+    // The runtime has no record of the container anymore, so its status is based on the last one.
     if (before?.state?.terminated || before?.state?.running) return withoutRecord(pod, container, before, facts);
     if (before?.lastState?.terminated) status.lastState = before.lastState;
     const failure = facts.startFailure(container.name);

@@ -14,7 +14,7 @@ test("the limits of a pod are the sums of its containers, and only follow a resi
   const limitsOf = (side: string, main: object, previous?: PodStatus) => {
     const initContainers = [{ name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } }];
     const spec = { initContainers, containers: [{ name: "c", resources: { limits: { ...main } } }] };
-    return statusOf({ metadata: {}, spec }, previous).resources?.limits;
+    return statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }, previous).resources?.limits;
   };
   const running = { phase: "Running", resources: { limits: { cpu: "200m" } } };
   assert.deepEqual(limitsOf("200m", {}), { cpu: "200m" });
@@ -22,7 +22,7 @@ test("the limits of a pod are the sums of its containers, and only follow a resi
   assert.deepEqual(limitsOf("300m", { cpu: "100m" }, running), { cpu: "400m" });
 });
 
-test("a deleted pod doesn't show any more why a container couldn't be started", () => {
+test("a deleted pod doesn't show anymore why a container couldn't be started", () => {
   const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
   const reasonWith = (metadata: Pod["metadata"]) =>
     statusOf({ metadata, spec }, {}, { reason: "ErrImageNeverPull", message: "" }).ephemeralContainerStatuses![0]!.state!.waiting!.reason;
@@ -31,5 +31,7 @@ test("a deleted pod doesn't show any more why a container couldn't be started", 
 
 test("an ephemeral container of a pod with init containers waits with the same reason as the others", () => {
   const spec = { initContainers: [{ name: "i" }], containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
-  assert.deepEqual(statusOf({ metadata: {}, spec }).ephemeralContainerStatuses![0]!.state, { waiting: { reason: "PodInitializing" } });
+  assert.deepEqual(statusOf({ metadata: { name: "p", namespace: "default", uid: "u" }, spec }).ephemeralContainerStatuses![0]!.state, {
+    waiting: { reason: "PodInitializing" },
+  });
 });

@@ -14,8 +14,8 @@ import { ephemeralContainers, initContainers, isTerminalPhase, type Pod, usesHos
 import { restartSources } from "../pods/restart.ts";
 import { type ConditionResult, DISRUPTION_TARGET, podConditions } from "./conditions.ts";
 import { type ContainerStatusInput, containerStatuses } from "./containers.ts";
-import { terminalStatus } from "./ended.ts";
 import { type PodPhase, podPhase } from "./phase.ts";
+import { terminalStatus } from "./terminal.ts";
 
 /** Why the kubelet failed a pod, such as Evicted, DeadlineExceeded or OutOfcpu. */
 export interface PodFailure {
@@ -37,7 +37,7 @@ export interface ResizeStatus {
 export interface StatusInput extends ContainerStatusInput {
   previous: PodStatus;
   /** The last status from before the kubelet began to stop the pod. */
-  beforeEnd?: PodStatus | undefined;
+  beforeTermination?: PodStatus | undefined;
   hostIPs: readonly string[];
   now_ms: number;
   failure?: PodFailure;
@@ -52,7 +52,7 @@ const byName = <T extends { name: string }>(statuses: T[]): T[] => statuses.toSo
 /** Returns the complete status of a pod, based on the state of the runtime. */
 export function generatePodStatus(pod: Pod, observed: ObservedPod, input: StatusInput): PodStatus {
   const restarting = restartSources(pod, observed).length > 0;
-  const facts = { ...input, startsOver: restarting || isConditionTrue(input.previous.conditions, RESTARTING) };
+  const facts = { ...input, restartingAll: restarting || isConditionTrue(input.previous.conditions, RESTARTING) };
   const init = containerStatuses(pod, observed, facts, input.previous.initContainerStatuses ?? [], "init");
   const main = containerStatuses(pod, observed, facts, input.previous.containerStatuses ?? [], "main");
   // A pod reaches a terminal phase only after all its containers have exited, including sidecars. Otherwise its replacement would start too
@@ -62,7 +62,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
   const before = input.previous.phase as PodPhase | undefined;
   const outcome = isTerminalPhase(before) ? before! : failure ? "Failed" : podPhase(pod, init, main, input.terminal ?? false);
   const phase = running && isTerminalPhase(outcome) ? (before ?? "Pending") : outcome;
-  // The pod was refused before it started, so there are no container statuses.
+  // The pod was rejected before it started, so there are no container statuses.
   if (phase === "Failed" && observed.sandboxes.length === 0 && !input.previous.containerStatuses?.length) return rejectedStatus(pod, input);
   const sandbox = observed.sandboxes.find((s) => s.ready);
   const ips = podIPs(pod, observed, input);
@@ -90,14 +90,14 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       : {}),
     qosClass: podQosClass(pod.spec),
   };
-  return input.terminal && !running ? terminalStatus(pod, status, input.beforeEnd ?? input.previous) : status;
+  return input.terminal && !running ? terminalStatus(pod, status, input.beforeTermination ?? input.previous) : status;
 }
 
 /** Returns the pod's allocated and actual resources (KEP-5419). Without pod-level resources, these are the sums over its containers. */
 function podLevelResources({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
   if (spec.resources) return { allocatedResources: spec.resources.requests, resources: resize?.appliedTo?.() ?? spec.resources };
   const requests = podRequests(spec);
-  // If one container has no limit, the pod's cgroup has none. Upstream then goes on showing the sum from the pod's start, even after a resize.
+  // If one container has no limit, the pod's cgroup has none. Upstream then keeps showing the sum from the pod's start, even after a resize.
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
   const isUnenforced = (name: string) => containers.some(({ resources }) => resources?.limits?.[name] === undefined);
   const before = previous.phase === "Running" ? Object.entries(previous.resources?.limits ?? {}) : [];

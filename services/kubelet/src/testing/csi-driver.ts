@@ -10,13 +10,13 @@ export interface DriverOptions {
   topology?: Record<string, string>;
   /** Whether the driver also expands volumes on the node. */
   expands?: boolean;
-  /** Where the driver sees the kubelet's folder, if that isn't its real path. */
+  /** Where the driver sees the kubelet's directory, if that isn't its real path. */
   kubeletDirectory?: string;
   /** Called before each call. It can throw to refuse the call, with a gRPC code if necessary. */
   before?(call: string): void;
 }
 
-/** Starts a minimal storage driver. Each of its volumes is a folder with a file that contains the volume's id. */
+/** Starts a minimal storage driver. Each of its volumes is a directory with a file that contains the volume's ID. */
 export async function startCsiDriver(root: string, name: string, options: DriverOptions = {}) {
   const calls: string[] = [];
   const requests: any[] = [];

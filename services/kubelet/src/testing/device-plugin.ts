@@ -3,7 +3,7 @@ import { bind, Channel, type ResponseStream, type RunningServer, startServer } f
 import { DevicePluginService, RegistrationService } from "@flotilla/rpc/device-plugin";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 
-/** Starts a minimal device plug-in. Each device adds a variable, a mount, a device file and an annotation to its container. */
+/** Starts a minimal device plugin. Each device adds a variable, a mount, a device file and an annotation to its container. */
 export async function startDevicePlugin(dir: string, resourceName: string, devices: Record<string, string>) {
   const calls: string[] = [];
   const watchers = new Set<ResponseStream<any>>();

@@ -28,15 +28,15 @@ export async function startHarness(options: HarnessOptions = {}) {
   const root = options.root ?? mkdtempSync(join(tmpdir(), "kubelet-test-"));
   const runtime = options.runtime ?? new FakeRuntime();
   const api = options.api ?? new FakeApiClient(systemClock);
-  const ports = { clock: systemClock, random: seededRandom(7), log: options.log ?? silentLogger };
+  const deps = { clock: systemClock, random: seededRandom(7), log: options.log ?? silentLogger };
   const commands: string[] = [];
   const recorded = async (command: string, args: string[]) => {
     commands.push([command, ...args].join(" "));
     return "";
   };
-  const informers = createInformerFactory({ ...ports, client: api });
+  const informers = createInformerFactory({ ...deps, client: api });
   const kubelet = await createKubelet(
-    { ...ports, zPages: new ZPages(systemClock, "kubelet", {}), runtime, exec: options.exec ?? recorded, api: { client: api, informers } },
+    { ...deps, zPages: new ZPages(systemClock, "kubelet", {}), runtime, exec: options.exec ?? recorded, api: { client: api, informers } },
     { ...config(root), ...options.config },
   );
   return {
@@ -120,7 +120,7 @@ export function makePod(name: string, changes: Partial<PodSpec> = {}): Pod {
     kind: "Pod",
     metadata: { name, namespace: "default", uid: `uid-${name}`, labels: { app: name } },
     spec,
-    // The API server has set the class when the pod was created, and refuses a status with another one.
+    // The API server has set the class when the pod was created, and rejects a status with another one.
     status: { phase: "Pending", qosClass: podQosClass(spec) },
   };
 }

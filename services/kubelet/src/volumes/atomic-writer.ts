@@ -10,17 +10,17 @@ export interface FileEntry {
 
 const DATA = "..data";
 
-/** Returns the name of the folder with the present files, or undefined if none were written yet. */
+/** Returns the name of the directory with the present files, or undefined if none were written yet. */
 const currentIn = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(undefinedIfMissing);
 
-/** Whether a link target is a directory that `writeAtomically` has created. Nothing else may be deleted. */
+/** Whether a symlink target is a directory that `writeAtomically` has created. Nothing else may be deleted. */
 const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
 
 export const hasFiles = async (directory: string): Promise<boolean> => (await currentIn(directory)) !== undefined;
 
 /**
- * Writes a set of files so that readers see either all old or all new ones. The files are in a folder of their own, and a single
- * rename replaces the link to it:
+ * Writes a set of files so that readers see either all old or all new ones. The files are in a directory of their own, and a single
+ * rename replaces the symlink to it:
  *
  *   ..2026_01_01_12_00_00.7/config.yaml   the file
  *   ..data -> ..2026_01_01_12_00_00.7     replaced by one rename
@@ -39,7 +39,7 @@ export async function writeAtomically(
   if (current === undefined) {
     await mkdir(directory, { recursive: true });
     if (gid !== undefined) await chown(directory, 0, gid);
-    // With the set-group-ID bit, the folders inside get the group and that bit, too.
+    // With the set-group-ID bit, the directories inside get the group and that bit, too.
     await chmod(directory, mode | (gid === undefined ? 0 : 0o2000));
   }
   if (current !== undefined && (await same(join(directory, current), files))) return false;

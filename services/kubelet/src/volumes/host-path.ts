@@ -55,12 +55,12 @@ export async function prepareHostPath(path: string, type: string, provisioned = 
 }
 
 /**
- * Returns the device file that a path such as /dev/disk/by-id/… leads to, since runtimes don't accept links.
+ * Returns the device file that a path such as /dev/disk/by-id/… leads to, since runtimes don't accept symlinks.
  * @throws Error if it isn't a block device
  */
 export async function blockDevice(path: string): Promise<string> {
   const found = await realpath(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
-  if (!found) throw new Error(`path "${path}" does not exist: a volume with volumeMode Block needs a block device of this machine`);
+  if (!found) throw new Error(`path "${path}" does not exist: a volume with volumeMode Block needs a block device on this node`);
   if (!(await stat(found)).isBlockDevice()) throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
   return found;
 }

@@ -21,17 +21,20 @@ const volumes = [
 ];
 const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
 const pod: Pod = { metadata: { name: "p", namespace: "n", uid: "u" }, spec: { containers: [{ name: "c", volumeMounts }], volumes } };
-const objects = { secret: async () => ({ metadata: {}, data: { k: btoa("v") } }), configMap: async () => ({ metadata: {} }) };
+const objects = {
+  secret: async () => ({ metadata: { name: "p", namespace: "default", uid: "u" }, data: { k: btoa("v") } }),
+  configMap: async () => ({ metadata: {} }),
+};
 const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: { memory: "1Mi" } } as unknown as VolumeSources;
 
-/** Makes a kubelet's folder whose path leads through a link. `kubelet` returns the volumes of a kubelet that has just started. */
+/** Makes a kubelet's directory whose path leads through a symlink. `kubelet` returns the volumes of a kubelet that has just started. */
 function machine(t: TestContext) {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-memory-"));
   mkdirSync(join(dir, "real"));
   symlinkSync("real", join(dir, "link"));
   const kubelet = (exec: Exec, inMemory = true) => {
-    const ports = { clock: new FakeClock(), random: seededRandom(1), exec, keepsSecretsInMemory: () => inMemory };
-    return new VolumeManager(new LinuxMounter(ports, join(dir, "link")), () => {});
+    const deps = { clock: new FakeClock(), random: seededRandom(1), exec, keepsSecretsInMemory: () => inMemory };
+    return new VolumeManager(new LinuxMounter(deps, join(dir, "link")), () => {});
   };
   t.after(async () => {
     await kubelet(systemExec).remove("u");
@@ -40,7 +43,7 @@ function machine(t: TestContext) {
   return { dir, kubelet };
 }
 
-test("all files but those of ConfigMaps get a tmpfs, and are written to the disk if it is refused", async (t) => {
+test("all files but those of ConfigMaps get a tmpfs, and are written to the disk if it is rejected", async (t) => {
   const { kubelet } = machine(t);
   const asked: string[] = [];
   const refuse: Exec = async (_command, args) => {
@@ -78,7 +81,7 @@ test("a Secret never reaches the disk, comes back after a reboot, and is unmount
 });
 
 test("a pod with a user namespace only gets a tmpfs if the kernel supports ID-mapped mounts for it", () => {
-  const own = { metadata: {}, spec: { containers: [], hostUsers: false } };
+  const own = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], hostUsers: false } };
   const answers = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
   assert.deepEqual(answers, [false, false, true, true]);
   assert.equal(canUseTmpfs(pod, "5.15.0"), true);

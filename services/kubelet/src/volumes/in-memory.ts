@@ -5,7 +5,7 @@ import { hasFiles } from "./atomic-writer.ts";
 import { isMountPoint } from "./mount-table.ts";
 
 /**
- * Mounts a tmpfs, and returns whether this worked. A user namespace may not allow it, and the volume is an ordinary folder then.
+ * Mounts a tmpfs, and returns whether this worked. A user namespace may not allow it, and the volume is an ordinary directory then.
  * @param size_bytes 0 means the kernel's default
  */
 export type MountTmpfs = (path: string, size_bytes: number) => Promise<boolean>;
@@ -31,7 +31,7 @@ export function tmpfsMounter(exec: Exec): MountTmpfs {
 
 /**
  * Mounts a tmpfs for a volume whose files are about to be written for the first time, or for the first time after a reboot.
- * A volume that has files on the disk stays there. Running containers would go on seeing the covered files, and so their tokens
+ * A volume that has files on the disk stays there. Running containers would keep seeing the covered files, and so their tokens
  * would expire.
  */
 export async function moveToMemory(mountTmpfs: MountTmpfs, path: string, size_bytes: () => number): Promise<void> {

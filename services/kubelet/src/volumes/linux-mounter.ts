@@ -36,14 +36,14 @@ interface MounterDeps {
 export class LinuxMounter implements VolumeMounter {
   /** Volumes whose files already have the pod's fsGroup, as "uid/name". */
   private readonly owned = new Set<string>();
-  private readonly ports: MounterDeps;
+  private readonly deps: MounterDeps;
   private readonly mountTmpfs: MountTmpfs;
   private readonly root: string;
   private readonly hostPathMounts: Record<string, string>;
 
-  constructor(ports: MounterDeps, root: string, hostPathMounts: Record<string, string> = {}) {
-    this.ports = ports;
-    this.mountTmpfs = tmpfsMounter(ports.exec);
+  constructor(deps: MounterDeps, root: string, hostPathMounts: Record<string, string> = {}) {
+    this.deps = deps;
+    this.mountTmpfs = tmpfsMounter(deps.exec);
     this.root = root;
     this.hostPathMounts = hostPathMounts;
   }
@@ -61,7 +61,7 @@ export class LinuxMounter implements VolumeMounter {
       case "emptyDir":
         // "memory" or "HugePages" would otherwise silently become a directory on disk.
         if (volume.emptyDir?.medium && !plan.memory) throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
-        // A tmpfs can only be missing after a restart. If this machine allows none, it isn't tried again at each sync.
+        // A tmpfs can only be missing after a restart. If this node allows none, it isn't retried at each sync.
         if (plan.memory && isMounted && existsSync(plan.path)) return plan.path;
         await this.emptyDir(plan, fsGroup, plan.memory ? memoryDir_bytes(pod, plan.sizeLimit, sources.allocatable) : 0);
         return plan.path;
@@ -75,15 +75,15 @@ export class LinuxMounter implements VolumeMounter {
         return this.local(pod, plan, resolved, isMounted);
       case "nfs": {
         if (block) throw new Error("a share has no block device: volumeMode Block cannot be had");
-        await mountNfs(this.ports.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
+        await mountNfs(this.deps.exec, { server: plan.server, path: plan.share, readOnly, mountOptions }, plan.path);
         return plan.path;
       }
       case "files":
         await this.files(pod, plan, sources);
         return plan.path;
       case "csi": {
-        if (!this.ports.csi) throw new Error("no API server to ask for storage drivers");
-        const { path, takesGroup } = await this.ports.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);
+        if (!this.deps.csi) throw new Error("CSI volumes require an API server");
+        const { path, takesGroup } = await this.deps.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);
         if (takesGroup) await this.own(pod, volume.name, path);
         return path;
       }
@@ -95,7 +95,7 @@ export class LinuxMounter implements VolumeMounter {
   }
 
   private async local(pod: Pod, plan: Extract<VolumePlan, { kind: "local" }>, resolved: ResolvedVolume, mounted: boolean): Promise<string> {
-    const { exec, localExpansion } = this.ports;
+    const { exec, localExpansion } = this.deps;
     const { volume, claim, readOnly, block } = resolved;
     const persistent = resolved.persistent!;
     const mountOptions = persistent.spec?.mountOptions ?? [];
@@ -113,12 +113,12 @@ export class LinuxMounter implements VolumeMounter {
 
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
     const files = await volumeFiles(pod, volume, sources);
-    if (!volume.configMap && this.ports.keepsSecretsInMemory?.(pod)) {
+    if (!volume.configMap && this.deps.keepsSecretsInMemory?.(pod)) {
       await moveToMemory(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
     }
     // These are upstream's permissions. Containers still can't write there, because the mount is read-only.
     const mode = volume.configMap ? 0o777 : 0o1777;
-    await writeAtomically(path, files, version(this.ports), pod.spec?.securityContext?.fsGroup, mode);
+    await writeAtomically(path, files, version(this.deps), pod.spec?.securityContext?.fsGroup, mode);
     // A runtime can't create the mount points of other volumes in that read-only mount.
     for (const nested of nestedMountPaths(pod, volume.name)) {
       if (!existsSync(join(path, nested))) await mkdir(join(path, nested), { recursive: true, mode: 0o755 });
@@ -135,7 +135,7 @@ export class LinuxMounter implements VolumeMounter {
 
   private async emptyDir(plan: Extract<VolumePlan, { kind: "emptyDir" }>, fsGroup: number | undefined, size_bytes: number): Promise<void> {
     const exists = await lstat(plan.path).catch(undefinedIfMissing);
-    // After a reboot, only the folder is left on which the tmpfs was mounted.
+    // After a reboot, only the directory is left on which the tmpfs was mounted.
     if (exists && (!plan.memory || (await isMountPoint(plan.path)))) return;
     await mkdir(plan.path, { recursive: true });
     if (plan.memory && !(await this.mountTmpfs(plan.path, size_bytes)) && exists) return;
@@ -147,15 +147,15 @@ export class LinuxMounter implements VolumeMounter {
   async removePod(uid: string): Promise<void> {
     const directory = podDirectory(this.root, uid);
     for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
-    await this.ports.csi?.unmount(uid);
+    await this.deps.csi?.unmount(uid);
     const mounts = mountsIn(directory);
-    for (const path of mountsThatPropagate(mounts)) await this.ports.exec("mount", ["--make-rslave", path]);
+    for (const path of mountsThatPropagate(mounts)) await this.deps.exec("mount", ["--make-rslave", path]);
     // A failure only matters if the mount is still there. It may have gone with the one above it.
     const failures: string[] = [];
     for (const path of mounts.toReversed()) {
-      await this.ports.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
+      await this.deps.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));
     }
-    // If a network volume were still mounted, its files would be deleted together with the folder.
+    // If a network volume were still mounted, its files would be deleted together with the directory.
     const left = mountsIn(directory);
     if (left.length > 0) throw new Error([`still mounted: ${left.join(", ")}`, ...failures].join("; "));
     await rm(directory, { recursive: true, force: true });
@@ -168,6 +168,6 @@ export class LinuxMounter implements VolumeMounter {
   }
 }
 
-/** Returns a folder name that no earlier write has used. */
-const version = (ports: { clock: Clock; random: Random }): string =>
-  `${new Date(ports.clock.now()).toISOString().slice(0, 19).replace(/[-:T]/g, "_")}.${randomInt(ports.random, 1e9)}`;
+/** Returns a directory name that no earlier write has used. */
+const version = (deps: { clock: Clock; random: Random }): string =>
+  `${new Date(deps.clock.now()).toISOString().slice(0, 19).replace(/[-:T]/g, "_")}.${randomInt(deps.random, 1e9)}`;

@@ -57,7 +57,7 @@ test("the file system of a local disk is enlarged once after its volume has grow
   assert.deepEqual(await sync("2Gi"), []);
 });
 
-test("for a local folder only the claim changes, unless the pod only reads", async (t) => {
+test("for a local directory only the claim changes, unless the pod only reads", async (t) => {
   assert.deepEqual(await podWith(t, tmpdir())("2Gi"), ["NodeResizeInProgress", "2Gi", "FileSystemResizeSuccessful"]);
   assert.deepEqual(await podWith(t, tmpdir(), { readOnly: true })("2Gi"), []);
 });

@@ -38,7 +38,7 @@ test("a disk isn't formatted if it has content, can't be read, or is only for re
   assert.deepEqual([...used.commands, ...broken.commands, ...empty.commands], ["mount -t xfs -o noatime,defaults /dev/disk /a"]);
 });
 
-test("a folder is only mounted if the volume has mount options, and a file is refused", async (t) => {
+test("a directory is only mounted if the volume has mount options, and a file is rejected", async (t) => {
   const path = mkdtempSync(join(tmpdir(), "flotilla-local-"));
   t.after(() => rmSync(path, { recursive: true }));
   const { commands, exec } = disk("");

@@ -1,4 +1,4 @@
-// PersistentVolumes of the type `local`: a folder or a disk of one node.
+// PersistentVolumes of the type `local`: a directory or a disk of one node.
 
 import { mkdir, realpath, stat } from "node:fs/promises";
 import { Mutex, undefinedIfMissing } from "@flotilla/base";
@@ -7,7 +7,7 @@ import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 
 export interface LocalVolume {
-  /** A folder or a block device. */
+  /** A directory or a block device. */
   path: string;
   /** The file system that an empty block device gets. The default is ext4. */
   fsType: string | undefined;
@@ -21,7 +21,7 @@ const DEFAULT_FS_TYPE = "ext4";
 const diskMutex = new Mutex();
 
 /**
- * Makes the volume's files available, and returns their folder. A missing folder isn't created, because an empty one would hide that a
+ * Makes the volume's files available, and returns their directory. A missing directory isn't created, because an empty one would hide that a
  * disk isn't mounted.
  * @param target where the volume is mounted, if it is a disk or has mount options
  * @throws Error

@@ -8,7 +8,7 @@ import { usedVolumes } from "./plan.ts";
 
 /** A volume that containers can mount. */
 export interface MountedVolume {
-  /** The path on this machine, or "" if the volume is an image. */
+  /** The path on this node, or "" if the volume is an image. */
   path: string;
   readOnly: boolean;
   /** Set if the path is a device file. */
@@ -22,7 +22,7 @@ export interface MountedVolume {
 export const volumeGroups = (volumes: ReadonlyMap<string, MountedVolume>): number[] =>
   [...volumes.values()].flatMap(({ group }) => group ?? []);
 
-/** A claim whose volume is mounted by a pod on this machine. */
+/** A claim whose volume is mounted by a pod on this node. */
 export interface MountedClaim {
   namespace: string;
   name: string;
@@ -44,7 +44,7 @@ export interface VolumeMounter {
   setUp(pod: Pod, volume: ResolvedVolume, sources: VolumeSources, isMounted: boolean): Promise<string>;
   /** Unmounts the pod's volumes and removes its directory. @throws Error if a volume is still mounted */
   removePod(uid: string): Promise<void>;
-  /** Lists the uids of all pods that have a directory. */
+  /** Lists the UIDs of all pods that have a directory. */
   pods(): string[];
 }
 
@@ -52,9 +52,9 @@ type Warn = (pod: Pod, reason: string, message: string) => void;
 
 /** Creates the volumes of pods, updates their contents, and removes them. */
 export class VolumeManager {
-  /** The mounted claims by the uid of their pod. */
+  /** The mounted claims by the UID of their pod. */
   private readonly claimed = new Map<string, MountedClaim[]>();
-  /** The volumes that pods have got, by their uid. */
+  /** The volumes that pods have got, by their UID. */
   private readonly mounted = new Map<string, Map<string, MountedVolume>>();
   private readonly mounter: VolumeMounter;
   private readonly warn: Warn;
@@ -74,7 +74,7 @@ export class VolumeManager {
     const paths = await Promise.all(
       resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
     );
-    // Block devices are left out, because a device file doesn't show how full the device is.
+    // Block devices are omitted, because a device file doesn't show how full the device is.
     const claims = resolved.flatMap(({ persistent, block }, i) => (block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }]));
     this.claimed.set(
       pod.metadata.uid,
@@ -135,7 +135,7 @@ export class VolumeManager {
     return this.mounter.removePod(uid);
   }
 
-  /** Lists the uids of all pods that have a directory on this node. */
+  /** Lists the UIDs of all pods that have a directory on this node. */
   known(): string[] {
     return this.mounter.pods();
   }

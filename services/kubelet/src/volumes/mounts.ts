@@ -27,7 +27,7 @@ export interface MountInput {
 
 export interface ContainerMounts {
   mounts: cri.Mount[];
-  /** Paths on this machine which a container could change by a link, so the runtime must not follow one there. */
+  /** Paths on this node which a container could change by a symlink, so the runtime must not follow one there. */
   checkedPaths: string[];
 }
 

@@ -24,7 +24,7 @@ export async function mountNfs(exec: Exec, share: NfsShare, target: string): Pro
     await exec("mount", args);
   } catch (error) {
     const message = messageOf(error);
-    throw new Error(`mount failed: ${message}${UNKNOWN.test(message) ? " (the kernel of this machine has no NFS client)" : ""}`, {
+    throw new Error(`mount failed: ${message}${UNKNOWN.test(message) ? " (this node's kernel has no NFS client)" : ""}`, {
       cause: error,
     });
   }

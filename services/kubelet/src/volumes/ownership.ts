@@ -9,7 +9,7 @@ const maskOf = (isDirectory: boolean): number => GROUP_WRITES | (isDirectory ? S
 
 /**
  * Sets the group of a volume and of everything in it to the pod's fsGroup.
- * @param policy with "OnRootMismatch" nothing is done if the volume's top folder has the right group already; the default is
+ * @param policy with "OnRootMismatch" nothing is done if the volume's top directory has the right group already; the default is
  * "Always"
  */
 export async function setOwnership(path: string, gid: number, policy: string | undefined): Promise<void> {
@@ -20,7 +20,7 @@ export async function setOwnership(path: string, gid: number, policy: string | u
 }
 
 /**
- * Sets the group of a file, or of a folder and everything in it. The folder itself comes last, so its group shows that everything
+ * Sets the group of a file, or of a directory and everything in it. The directory itself comes last, so its group shows that everything
  * else is done.
  */
 async function setOne(path: string, gid: number): Promise<void> {

@@ -99,7 +99,7 @@ test("a pod that only reads a local volume doesn't give it its fsGroup", async (
   assert.deepEqual([await modeAfter(true), await modeAfter(false)], ["700", "2770"]);
 });
 
-test("a volume of files has folders for the volumes that are mounted in it, and an update leaves them", async () => {
+test("a volume of files has directories for the volumes that are mounted in it, and an update leaves them", async () => {
   const pod = usesClaim();
   const items = [{ path: "labels", fieldRef: { fieldPath: "metadata.labels" } }];
   pod.spec!.volumes = [{ name: "d", downwardAPI: { items } }, { name: "e" }];
@@ -130,7 +130,7 @@ test("a group that the files can't get doesn't fail the mount", async () => {
   await assert.doesNotReject(setOwnership(dir, 2 ** 32, "Always"));
 });
 
-test("any user can write to a provisioned folder, and a missing local folder is an error", async () => {
+test("any user can write to a provisioned directory, and a missing local directory is an error", async () => {
   const path = join(dir, "volumes/v");
   const made = mounting(claim(), { hostPath: { path, type: "DirectoryOrCreate" } }, { "pv.kubernetes.io/provisioned-by": "x" });
   assert.deepEqual(await made.mount(usesClaim(true)), { path, readOnly: true });
@@ -140,7 +140,7 @@ test("any user can write to a provisioned folder, and a missing local folder is 
   });
 });
 
-test("a raw volume is a device of the machine, and a missing one leads to an event", async () => {
+test("a raw volume is a device of the node, and a missing one leads to an event", async () => {
   const pod: Pod = {
     ...usesClaim(),
     spec: { ...usesClaim().spec!, containers: [{ name: "c", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }] },
@@ -150,11 +150,11 @@ test("a raw volume is a device of the machine, and a missing one leads to an eve
   const reason = "FailedMapVolume";
   await assert.rejects(mount(`${dir}/none`), {
     reason,
-    message: `${setUp} "${dir}/none" does not exist: a volume with volumeMode Block needs a block device of this machine`,
+    message: `${setUp} "${dir}/none" does not exist: a volume with volumeMode Block needs a block device on this node`,
   });
   await assert.rejects(mount(dir), { reason, message: `${setUp} "${dir}" is not a block device, as volumeMode Block needs one` });
   const device = readdirSync("/dev", { withFileTypes: true }).find((entry) => entry.isBlockDevice());
-  if (!device) return; // not every machine has a block device
+  if (!device) return; // not every node has a block device
   symlinkSync(`/dev/${device.name}`, join(dir, "by-id"));
   const volume = await mount(join(dir, "by-id"));
   assert.deepEqual(volume, { path: `/dev/${device.name}`, readOnly: false, block: true });
@@ -171,7 +171,7 @@ test("the kernel mounts an NFS share, and unsupported types of volumes are named
   await assert.rejects(iscsi.mount(usesClaim()), /no volume plugin matched: this node cannot mount volumes of the type iscsi/);
 });
 
-test("an emptyDir in a medium that this node doesn't have is refused, such as the misspelled Memory", async () => {
+test("an emptyDir in a medium that this node doesn't have is rejected, such as the misspelled Memory", async () => {
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", emptyDir: { medium: "memory" } }];
   await assert.rejects(mounting(undefined, {}).mount(pod), /unknown storage medium "memory"/);
@@ -180,7 +180,7 @@ test("an emptyDir in a medium that this node doesn't have is refused, such as th
 test("an emptyDir in memory is mounted again after a reboot, but not at each sync", async () => {
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", emptyDir: { medium: "Memory" } }];
-  // Nothing is really mounted here, so the second kubelet finds a plain folder.
+  // Nothing is really mounted here, so the second kubelet finds a plain directory.
   for (const { mount, commands } of [mounting(undefined, {}), mounting(undefined, {})]) {
     const { path } = (await mount(pod))!;
     await mount(pod);
@@ -209,7 +209,7 @@ test("submounts become read-only if the pod requests it and the runtime supports
   assert.equal(await recursiveWith("Disabled", true), false);
 });
 
-test("a mount that must be recursively read-only is refused if the runtime can't do it", async () => {
+test("a mount that must be recursively read-only is rejected if the runtime can't do it", async () => {
   const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", readOnly: true, recursiveReadOnly: "Enabled" }] };
   const input = {
     root: dir,
@@ -231,7 +231,7 @@ test("an annotation for the group of a volume is ignored if it isn't a number", 
 test("the error for a share names a missing NFS client of the kernel only if this is the cause", async () => {
   const mount = (output: string) =>
     mountNfs(() => Promise.reject(new Error(output)), { server: "s", path: "/", readOnly: false, mountOptions: [] }, join(dir, "share"));
-  const lacking = " (the kernel of this machine has no NFS client)";
+  const lacking = " (this node's kernel has no NFS client)";
   for (const output of ["mount: /x: unknown filesystem type 'nfs'.", "mount.nfs: No such device"]) {
     await assert.rejects(mount(output), { message: `mount failed: ${output}${lacking}` });
   }
@@ -239,7 +239,7 @@ test("the error for a share names a missing NFS client of the kernel only if thi
   await assert.rejects(mount(unresolved), { message: `mount failed: ${unresolved}` });
 });
 
-test("the files of a volume get the fsGroup, but not the targets of its links", async () => {
+test("the files of a volume get the fsGroup, but not the targets of its symlinks", async () => {
   const [volume, outside] = [join(dir, "v"), join(dir, "outside")];
   mkdirSync(join(volume, "sub"), { recursive: true });
   writeFileSync(join(volume, "sub/file"), "", { mode: 0o600 });
@@ -285,7 +285,7 @@ test("a subPath can't lead out of its volume, and nothing is created outside of 
   assert.throws(() => subPathOf(expr, new Map([["POD", "p"]])), { message: "missing value for ZONE" });
 });
 
-test("the runtime gets a mount of the subPath, and a link that a container has put there since the check is refused", async () => {
+test("the runtime gets a mount of the subPath, and a symlink that a container has put there since the check is rejected", async () => {
   const [volume, outside, to] = [join(dir, "v"), join(dir, "outside"), join(dir, "pod/volume-subpaths/d/c/0")];
   mkdirSync(join(volume, "sub"), { recursive: true });
   mkdirSync(outside);

@@ -1,17 +1,17 @@
 import { join, normalize, resolve } from "node:path";
 import { allContainers, type Pod, type Volume } from "../pods/pod.ts";
 
-/** How a volume of a pod is created. `path` is where it is on this machine. */
+/** How a volume of a pod is created. `path` is where it is on this node. */
 export type VolumePlan =
   | { kind: "emptyDir"; path: string; memory: boolean; sizeLimit?: string }
   | { kind: "hostPath"; path: string; type: string }
   /** The files have the contents of API objects, and are updated with them. */
   | { kind: "files"; path: string; volume: Volume }
-  /** A folder or a disk of this node that belongs to a PersistentVolume. */
+  /** A directory or a disk of this node that belongs to a PersistentVolume. */
   | { kind: "local"; path: string; source: string; fsType: string | undefined }
   | { kind: "nfs"; path: string; server: string; share: string }
   | { kind: "csi" }
-  /** The runtime mounts the image itself, so the kubelet creates no folder. */
+  /** The runtime mounts the image itself, so the kubelet creates no directory. */
   | { kind: "image" }
   | { kind: "unsupported"; plugin: string };
 
@@ -27,8 +27,8 @@ export function usedVolumes(pod: Pod): Volume[] {
 }
 
 /**
- * Returns the paths in a volume at which containers mount other volumes. Mounts with a subPath are left out, because they may be files
- * as well as folders.
+ * Returns the paths in a volume at which containers mount other volumes. Mounts with a subPath are omitted, because they may be files
+ * as well as directories.
  */
 export function nestedMountPaths(pod: Pod, volume: string): string[] {
   return allContainers(pod).flatMap(({ volumeMounts = [] }) => {

@@ -5,12 +5,12 @@ import { ignoreErrorCodes, undefinedIfMissing } from "@flotilla/base";
 import { countMountsAt, mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import { systemExec } from "../exec.ts";
 
-/** Mounts an open file or folder at a path. @throws Error with the output of mount(8) if it fails */
+/** Mounts an open file or directory at a path. @throws Error with the output of mount(8) if it fails */
 export type BindMount = (from: FileHandle, to: string) => Promise<void>;
 
 /**
  * Mounts a volume's subPath at a path that only the kubelet can change, and keeps one of the same file. The runtime gets this path.
- * If it got the path in the volume, a container could exchange that for a link before the runtime mounts it (CVE-2021-25741).
+ * If it got the path in the volume, a container could exchange that for a symlink before the runtime mounts it (CVE-2021-25741).
  */
 export async function mountSubPath(bind: BindMount, from: FileHandle, to: string): Promise<void> {
   const source = await from.stat();
@@ -40,5 +40,5 @@ export const systemBindMount: BindMount = (from, to) =>
     let output = "";
     child.stderr!.on("data", (chunk) => (output += chunk));
     child.once("error", reject);
-    child.once("close", (code) => (code === 0 ? resolve() : reject(new Error(`mount ended with ${code}: ${output.trim()}`))));
+    child.once("close", (code) => (code === 0 ? resolve() : reject(new Error(`mount exited with ${code}: ${output.trim()}`))));
   });

@@ -6,7 +6,7 @@ import { undefinedIfMissing } from "@flotilla/base";
 import { StartError } from "../errors.ts";
 import type { VolumeMount } from "../files/host-files.ts";
 
-/** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the machine. */
+/** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the node. */
 export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
   refused(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
 
@@ -16,12 +16,12 @@ const O_PATH = 0x200000;
 const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
 
 /**
- * Returns the path of a folder or file in a volume, and creates the folder if it is missing.
+ * Returns the path of a directory or file in a volume, and creates the directory if it is missing.
  *
- * Containers may have created malicious links in the volume, and may exchange folders for links at any moment. A link is followed only if
- * it stays in the volume. Nothing is created or changed outside, because each folder is opened without following a link, and then only
- * used by its descriptor. The path that is returned had no links; the runtime has to check this again when it uses it.
- * The error message doesn't reveal anything about the machine's files.
+ * Containers may have created malicious symlinks in the volume, and may exchange directories for symlinks at any moment. A symlink is followed only if
+ * it stays in the volume. Nothing is created or changed outside, because each directory is opened without following a symlink, and then only
+ * used by its descriptor. The path that is returned had no symlinks; the runtime has to check this again when it uses it.
+ * The error message doesn't reveal anything about the node's files.
  * @throws StartError
  */
 export async function prepareSubPath(container: Container, mount: VolumeMount, volume: string, subPath: string): Promise<string> {
@@ -44,7 +44,7 @@ export async function prepareSubPath(container: Container, mount: VolumeMount, v
 
 /**
  * Opens what `prepareSubPath` has returned, without any right to read or write it.
- * @throws StartError if a part of the path has become a link in the meantime
+ * @throws StartError if a part of the path has become a symlink in the meantime
  */
 export async function openSubPath(container: Container, mount: VolumeMount, volume: string, path: string): Promise<FileHandle> {
   try {
@@ -60,7 +60,7 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
   throw notPrepared(container, mount);
 }
 
-/** Returns where `name` in a folder of the volume leads to. If it is missing, it becomes a folder with the volume's permissions. */
+/** Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a directory with the volume's permissions. */
 async function step(base: string, path: string, name: string, mode: number): Promise<string> {
   const dir = await openDirectory(base, path);
   try {
@@ -76,7 +76,7 @@ async function step(base: string, path: string, name: string, mode: number): Pro
   }
 }
 
-/** Opens a folder of the volume. @throws Error if a part of its path is a link now */
+/** Opens a directory of the volume. @throws Error if a part of its path is a symlink now */
 async function openDirectory(base: string, path: string): Promise<FileHandle> {
   const flags = O_PATH | O_DIRECTORY | O_NOFOLLOW;
   let dir = await open(base, flags);
@@ -87,5 +87,5 @@ async function openDirectory(base: string, path: string): Promise<FileHandle> {
   return dir;
 }
 
-/** A path that begins at an open folder, wherever that folder is by now. */
+/** A path that begins at an open directory, wherever that directory is by now. */
 const below = (dir: FileHandle, name: string): string => `/proc/self/fd/${dir.fd}/${name}`;

@@ -30,7 +30,7 @@ test("files appear, change and disappear together, because they are linked throu
   }
 });
 
-test("paths that lead out of the volume are refused", () => {
+test("paths that lead out of the volume are rejected", () => {
   assert.equal(safeRelative("a/../b"), "b");
   for (const path of ["..", "../x", "a/../../x", "/etc"]) assert.equal(safeRelative(path), undefined, path);
 });
@@ -67,7 +67,7 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
   assert.equal((await volumeFiles(pod, { name: "s", secret: { secretName: "nope", optional: true } } as never, sources)).size, 0);
 });
 
-test("a token belongs to the user of the pod's containers if it is known, and nobody else can read it", async () => {
+test("a token belongs to the user of the pod's containers if it is known, and no other user can read it", async () => {
   const sources = {
     objects: { configMap: async () => undefined, secret: async () => undefined },
     token: async () => "t",

@@ -18,9 +18,9 @@ async function world(t: TestContext) {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const reasons: string[] = [];
-  const kit = { host: { reach: { httpGet } }, events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
+  const deps = { host: { reach: { httpGet } }, events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
   const target = { pod: { metadata: {} } as Stored<Pod>, container: { name: "c" }, containerId: "id", podIP: "127.0.0.1" };
-  const run = (hook: Hook) => runHook(kit as never, hook, target, 60_000);
+  const run = (hook: Hook) => runHook(deps as never, hook, target, 60_000);
   return { port: (server.address() as AddressInfo).port, requests, reasons, run };
 }
 
@@ -58,11 +58,11 @@ test("a failed hook has upstream's message, with the output of its command", asy
 test("a hook without a timeout runs as long as it needs, unless its pod is terminated", async (t) => {
   const clock = new FakeClock();
   const execSync = t.mock.fn(async (_id: string, _command: string[], _timeout_s: number) => ({ exitCode: 0 }));
-  const kit = { clock, runtime: { execSync } } as never;
+  const deps = { clock, runtime: { execSync } } as never;
   const ending = new AbortController();
-  await runHook(kit, { exec: { command: ["a"] } }, target, ending.signal);
+  await runHook(deps, { exec: { command: ["a"] } }, target, ending.signal);
   assert.equal(execSync.mock.calls[0]!.arguments[2], 0);
-  const sleeping = runHook(kit, { sleep: { seconds: 3600 } }, target, ending.signal);
+  const sleeping = runHook(deps, { sleep: { seconds: 3600 } }, target, ending.signal);
   clock.advance(3_000_000);
   assert.equal(await Promise.race([sleeping, new Promise((resolve) => setImmediate(resolve, "sleeps"))]), "sleeps");
   ending.abort();

@@ -4,7 +4,7 @@ import { messageOf } from "../errors.ts";
 import { describePod, type Pod } from "../pods/pod.ts";
 import { NOT_HTTPS, type ProbeTarget } from "../probes/handler.ts";
 import { type HttpTarget, httpTarget, unknownPortMessage } from "../probes/targets.ts";
-import type { WorkerDeps } from "./kit.ts";
+import type { WorkerDeps } from "./deps.ts";
 
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
@@ -16,7 +16,7 @@ type Limit = number | AbortSignal;
 
 /** Runs a lifecycle hook to completion. @throws Error with upstream's message if it fails */
 export async function runHook(
-  kit: Pick<WorkerDeps, "clock" | "events" | "host" | "runtime">,
+  deps: Pick<WorkerDeps, "clock" | "events" | "host" | "runtime">,
   hook: Hook,
   { pod, container, containerId, podIP }: ProbeTarget & { pod: Pod },
   limit: Limit,
@@ -25,16 +25,16 @@ export async function runHook(
     new Error(`${what} for Container "${container.name}" in Pod "${describePod(pod)}" failed - error: ${why}`);
   if (hook.exec) {
     const command = hook.exec.command ?? [];
-    const why = await execute(kit, containerId, command, typeof limit === "number" ? Math.ceil(limit / 1000) : 0);
+    const why = await execute(deps, containerId, command, typeof limit === "number" ? Math.ceil(limit / 1000) : 0);
     if (why !== undefined) throw failure(`Exec lifecycle hook ([${command.join(" ")}])`, why);
   } else if (hook.httpGet) {
     const what = `HTTP lifecycle hook (${hook.httpGet.path ?? ""})`;
     const target = httpTarget(hook.httpGet, container, podIP, "lifecycle");
     if (!target) throw failure(what, unknownPortMessage(hook.httpGet.port));
-    await request(kit, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
+    await request(deps, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
   } else if (hook.sleep) {
     const wanted_ms = Number(hook.sleep.seconds) * 1000;
-    await (typeof limit === "number" ? sleep(kit.clock, Math.min(wanted_ms, limit)) : sleep(kit.clock, wanted_ms, limit));
+    await (typeof limit === "number" ? sleep(deps.clock, Math.min(wanted_ms, limit)) : sleep(deps.clock, wanted_ms, limit));
   } else if (hook.tcpSocket) {
     // The API only accepts this field for backward compatibility. Upstream has never implemented it.
     throw new Error("Cannot run handler: invalid handler: tcpSocket");
@@ -42,10 +42,10 @@ export async function runHook(
 }
 
 /** Runs a command in a container. Returns why it has failed and what it has written, or undefined if it has succeeded. */
-async function execute(kit: Pick<WorkerDeps, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
+async function execute(deps: Pick<WorkerDeps, "runtime">, id: string, command: string[], timeout_s: number): Promise<string | undefined> {
   const textOf = (...outputs: Uint8Array[]) => Buffer.concat(outputs).toString("utf8", 0, OUTPUT_BYTES_MAX);
   try {
-    const { exitCode, stdout, stderr } = await kit.runtime.execSync(id, command, timeout_s);
+    const { exitCode, stdout, stderr } = await deps.runtime.execSync(id, command, timeout_s);
     if (exitCode === 0) return undefined;
     return `command '${command.join(" ")}' exited with ${exitCode}: ${textOf(stderr)}, message: ${JSON.stringify(textOf(stdout, stderr))}`;
   } catch (error) {
@@ -56,15 +56,15 @@ async function execute(kit: Pick<WorkerDeps, "runtime">, id: string, command: st
 /**
  * Old kubelets ignored the scheme of hooks, so manifests may specify HTTPS for an HTTP-only server. The request falls back to HTTP then.
  */
-async function request(kit: Pick<WorkerDeps, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
+async function request(deps: Pick<WorkerDeps, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
-    await kit.host.reach.httpGet(target, limit);
+    await deps.host.reach.httpGet(target, limit);
   } catch (error) {
     if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
     // Credentials must not travel without encryption.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
-    await kit.host.reach.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
+    await deps.host.reach.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
     const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;
-    kit.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
+    deps.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
   }
 }

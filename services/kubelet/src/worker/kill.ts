@@ -3,10 +3,10 @@ import { raceTimeout } from "@flotilla/base";
 import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
 import { isRpcNotFound, messageOf } from "../errors.ts";
 import { allContainers, initContainers, isSidecar, type Pod } from "../pods/pod.ts";
+import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
-import type { KillDeps, WorkerDeps } from "./kit.ts";
 
-/** The shortest time between SIGTERM and SIGKILL, even if the preStop hook has used up the grace period (as in upstream). */
+/** The shortest time between SIGTERM and SIGKILL, even if the preStop hook has used up the grace period (as upstream). */
 const GRACE_MIN_S = 2;
 
 /**
@@ -14,7 +14,7 @@ const GRACE_MIN_S = 2;
  * @param turn if given, SIGTERM waits for it, but no longer than the grace period
  */
 export async function killContainer(
-  kit: KillDeps,
+  deps: KillDeps,
   pod: Pod,
   observed: ObservedContainer,
   grace_s: number,
@@ -22,48 +22,53 @@ export async function killContainer(
   turn?: Promise<unknown>,
 ): Promise<void> {
   const container = allContainers(pod).find((c) => c.name === observed.name);
-  kit.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
-  const end_ms = kit.clock.monotonic() + grace_s * 1000;
-  if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(kit, pod, container, observed, grace_s);
-  if (turn) await raceTimeout(kit.clock, end_ms - kit.clock.monotonic(), turn);
-  const left_s = Math.ceil((end_ms - kit.clock.monotonic()) / 1000);
+  deps.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
+  const end_ms = deps.clock.monotonic() + grace_s * 1000;
+  if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(deps, pod, container, observed, grace_s);
+  if (turn) await raceTimeout(deps.clock, end_ms - deps.clock.monotonic(), turn);
+  const left_s = Math.ceil((end_ms - deps.clock.monotonic()) / 1000);
   const timeout_s = grace_s === 0 ? 0 : Math.max(left_s, Math.min(GRACE_MIN_S, grace_s));
   try {
-    await kit.runtime.stopContainer(observed.id, timeout_s);
+    await deps.runtime.stopContainer(observed.id, timeout_s);
   } catch (error) {
     if (!isRpcNotFound(error)) throw error;
   }
 }
 
-async function preStop(kit: KillDeps, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
-  const podIP = kit.podCache.peek(pod.metadata.uid)?.sandboxes[0]?.ips[0] ?? kit.node.hostIPs()[0]!;
+async function preStop(deps: KillDeps, pod: Pod, container: Container, observed: ObservedContainer, grace_s: number): Promise<void> {
+  const podIP = deps.podCache.peek(pod.metadata.uid)?.sandboxes[0]?.ips[0] ?? deps.node.hostIPs()[0]!;
   const target = { pod, container, containerId: observed.id, podIP };
-  const hook = runHook(kit, container.lifecycle!.preStop!, target, grace_s * 1000).catch((error) => {
-    kit.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
-    kit.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
+  const hook = runHook(deps, container.lifecycle!.preStop!, target, grace_s * 1000).catch((error) => {
+    deps.events.emit(pod, "Warning", "FailedPreStopHook", "PreStopHook failed", container);
+    deps.log.warn("preStop hook failed", { pod: pod.metadata.name, container: container.name, error: messageOf(error) });
   });
-  await raceTimeout(kit.clock, grace_s * 1000, hook);
+  await raceTimeout(deps.clock, grace_s * 1000, hook);
 }
 
 /**
  * Kills a pod: first all containers, then the sandboxes. All preStop hooks run concurrently, but a sidecar gets SIGTERM only after the
  * regular containers and the sidecars that started after it have exited (KEP-753).
  */
-export async function killPod(kit: KillDeps & Pick<WorkerDeps, "starts">, pod: Pod, observed: ObservedPod, grace_s: number): Promise<void> {
+export async function killPod(
+  deps: KillDeps & Pick<WorkerDeps, "starts">,
+  pod: Pod,
+  observed: ObservedPod,
+  grace_s: number,
+): Promise<void> {
   const sidecars = initContainers(pod)
     .filter(isSidecar)
     .map((c) => c.name);
   const alive = observed.containers.filter((c) => c.state === "running" || c.state === "unknown");
-  const ends = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(kit, pod, c, grace_s));
+  const ends = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(deps, pod, c, grace_s));
   for (const name of sidecars.toReversed()) {
     const turn = Promise.allSettled([...ends]);
-    ends.push(...alive.filter((c) => c.name === name).map((c) => killContainer(kit, pod, c, grace_s, undefined, turn)));
+    ends.push(...alive.filter((c) => c.name === name).map((c) => killContainer(deps, pod, c, grace_s, undefined, turn)));
   }
   await all(ends);
   await all(
     observed.sandboxes.map(async (sandbox) => {
       try {
-        await kit.starts.remove(pod, () => kit.runtime.stopPodSandbox(sandbox.id));
+        await deps.starts.remove(pod, () => deps.runtime.stopPodSandbox(sandbox.id));
       } catch (error) {
         if (!isRpcNotFound(error)) throw error;
       }

@@ -2,10 +2,10 @@ import { sleep } from "@flotilla/base";
 import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
 import { gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
+import { removePodFromRuntime } from "./container-gc.ts";
+import type { WorkerDeps } from "./deps.ts";
 import { killPod } from "./kill.ts";
-import type { WorkerDeps } from "./kit.ts";
 import { createSyncState, publish } from "./publish.ts";
-import { removePodFromRuntime } from "./records.ts";
 import type { PendingResize } from "./resize/order.ts";
 import { syncPod } from "./sync.ts";
 
@@ -14,15 +14,15 @@ const RETRY_MAX_MS = 10_000;
 /** Debounces the status updates of a terminating pod. */
 const STATUS_DEBOUNCE_MS = 200;
 
-/** The phase of a pod on this machine. It only changes to a later one in this list. */
+/** The phase of a pod on this node. It only changes to a later one in this list. */
 export type WorkerPhase =
   | { kind: "syncing" }
   /** The containers are being stopped. */
-  | { kind: "ending"; grace_s: number; failure?: PodFailure }
-  /** No container runs any more, but their records and the pod's status are kept. */
-  | { kind: "ended" }
+  | { kind: "terminating"; grace_s: number; failure?: PodFailure }
+  /** No container runs anymore, but their records and the pod's status are kept. */
+  | { kind: "terminated" }
   /** The pod has been completely removed from this node. */
-  | { kind: "gone" };
+  | { kind: "removed" };
 
 export interface WorkerCallbacks {
   /** Called before each sync. It updates the mirror pod and allocates the pod's devices. It may also reject the pod. */
@@ -45,7 +45,7 @@ export interface WorkerCallbacks {
 export class PodWorker {
   phase: WorkerPhase = { kind: "syncing" };
   pod: Pod;
-  private readonly kit: WorkerDeps;
+  private readonly deps: WorkerDeps;
   private readonly callbacks: WorkerCallbacks;
   private readonly state = createSyncState();
   private readonly shutdown: AbortSignal;
@@ -55,8 +55,8 @@ export class PodWorker {
   private removed = false;
   private failures = 0;
 
-  constructor(kit: WorkerDeps, pod: Pod, callbacks: WorkerCallbacks, shutdown: AbortSignal) {
-    this.kit = kit;
+  constructor(deps: WorkerDeps, pod: Pod, callbacks: WorkerCallbacks, shutdown: AbortSignal) {
+    this.deps = deps;
     this.pod = pod;
     this.callbacks = callbacks;
     this.shutdown = shutdown;
@@ -82,7 +82,7 @@ export class PodWorker {
 
   /** Re-evaluates a pending resize, and starts it if it now fits. */
   retryResize(): void {
-    if (this.state.resources.decide(this.kit, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.wake();
+    if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.wake();
   }
 
   update(pod: Pod): void {
@@ -101,14 +101,14 @@ export class PodWorker {
   /** Terminates the pod permanently. With a `failure`, its status becomes Failed with this reason. */
   terminate(grace_s: number, failure?: PodFailure): void {
     if (this.phase.kind === "syncing") {
-      this.phase = { kind: "ending", grace_s, failure };
-      this.kit.probes.stopLiveness(this.pod.metadata.uid);
+      this.phase = { kind: "terminating", grace_s, failure };
+      this.deps.probes.stopLiveness(this.pod.metadata.uid);
       this.current.abort();
-    } else if (this.phase.kind === "ending" && grace_s < this.phase.grace_s) {
+    } else if (this.phase.kind === "terminating" && grace_s < this.phase.grace_s) {
       // The new grace period is shorter than the one before, so the pod is stopped again without waiting.
       this.phase = { ...this.phase, grace_s };
-      const observed = this.kit.podCache.peek(this.pod.metadata.uid);
-      if (observed) killPod(this.kit, this.pod, observed, grace_s).catch((error) => this.kit.log.warn("could not stop pod", { error }));
+      const observed = this.deps.podCache.peek(this.pod.metadata.uid);
+      if (observed) killPod(this.deps, this.pod, observed, grace_s).catch((error) => this.deps.log.warn("could not stop pod", { error }));
     }
     this.wake();
   }
@@ -119,7 +119,7 @@ export class PodWorker {
   }
 
   private async run(): Promise<void> {
-    while (!this.shutdown.aborted && this.phase.kind !== "gone") {
+    while (!this.shutdown.aborted && this.phase.kind !== "removed") {
       this.dirty = false;
       this.wakeUp = new AbortController();
       let delay_ms: number;
@@ -130,7 +130,7 @@ export class PodWorker {
         delay_ms = this.failed(error);
       }
       if (this.dirty || delay_ms <= 0) continue;
-      await sleep(this.kit.clock, delay_ms, this.wakeUp.signal, this.shutdown);
+      await sleep(this.deps.clock, delay_ms, this.wakeUp.signal, this.shutdown);
     }
   }
 
@@ -139,11 +139,11 @@ export class PodWorker {
     switch (this.phase.kind) {
       case "syncing":
         return this.sync();
-      case "ending":
+      case "terminating":
         return this.stop();
-      case "ended":
+      case "terminated":
         return this.finish();
-      case "gone":
+      case "removed":
         return 0;
     }
   }
@@ -153,14 +153,14 @@ export class PodWorker {
     const overdue_ms = this.deadlineIn_ms();
     if (overdue_ms <= 0) {
       const message = "Pod was active on the node longer than the specified deadline";
-      this.kit.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
+      this.deps.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
       this.terminate(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
       return 0;
     }
     await this.callbacks.beforeSync(this.pod);
-    if (this.phase.kind !== "syncing") return 0; // the pod was refused or deleted in the meantime
-    if (this.state.resources.decide(this.kit, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
-    const result = await syncPod(this.kit, this.allocated, this.state, this.current.signal);
+    if (this.phase.kind !== "syncing") return 0; // the pod was rejected or deleted in the meantime
+    if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
+    const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delay_ms, overdue_ms);
     this.terminate(gracePeriodOf(this.pod));
@@ -169,26 +169,26 @@ export class PodWorker {
 
   private deadlineIn_ms(): number {
     const limit_s = this.pod.spec?.activeDeadlineSeconds;
-    const startTime = this.kit.status.current(this.pod).startTime as string | undefined;
+    const startTime = this.deps.status.current(this.pod).startTime as string | undefined;
     if (limit_s === undefined || !startTime) return Number.POSITIVE_INFINITY;
-    return Date.parse(startTime) + Number(limit_s) * 1000 - this.kit.clock.now();
+    return Date.parse(startTime) + Number(limit_s) * 1000 - this.deps.clock.now();
   }
 
   private async stop(): Promise<number> {
-    const phase = this.phase as Extract<WorkerPhase, { kind: "ending" }>;
+    const phase = this.phase as Extract<WorkerPhase, { kind: "terminating" }>;
     const uid = this.pod.metadata.uid;
-    const before = await this.kit.podCache.observe(uid);
-    await publish(this.kit, this.allocated, before, this.state, { failure: phase.failure, terminal: false });
-    await this.publishDuring(killPod(this.kit, this.pod, before, phase.grace_s), phase.failure);
-    this.state.acted_ms = this.kit.clock.monotonic();
-    const after = await this.kit.podCache.observe(uid);
+    const before = await this.deps.podCache.observe(uid);
+    await publish(this.deps, this.allocated, before, this.state, { failure: phase.failure, terminal: false });
+    await this.publishDuring(killPod(this.deps, this.pod, before, phase.grace_s), phase.failure);
+    this.state.acted_ms = this.deps.clock.monotonic();
+    const after = await this.deps.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
-    this.kit.probes.retain(uid, new Set());
+    this.deps.probes.retain(uid, new Set());
     // This comes before the final status, after which the scheduler may give the devices to another pod.
-    await this.kit.claims?.release(uid);
-    await publish(this.kit, this.allocated, after, this.state, { failure: phase.failure, terminal: true });
-    await this.kit.volumes.remove(uid);
-    this.phase = { kind: "ended" };
+    await this.deps.claims?.release(uid);
+    await publish(this.deps, this.allocated, after, this.state, { failure: phase.failure, terminal: true });
+    await this.deps.volumes.remove(uid);
+    this.phase = { kind: "terminated" };
     this.callbacks.freed();
     return 0;
   }
@@ -198,7 +198,7 @@ export class PodWorker {
    * exits still change the pod's status. It must be published, because Services may still route to the pod.
    */
   private async publishDuring(stopping: Promise<void>, failure: PodFailure | undefined): Promise<void> {
-    const { clock, log, podCache, syncPeriod_ms } = this.kit;
+    const { clock, log, podCache, syncPeriod_ms } = this.deps;
     const stopped = new AbortController();
     const end = stopping.finally(() => stopped.abort());
     end.catch(() => {}); // the caller gets this error below
@@ -210,9 +210,9 @@ export class PodWorker {
       if (stopped.signal.aborted) break;
       try {
         const observed = await podCache.observe(this.pod.metadata.uid);
-        await publish(this.kit, this.allocated, observed, this.state, { failure, terminal: false });
+        await publish(this.deps, this.allocated, observed, this.state, { failure, terminal: false });
       } catch (error) {
-        log.warn("the status of a pod that ends could not be told", { pod: this.pod.metadata.name, error: messageOf(error) });
+        log.warn("could not publish the status of a terminating pod", { pod: this.pod.metadata.name, error: messageOf(error) });
       }
     }
     await end;
@@ -220,32 +220,32 @@ export class PodWorker {
 
   private async finish(): Promise<number> {
     const deleted = this.pod.metadata.deletionTimestamp !== undefined;
-    if (!deleted && !this.removed) return this.kit.syncPeriod_ms;
+    if (!deleted && !this.removed) return this.deps.syncPeriod_ms;
     if (!isStaticPod(this.pod) && !this.removed) await this.callbacks.confirmDeletion(this.pod);
-    await removePodFromRuntime(this.kit, this.pod);
+    await removePodFromRuntime(this.deps, this.pod);
     const uid = this.pod.metadata.uid;
-    this.kit.images.forget(uid);
-    this.kit.restarts.forget(`${uid}_`);
-    this.kit.api.forget(uid);
-    this.phase = { kind: "gone" };
+    this.deps.images.forget(uid);
+    this.deps.restarts.forget(`${uid}_`);
+    this.deps.api.forget(uid);
+    this.phase = { kind: "removed" };
     this.callbacks.removed(this);
     return 0;
   }
 
   private failed(error: unknown): number {
     if (error instanceof PodRejectionError) {
-      this.kit.events.emit(this.pod, "Warning", error.reason, error.message);
+      this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
       this.terminate(gracePeriodOf(this.pod), { reason: error.reason, message: `Pod was rejected: ${error.message}` });
       return 0;
     }
-    if (this.current.signal.aborted && this.phase.kind === "ending" && !(error instanceof SyncError)) this.failures = 0;
+    if (this.current.signal.aborted && this.phase.kind === "terminating" && !(error instanceof SyncError)) this.failures = 0;
     this.failures++;
     if (error instanceof SyncError) {
-      this.kit.events.emit(this.pod, "Warning", error.reason, error.message);
+      this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
       // The network may be ready soon, so the wait doesn't get longer here.
       if (error.reason === "NetworkNotReady") this.failures = 1;
     }
-    this.kit.log.warn("pod could not be synced", {
+    this.deps.log.warn("pod could not be synced", {
       pod: `${this.pod.metadata.namespace}/${this.pod.metadata.name}`,
       error: messageOf(error),
     });

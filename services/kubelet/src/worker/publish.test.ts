@@ -10,7 +10,7 @@ import { createSyncState, publish } from "./publish.ts";
 function publisher(spec: object, name: string) {
   const pod = { metadata: { name: "p", namespace: "d", uid: "u" }, spec } as Pod;
   let status: PodStatus = {};
-  const kit = {
+  const deps = {
     clock: new FakeClock(),
     devices: { health: () => [] },
     node: { hostIPs: () => [], runtimeName: () => "fake" },
@@ -23,7 +23,7 @@ function publisher(spec: object, name: string) {
     const container = { id: "c", sandboxId: "s", name, state, exitCode, restartCount: 0, startedAt_ms: 0, finishedAt_ms: 0 };
     const observed = { sandboxes: [{ id: "s", ready: true, ips: [] }], containers: [container] } as unknown as ObservedPod;
     if (state === "exited") memory.messages.set("c", "");
-    return publish(kit as never, pod, observed, memory, end);
+    return publish(deps as never, pod, observed, memory, end);
   };
 }
 const conditionOf = ({ conditions }: PodStatus, type: string) => conditions!.find((c) => c.type === type)!;

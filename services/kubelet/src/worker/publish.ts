@@ -5,16 +5,16 @@ import { PodStarts } from "../starts/pod-starts.ts";
 import type { StartFailure } from "../status/containers.ts";
 import { generatePodStatus, type PodFailure } from "../status/generate.ts";
 import { attachProbes } from "./attach-probes.ts";
-import type { WorkerDeps } from "./kit.ts";
-import { terminationMessage } from "./last-words.ts";
+import type { WorkerDeps } from "./deps.ts";
+import type { ContainerType, KubeletMetricsRecorder } from "./metrics-recorder.ts";
 import { PodResources } from "./resize/resize.ts";
-import type { ContainerType, KubeletMetricsRecorder } from "./work-counter.ts";
+import { terminationMessage } from "./termination-message.ts";
 
 /** The state that a worker keeps for its pod between syncs. */
 export interface PodSyncState {
   /** Why containers could not be started, by container name. If `shown` is set, the status has that instead. */
   failures: Map<string, StartFailure & { shown?: StartFailure }>;
-  /** The termination messages by container id. */
+  /** The termination messages by container ID. */
   messages: Map<string, string>;
   resources: PodResources;
   starts: PodStarts;
@@ -23,9 +23,9 @@ export interface PodSyncState {
   /** When the pod's status was published first (monotonic). */
   seen_ms: number | undefined;
   /** When RestartAllContainers last removed all containers. Each container's backoff is counted from this time. */
-  startedOver_ms: number | undefined;
+  restartedAll_ms: number | undefined;
   /** The last status from before the kubelet began to stop the pod. */
-  beforeEnd?: PodStatus;
+  beforeTermination?: PodStatus;
 }
 
 export const createSyncState = (): PodSyncState => ({
@@ -35,7 +35,7 @@ export const createSyncState = (): PodSyncState => ({
   starts: new PodStarts(),
   acted_ms: Number.NEGATIVE_INFINITY,
   seen_ms: undefined,
-  startedOver_ms: undefined,
+  restartedAll_ms: undefined,
 });
 
 /**
@@ -51,33 +51,33 @@ export function recordStartFailure({ failures }: PodSyncState, name: string, { r
 
 /** Starts and stops probes for the running containers, and then publishes the pod's status. */
 export async function publish(
-  kit: Pick<WorkerDeps, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "work">,
+  deps: Pick<WorkerDeps, "claims" | "clock" | "devices" | "host" | "node" | "probes" | "status" | "metrics">,
   pod: Pod,
   observed: ObservedPod,
   syncState: PodSyncState,
   end?: { failure?: PodFailure; terminal: boolean },
 ): Promise<PodStatus> {
-  const previous = kit.status.current(pod);
-  syncState.seen_ms ??= kit.clock.monotonic();
-  if (end) syncState.beforeEnd ??= previous;
-  if (!end?.terminal) attachProbes(kit, pod, observed, previous);
-  await readTerminationMessages(kit, pod, observed, syncState);
+  const previous = deps.status.current(pod);
+  syncState.seen_ms ??= deps.clock.monotonic();
+  if (end) syncState.beforeTermination ??= previous;
+  if (!end?.terminal) attachProbes(deps, pod, observed, previous);
+  await readTerminationMessages(deps, pod, observed, syncState);
   const status = generatePodStatus(pod, observed, {
     previous,
-    beforeEnd: syncState.beforeEnd,
-    hostIPs: kit.node.hostIPs(),
-    now_ms: kit.clock.now(),
-    runtimeName: kit.node.runtimeName(),
+    beforeTermination: syncState.beforeTermination,
+    hostIPs: deps.node.hostIPs(),
+    now_ms: deps.clock.now(),
+    runtimeName: deps.node.runtimeName(),
     failure: end?.failure,
     terminal: end?.terminal,
     resize: syncState.resources,
-    ...facts(kit, pod, syncState),
+    ...facts(deps, pod, syncState),
   });
-  kit.status.set(pod, status);
-  if (status.phase === "Running" && previous.phase !== "Running") kit.work?.podStarted(kit.clock.monotonic() - syncState.seen_ms);
-  countTerminations(kit.work, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
-  countTerminations(kit.work, status.containerStatuses, previous.containerStatuses, "container");
-  countTerminations(kit.work, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");
+  deps.status.set(pod, status);
+  if (status.phase === "Running" && previous.phase !== "Running") deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seen_ms);
+  countTerminations(deps.metrics, status.initContainerStatuses, previous.initContainerStatuses, "init_container");
+  countTerminations(deps.metrics, status.containerStatuses, previous.containerStatuses, "container");
+  countTerminations(deps.metrics, status.ephemeralContainerStatuses, previous.ephemeralContainerStatuses, "ephemeral_container");
   return status;
 }
 
@@ -91,19 +91,22 @@ function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Sta
 
 type Statuses = PodStatus["containerStatuses"];
 
-function facts(kit: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
+function facts(deps: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
   return {
-    devices: (container: Container) => [...(kit.devices.health(pod, container.name) ?? []), ...(kit.claims?.health(pod, container) ?? [])],
+    devices: (container: Container) => [
+      ...(deps.devices.health(pod, container.name) ?? []),
+      ...(deps.claims?.health(pod, container) ?? []),
+    ],
     startFailure: (name: string) => syncState.failures.get(name)?.shown ?? syncState.failures.get(name),
-    started: (container: Container, id: string) => !container.startupProbe || kit.probes.startup(id) === true,
-    ready: (container: Container, id: string) => !container.readinessProbe || kit.probes.readiness(id) === true,
+    started: (container: Container, id: string) => !container.startupProbe || deps.probes.startup(id) === true,
+    ready: (container: Container, id: string) => !container.readinessProbe || deps.probes.readiness(id) === true,
     resources: (id: string) => syncState.resources.appliedTo(id),
     terminationMessage: (_container: Container, id: string) => syncState.messages.get(id),
   };
 }
 
 async function readTerminationMessages(
-  kit: Pick<WorkerDeps, "clock" | "host">,
+  deps: Pick<WorkerDeps, "clock" | "host">,
   pod: Pod,
   observed: ObservedPod,
   syncState: PodSyncState,
@@ -112,6 +115,6 @@ async function readTerminationMessages(
   for (const id of syncState.messages.keys()) if (!ids.has(id)) syncState.messages.delete(id);
   for (const c of observed.containers) {
     if (c.state !== "exited" || syncState.messages.has(c.id)) continue;
-    syncState.messages.set(c.id, await terminationMessage({ clock: kit.clock, files: kit.host.files }, pod, c));
+    syncState.messages.set(c.id, await terminationMessage({ clock: deps.clock, files: deps.host.files }, pod, c));
   }
 }

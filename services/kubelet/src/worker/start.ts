@@ -13,11 +13,11 @@ import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import { containerDevices, containerMounts, plainMount, terminationLog } from "../volumes/mounts.ts";
-import { backoffSince_ms, checkBackoff } from "./crash-back-off.ts";
+import { backoffSince_ms, checkBackoff } from "./crash-loop-backoff.ts";
+import type { KillDeps, WorkerDeps } from "./deps.ts";
 import { runHook } from "./hooks.ts";
 import { withImageVolumes } from "./image-volumes.ts";
 import { killContainer } from "./kill.ts";
-import type { KillDeps, WorkerDeps } from "./kit.ts";
 
 /** Everything that the containers started in one sync share. */
 export interface StartContext {
@@ -29,7 +29,7 @@ export interface StartContext {
   services: readonly Service[];
   secrets: readonly Secret[];
   /** When RestartAllContainers last removed all containers of the pod. */
-  startedOver_ms: number | undefined;
+  restartedAll_ms: number | undefined;
   /** The pod as it was before this sync stopped any of its containers. */
   beforeKills: ObservedPod;
   starts: PodStarts;
@@ -38,37 +38,37 @@ export interface StartContext {
 
 /**
  * Pulls the image of a container, then creates and starts it. Each step creates the same events as upstream. @throws StartError
- * @param made called with the id of the new container
+ * @param made called with the ID of the new container
  */
 export async function startContainer(
-  kit: WorkerDeps,
+  deps: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
   context: StartContext,
   made: (id: string) => void,
 ): Promise<void> {
-  const emit = (type: "Normal" | "Warning", reason: string, message: string) => kit.events.emit(pod, type, reason, message, container);
-  const resumed = await resumeStart(kit, container, observed, context);
+  const emit = (type: "Normal" | "Warning", reason: string, message: string) => deps.events.emit(pod, type, reason, message, container);
+  const resumed = await resumeStart(deps, container, observed, context);
   if (resumed) {
     made(resumed.id);
-    if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(kit, pod, container, resumed.id, context, emit);
+    if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(deps, pod, container, resumed.id, context, emit);
     return;
   }
-  checkBackoff(kit, pod, container, backoffSince_ms(context.beforeKills, container, context.startedOver_ms), emit);
+  checkBackoff(deps, pod, container, backoffSince_ms(context.beforeKills, container, context.restartedAll_ms), emit);
   const images = { ...context, pod, emit };
-  const ensured = kit.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
+  const ensured = deps.images.ensure({ ...images, image: container.image ?? "", pullPolicy: container.imagePullPolicy });
   const image = await ensured.catch((error: unknown) => {
     if (error instanceof StartError) emit("Warning", "Failed", `Error: ${error.reason}`);
     throw error;
   });
-  const volumes = await withImageVolumes(kit, pod, container, images);
-  const containerId = await kit.starts.run(isCritical(pod) ? "critical" : "finish", context.signal, async () => {
-    const id = await create(kit, pod, container, observed, { ...context, volumes }, image, emit);
+  const volumes = await withImageVolumes(deps, pod, container, images);
+  const containerId = await deps.starts.run(isCritical(pod) ? "critical" : "finish", context.signal, async () => {
+    const id = await create(deps, pod, container, observed, { ...context, volumes }, image, emit);
     made(id);
     emit("Normal", "Created", "Container created");
     try {
-      await context.starts.wait(kit.clock, kit.starts.limit_ms, kit.runtime.startContainer(id));
+      await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(id));
     } catch (error) {
       const message = runtimeMessageOf(error);
       emit("Warning", "Failed", `Error: ${message}`);
@@ -77,7 +77,7 @@ export async function startContainer(
     emit("Normal", "Started", "Container started");
     return id;
   });
-  if (container.lifecycle?.postStart) await postStart(kit, pod, container, containerId, context, emit);
+  if (container.lifecycle?.postStart) await postStart(deps, pod, container, containerId, context, emit);
 }
 
 /**
@@ -85,7 +85,7 @@ export async function startContainer(
  * a replacement would then run next to it. Returns undefined if there is no such container, or if it can't be started.
  */
 async function resumeStart(
-  kit: WorkerDeps,
+  deps: WorkerDeps,
   { name }: Container,
   observed: ObservedPod,
   context: StartContext,
@@ -93,20 +93,20 @@ async function resumeStart(
   const last = latest(observed, name);
   if (last?.state !== "created" || last.sandboxId !== context.sandboxId) return undefined;
   try {
-    await context.starts.wait(kit.clock, kit.starts.limit_ms, kit.runtime.startContainer(last.id));
+    await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(last.id));
   } catch (error) {
     // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
     const isRefusal = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
     if (!isRefusal) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
   }
-  const { containers } = await kit.podCache.fetch(observed.uid);
+  const { containers } = await deps.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
 }
 
 type Emit = (type: "Normal" | "Warning", reason: string, message: string) => void;
 
 async function create(
-  kit: WorkerDeps,
+  deps: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
@@ -115,9 +115,9 @@ async function create(
   emit: Emit,
 ): Promise<string> {
   try {
-    const config = await buildConfig(kit, pod, container, observed, context, image);
-    const made = kit.runtime.createContainer(context.sandboxId, config, context.sandbox);
-    return await context.starts.wait(kit.clock, kit.starts.limit_ms, made);
+    const config = await buildConfig(deps, pod, container, observed, context, image);
+    const made = deps.runtime.createContainer(context.sandboxId, config, context.sandbox);
+    return await context.starts.wait(deps.clock, deps.starts.limit_ms, made);
   } catch (error) {
     const message = runtimeMessageOf(error);
     emit("Warning", "Failed", `Error: ${message}`);
@@ -126,40 +126,40 @@ async function create(
 }
 
 async function buildConfig(
-  kit: WorkerDeps,
+  deps: WorkerDeps,
   pod: Pod,
   container: Container,
   observed: ObservedPod,
   context: StartContext,
   image: cri.Image,
 ): Promise<cri.ContainerConfig> {
-  const hostIPs = kit.node.hostIPs();
+  const hostIPs = deps.node.hostIPs();
   const addresses = { podIPs: usesHostNetwork(pod) ? hostIPs : context.podIPs, hostIPs };
   const env = await resolveEnv(pod, container, {
-    objects: kit.api,
+    objects: deps.api,
     services: context.services,
     addresses,
-    allocatable: kit.node.allocatable(),
+    allocatable: deps.node.allocatable(),
     volumes: context.volumes,
-    variableInFile: kit.host.files.variableInFile,
+    variableInFile: deps.host.files.variableInFile,
   });
-  const { hostname, domain } = hostnameOf(pod, kit.node.name, kit.node.clusterDomain);
-  const hosts = hostsFile(pod, context.podIPs, hostname, domain, kit.node.hostsFile());
+  const { hostname, domain } = hostnameOf(pod, deps.node.name, deps.node.clusterDomain);
+  const hosts = hostsFile(pod, context.podIPs, hostname, domain, deps.node.hostsFile());
   const { mounts, checkedPaths } = await containerMounts(pod, container, {
-    root: kit.rootDirectory,
+    root: deps.rootDirectory,
     volumes: context.volumes,
     env,
     hostsFile: hosts,
-    files: kit.host.files,
-    hasRecursiveReadOnly: kit.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
+    files: deps.host.files,
+    hasRecursiveReadOnly: deps.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
   });
-  const log = await terminationLog(kit.host.files, kit.rootDirectory, pod, container, kit.random);
+  const log = await terminationLog(deps.host.files, deps.rootDirectory, pod, container, deps.random);
   const last = latest(observed, container.name);
-  const before = allStatuses(kit.status.current(pod)).find((s) => s.name === container.name);
+  const before = allStatuses(deps.status.current(pod)).find((s) => s.name === container.name);
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
   const reported = hasRun ? before!.restartCount + 1 : 0;
   const restartCount = Math.max(last ? last.restartCount + 1 : 0, reported);
-  const devices = await kit.devices.prepare(pod, container);
+  const devices = await deps.devices.prepare(pod, container);
   const config = containerConfig(pod, container, {
     checkedPaths,
     env: new Map([...devices.flatMap((d) => Object.entries(d.envs)), ...env]),
@@ -169,22 +169,22 @@ async function buildConfig(
       log,
     ],
     devices: [...devices.flatMap((d) => d.devices), ...containerDevices(container, context.volumes)],
-    cdiDevices: (await kit.claims?.devicesOf(pod, container)) ?? [],
+    cdiDevices: (await deps.claims?.devicesOf(pod, container)) ?? [],
     image,
     imageRef: image.id || container.image!,
     restartCount,
     targetId: targetOf(container, observed),
-    seccompRoot: join(kit.rootDirectory, "seccomp"),
+    seccompRoot: join(deps.rootDirectory, "seccomp"),
     users: context.sandbox.linux?.securityContext?.namespaceOptions?.usernsOptions,
     volumeGroups: volumeGroups(context.volumes),
-    node: kit.node,
+    node: deps.node,
   });
   Object.assign(config.annotations, ...devices.map((d) => d.annotations), { [ANNOTATION.terminationLog]: log.hostPath });
   return config;
 }
 
 /**
- * Returns the id of the container whose processes an ephemeral container sees, or "". @throws StartError if that container
+ * Returns the ID of the container whose processes an ephemeral container sees, or "". @throws StartError if that container
  * doesn't run
  */
 function targetOf(container: EphemeralContainer, observed: ObservedPod): string {
@@ -195,18 +195,18 @@ function targetOf(container: EphemeralContainer, observed: ObservedPod): string 
   throw new StartError("CreateContainerConfigError", `unable to find target container ${JSON.stringify(name)}`);
 }
 
-async function postStart(kit: KillDeps, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
-  const podIP = context.podIPs[0] ?? kit.node.hostIPs()[0]!;
+async function postStart(deps: KillDeps, pod: Pod, container: Container, id: string, context: StartContext, emit: Emit): Promise<void> {
+  const podIP = context.podIPs[0] ?? deps.node.hostIPs()[0]!;
   try {
-    const hook = runHook(kit, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
+    const hook = runHook(deps, container.lifecycle!.postStart!, { pod, container, containerId: id, podIP }, context.signal);
     // The hook may take minutes, and the pod may be deleted in the meantime.
     await raceAbort(context.signal, hook);
   } catch (error) {
-    if (context.signal.aborted) throw new Error("the pod is being ended", { cause: error });
+    if (context.signal.aborted) throw new Error("the pod is terminating", { cause: error });
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");
-    const now = await kit.podCache.observe(pod.metadata.uid);
+    const now = await deps.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
-    if (running) await killContainer(kit, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
+    if (running) await killContainer(deps, pod, running, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), "FailedPostStartHook");
     throw new StartError("PostStartHookError", messageOf(error), { cause: error });
   }
 }

@@ -29,7 +29,7 @@ export function kubeletPort(
   runtime: SimulatedRuntime,
   containers: NodeContainers,
 ): KubeletPort {
-  const logs = containerLogsHandler(parts, parts.kit.host.files.streamLog);
+  const logs = containerLogsHandler(parts, parts.workerDeps.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", page: logs },
     { methods: GET, path: "/stats/summary", page: async (_, response) => respondJson(response, summaryOf(runtime)) },

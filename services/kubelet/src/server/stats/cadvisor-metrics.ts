@@ -3,7 +3,7 @@ import { exposition, type Family, type Sample } from "./exposition.ts";
 import type { InterfaceCounters } from "./network.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
-/** The machine's size and ids. */
+/** The node's size and IDs. */
 export interface MachineSize {
   cpus: number;
   memory_bytes: number;
@@ -14,7 +14,7 @@ export interface MachineSize {
 
 type Value = (container: ContainerUsage) => number | undefined;
 
-/** The metrics of each container. Those that the kernel doesn't count on this machine are left out. */
+/** The metrics of each container. Those that the kernel doesn't count on this node are omitted. */
 const CONTAINER: [name: string, type: Family["type"], help: string, value: Value][] = [
   ["container_cpu_user_seconds_total", "counter", "Cumulative user cpu time consumed in seconds.", (c) => seconds(c.cgroup?.cpu.user_ns)],
   [

@@ -16,7 +16,7 @@ export const EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
 
 const quote = (text: string): string => text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
 
-/** Formats metrics as text. A metric without samples is left out. */
+/** Formats metrics as text. A metric without samples is omitted. */
 export function exposition(families: readonly Family[]): string {
   return families
     .filter(({ samples }) => samples.length > 0)

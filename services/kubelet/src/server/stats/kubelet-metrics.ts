@@ -3,7 +3,7 @@ import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Runtime } from "../../cri/runtime.ts";
 import type { Probed } from "../../probes/manager.ts";
-import type { ContainerType } from "../../worker/work-counter.ts";
+import type { ContainerType } from "../../worker/metrics-recorder.ts";
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Upstream's buckets for the duration of runtime operations, from 5 milliseconds to about 12 minutes. */
@@ -194,17 +194,17 @@ export class KubeletMetrics {
     this.podStartSeconds.observe(took_ms / 1000);
   }
 
-  sandboxMade(hasOwnUsers: boolean, failed: boolean): void {
+  sandboxMade(hasUserNamespace: boolean, failed: boolean): void {
     this.pods.inc();
     if (failed) this.podErrors.inc();
-    if (hasOwnUsers) this.podsWithUsers.inc();
-    if (hasOwnUsers && failed) this.podErrorsWithUsers.inc();
+    if (hasUserNamespace) this.podsWithUsers.inc();
+    if (hasUserNamespace && failed) this.podErrorsWithUsers.inc();
   }
 
-  containerStarted(container_type: ContainerType, code?: string, hasOwnUsers = false): void {
+  containerStarted(container_type: ContainerType, code?: string, hasUserNamespace = false): void {
     this.containers.inc({ container_type });
     // Most user namespace errors only surface when the containers start.
-    if (code !== undefined && hasOwnUsers) this.podErrorsWithUsers.inc();
+    if (code !== undefined && hasUserNamespace) this.podErrorsWithUsers.inc();
     if (code !== undefined) this.containerErrors.inc({ container_type, code });
   }
 
@@ -235,7 +235,7 @@ export class KubeletMetrics {
     });
   }
 
-  /** Removes the metrics of a pod that is gone. Otherwise they would be kept for ever. */
+  /** Removes the metrics of a pod that is gone. Otherwise they would be kept forever. */
   async forget(uid: string): Promise<void> {
     const { values } = await this.probeResults.get();
     for (const { labels } of values) if (labels.pod_uid === uid) this.probeResults.remove(labels);

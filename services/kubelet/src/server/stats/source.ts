@@ -4,7 +4,7 @@ import { type CgroupUsage, readCgroup } from "../../cgroups/cgroup.ts";
 import { nodePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
 import { emptyObservation, latest } from "../../cri/observed.ts";
-import type { WorkerDeps } from "../../worker/kit.ts";
+import type { WorkerDeps } from "../../worker/deps.ts";
 import { type InterfaceCounters, readNetwork } from "./network.ts";
 
 /** The resources that a running container uses. */
@@ -27,7 +27,7 @@ export interface PodUsage {
   uid: string;
   containers: ContainerUsage[];
   sandboxId: string;
-  /** Empty if the pod uses the host's network. */
+  /** Empty if the pod uses the host network. */
   interfaces: InterfaceCounters[];
 }
 
@@ -58,14 +58,14 @@ type UsageDeps = Pick<WorkerDeps, "clock" | "podCache" | "runtime">;
  * share one result.
  */
 export class UsageSource {
-  private readonly kit: UsageDeps;
+  private readonly deps: UsageDeps;
   private last: Sample | undefined;
   private total_ns = 0;
   private readonly processes = new Map<string, number | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
-  constructor(kit: UsageDeps) {
-    this.kit = kit;
+  constructor(deps: UsageDeps) {
+    this.deps = deps;
   }
 
   read(): Promise<NodeUsage> {
@@ -76,7 +76,7 @@ export class UsageSource {
   }
 
   private async measure(): Promise<NodeUsage> {
-    const { clock, runtime } = this.kit;
+    const { clock, runtime } = this.deps;
     const age_ms = this.last ? clock.monotonic() - this.last.at_ms : Number.POSITIVE_INFINITY;
     if (age_ms > SAMPLE_MAX_MS) {
       this.advance(await runtime.listContainerStats());
@@ -100,7 +100,7 @@ export class UsageSource {
   /** Takes a new sample. Returns the CPU usage of each container since the last one, in nanocores. */
   private advance(stats: readonly cri.ContainerStats[]): Map<string, number> {
     const before = this.last;
-    const now: Sample = { at_ms: this.kit.clock.monotonic(), cpu_ns: new Map(stats.map((each) => [idOf(each), cpuOf(each)])) };
+    const now: Sample = { at_ms: this.deps.clock.monotonic(), cpu_ns: new Map(stats.map((each) => [idOf(each), cpuOf(each)])) };
     this.last = now;
     const seconds = Math.max(0.001, (now.at_ms - (before?.at_ms ?? now.at_ms)) / 1000);
     const rates = new Map<string, number>();
@@ -119,7 +119,7 @@ export class UsageSource {
       const labels = each.attributes?.labels ?? {};
       const uid = labels[LABEL.podUid];
       if (!uid) return;
-      const seen = this.kit.podCache.peek(uid) ?? emptyObservation(uid);
+      const seen = this.deps.podCache.peek(uid) ?? emptyObservation(uid);
       const sandbox = seen.sandboxes[0];
       const pod = pods.get(uid) ?? {
         namespace: labels[LABEL.podNamespace] ?? "",
@@ -146,7 +146,7 @@ export class UsageSource {
         writable: { bytes: Number(each.writableLayer?.usedBytes?.value ?? 0), inodes: Number(each.writableLayer?.inodesUsed?.value ?? 0) },
         cgroup,
       });
-      // All containers of a pod share its network. A pod in the host's network has no address of its own.
+      // All containers of a pod share its network. A pod in the host network has no address of its own.
       if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0) pod.interfaces = await readNetwork(pid);
     };
     await Promise.all(stats.map(add));
@@ -156,7 +156,7 @@ export class UsageSource {
   /** Returns the PID of the container's init process. It never changes, so it is cached. */
   private async processOf(id: string): Promise<number | undefined> {
     try {
-      if (!this.processes.has(id)) this.processes.set(id, await this.kit.runtime.mainProcess(id));
+      if (!this.processes.has(id)) this.processes.set(id, await this.deps.runtime.mainProcess(id));
     } catch {
       // Nothing is cached, so the container only lacks these statistics until the runtime responds again.
     }

@@ -14,7 +14,7 @@ export interface SummaryFacts {
 
 /**
  * Returns the contents of /stats/summary (stats/v1alpha1).
- * @param onlyCpuAndMemory whether disks and networks are left out, which is faster
+ * @param onlyCpuAndMemory whether disks and networks are omitted, which is faster
  */
 export async function summaryOf(
   usage: NodeUsage,

@@ -1,7 +1,7 @@
 import { podRequests, quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/api";
 import { resources } from "../../admission/admission.ts";
 import type { Pod } from "../../pods/pod.ts";
-import type { ResizeRejection } from "./given.ts";
+import type { ResizeRejection } from "./allocation.ts";
 
 /**
  * Returns why a resize can't be admitted, or undefined if it can. "Infeasible" means never on this node, and "Deferred" means after other

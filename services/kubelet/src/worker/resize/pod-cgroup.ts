@@ -2,7 +2,7 @@ import { jsonEqual, maxResourceLists } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type CgroupAmounts, cgroupSettings, podAmounts } from "../../containers/resources.ts";
 import type { Pod } from "../../pods/pod.ts";
-import type { WorkerDeps } from "../kit.ts";
+import type { WorkerDeps } from "../deps.ts";
 
 /** The sandbox whose cgroup is changed. */
 interface Target {

@@ -61,7 +61,7 @@ test("a container is restarted for a resize if its policy says so", async () => 
 });
 
 test("a resize is infeasible if the node is too small, and deferred if other pods use the resources", async () => {
-  await run("neighbour", both("1"));
+  await run("neighbor", both("1"));
   await run("wants", both("100m"));
   await resize("wants", both("3"));
   const infeasible = await eventually("Infeasible", () => condition("wants", "PodResizePending"));
@@ -76,7 +76,7 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
     /^Node didn't have enough resource: cpu, requested: 1500, used: \d+, capacity: 2000$/,
   );
   assert.deepEqual(status("wants")!.containerStatuses![0]!.resources, both("100m"), "it keeps what it has");
-  for (const name of ["neighbour", "stubborn", "grows"]) await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 0 });
+  for (const name of ["neighbor", "stubborn", "grows"]) await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 0 });
   await eventually("its turn", () => h.runtime.calls.includes("update wants 150000 67108864"));
   await eventually("no condition", () => !condition("wants", "PodResizePending"));
 });

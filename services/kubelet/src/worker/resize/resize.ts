@@ -3,9 +3,8 @@ import { linuxResources } from "../../containers/resources.ts";
 import type { ObservedContainer, ObservedPod } from "../../cri/observed.ts";
 import { messageOf } from "../../errors.ts";
 import { allContainers, initContainers, mainContainers, type Pod } from "../../pods/pod.ts";
+import type { KillDeps, WorkerDeps } from "../deps.ts";
 import { killContainer } from "../kill.ts";
-import type { KillDeps, WorkerDeps } from "../kit.ts";
-import { checkResize } from "./decide.ts";
 import {
   type AllocatedResources,
   desiredResources,
@@ -15,7 +14,8 @@ import {
   type Requirements,
   type ResizeRejection,
   withAllocation,
-} from "./given.ts";
+} from "./allocation.ts";
+import { checkResize } from "./decide.ts";
 import type { PendingResize } from "./order.ts";
 import { PodCgroup } from "./pod-cgroup.ts";
 
@@ -58,9 +58,9 @@ export class PodResources {
    * Allocates the desired resources if they fit on the node. Returns whether the allocation has changed.
    * @param others returns the other pods on the node
    */
-  decide(kit: Pick<WorkerDeps, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
+  decide(deps: Pick<WorkerDeps, "clock" | "events" | "node" | "status">, desired: Pod, others: () => readonly Pod[]): boolean {
     if (!this.allocated) {
-      const status = kit.status.current(desired);
+      const status = deps.status.current(desired);
       this.allocated = initialAllocation(desired, status);
       if (mayHideResize(desired, status)) this.cgroup.markUnknown();
     }
@@ -69,10 +69,10 @@ export class PodResources {
       this.pending = undefined;
       return false;
     }
-    const rejection = checkResize(desired, others(), kit.node.allocatable());
+    const rejection = checkResize(desired, others(), deps.node.allocatable());
     if (rejection) {
-      if (!jsonEqual(rejection, this.pending)) recordResizeEvent(kit, desired, "Warning", rejection.reason, rejection.message);
-      if (!this.pending) this.since_ms = kit.clock.monotonic();
+      if (!jsonEqual(rejection, this.pending)) recordResizeEvent(deps, desired, "Warning", rejection.reason, rejection.message);
+      if (!this.pending) this.since_ms = deps.clock.monotonic();
       this.pending = rejection;
       return false;
     }
@@ -80,7 +80,7 @@ export class PodResources {
     this.cgroup.begin(this.pod(desired));
     this.allocated = wanted;
     this.progress = { generation: desired.metadata.generation };
-    recordResizeEvent(kit, desired, "Normal", "started");
+    recordResizeEvent(deps, desired, "Normal", "started");
     return true;
   }
 
@@ -88,7 +88,7 @@ export class PodResources {
    * Applies the allocated resources to the sandbox and the running containers. Returns true if something was changed, if a container must
    * be restarted, or if the status must report a failure.
    */
-  async apply(kit: KillDeps, desired: Pod, observed: ObservedPod): Promise<boolean> {
+  async apply(deps: KillDeps, desired: Pod, observed: ObservedPod): Promise<boolean> {
     const pod = this.pod(desired);
     const running = observed.containers.filter((c) => c.state === "running");
     const known = new Set([POD_LEVEL, ...observed.containers.map((c) => c.id)]);
@@ -98,19 +98,19 @@ export class PodResources {
       const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
       const podLevel = this.unappliedPodLevelResources(sandboxId);
       const ids = running.map((c) => c.id);
-      if (podLevel) await validateMemoryResize(kit, ids, this.applied.get(POD_LEVEL), podLevel);
-      const target = { runtime: kit.runtime, sandboxId, isNeeded: podLevel !== undefined };
+      if (podLevel) await validateMemoryResize(deps, ids, this.applied.get(POD_LEVEL), podLevel);
+      const target = { runtime: deps.runtime, sandboxId, isNeeded: podLevel !== undefined };
       await this.cgroup.widen(target, pod);
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
         const wanted = this.allocated?.get(current.name);
         if (!container || !wanted) continue;
-        // After a restart of the kubelet the container has the resources that its status shows.
+        // After a kubelet restart the container has the resources that its status shows.
         if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, wanted);
         // A container without its own limit has that of the pod, which has changed.
         const inherits = podLevel !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), wanted) && !inherits) continue;
-        await this.change(kit, pod, container, current, wanted);
+        await this.change(deps, pod, container, current, wanted);
         changed = true;
       }
       await this.cgroup.finalize(target, pod);
@@ -119,13 +119,13 @@ export class PodResources {
     } catch (error) {
       const message = messageOf(error);
       const isFirst = this.progress?.error === undefined;
-      if (this.progress?.error !== message) recordResizeEvent(kit, pod, "Warning", "error", message);
+      if (this.progress?.error !== message) recordResizeEvent(deps, pod, "Warning", "error", message);
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
       return changed || isFirst;
     }
     if (this.progress && !changed) {
       this.progress = undefined;
-      recordResizeEvent(kit, pod, "Normal", "completed");
+      recordResizeEvent(deps, pod, "Normal", "completed");
       return true;
     }
     return changed;
@@ -140,15 +140,15 @@ export class PodResources {
     return jsonEqual(this.applied.get(POD_LEVEL), wanted) ? undefined : wanted;
   }
 
-  private async change(kit: KillDeps, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
+  private async change(deps: KillDeps, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
     const before = this.applied.get(current.id);
     // The pod's own change is finished last, so `applied` still has its old limits.
     if (needsRestart(container, inherited(before, this.applied.get(POD_LEVEL)), inherited(wanted, pod.spec?.resources))) {
       const message = `Container ${container.name} resize requires restart`;
-      await killContainer(kit, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
+      await killContainer(deps, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
     } else {
-      await validateMemoryResize(kit, [current.id], before, wanted);
-      await kit.runtime.updateContainerResources(current.id, linuxResources(pod, container, kit.node));
+      await validateMemoryResize(deps, [current.id], before, wanted);
+      await deps.runtime.updateContainerResources(current.id, linuxResources(pod, container, deps.node));
     }
     this.applied.set(current.id, wanted);
   }
@@ -168,9 +168,9 @@ function needsRestart(container: Container, before: Requirements, wanted: Requir
   );
 }
 
-/** Refuses a memory limit below the current usage, since the kernel would kill a process. @throws Error */
+/** Rejects a memory limit below the current usage, since the kernel would kill a process. @throws Error */
 async function validateMemoryResize(
-  kit: Pick<WorkerDeps, "runtime">,
+  deps: Pick<WorkerDeps, "runtime">,
   ids: readonly string[],
   before: Requirements | undefined,
   wanted: Requirements,
@@ -178,7 +178,7 @@ async function validateMemoryResize(
   const limit = quantityValue((wanted.limits as ResourceList | undefined)?.["memory"]);
   const limitBefore = quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) || Number.POSITIVE_INFINITY;
   if (limit === 0 || limit >= limitBefore) return;
-  const stats = (await kit.runtime.listContainerStats()).filter((s) => ids.includes(s.attributes?.id ?? ""));
+  const stats = (await deps.runtime.listContainerStats()).filter((s) => ids.includes(s.attributes?.id ?? ""));
   const used = stats.reduce((sum, { memory }) => sum + Number(memory?.workingSetBytes?.value ?? 0), 0);
   if (used > limit) throw new Error(`attempting to set container memory limit (${limit}) below current usage (${used})`);
 }
@@ -192,7 +192,7 @@ const REASONS = {
 };
 
 function recordResizeEvent(
-  kit: Pick<WorkerDeps, "events">,
+  deps: Pick<WorkerDeps, "events">,
   pod: Pod,
   type: "Normal" | "Warning",
   what: keyof typeof REASONS,
@@ -205,5 +205,5 @@ function recordResizeEvent(
     generation: pod.metadata.generation ?? 0,
     error,
   };
-  kit.events.emit(pod, type, REASONS[what], `Pod resize ${what}: ${JSON.stringify(summary)}`);
+  deps.events.emit(pod, type, REASONS[what], `Pod resize ${what}: ${JSON.stringify(summary)}`);
 }

@@ -1,0 +1,92 @@
+import { Nodes, Pods } from "@flotilla/api";
+import { createEventRecorder } from "@flotilla/client";
+import type { KubeletConfig } from "./config.ts";
+import { createWorkerDeps } from "./create-worker-deps.ts";
+import type { KubeletDeps } from "./deps.ts";
+import { createEmitters } from "./emitters.ts";
+import { createNodeEvents } from "./events/node-events.ts";
+import { EvictionManager } from "./eviction/manager.ts";
+import { LocalNode } from "./node/local-node.ts";
+import { RuntimeWatch } from "./node/runtime-watch.ts";
+import { NodeShutdownManager } from "./node/shutdown.ts";
+import { isStaticPod } from "./pods/pod.ts";
+import { MirrorClient } from "./sources/mirror-pods.ts";
+import { PodAdmitter } from "./sources/pod-admitter.ts";
+import { createPodCallbacks } from "./sources/pod-callbacks.ts";
+import { PodConfig } from "./sources/pod-config.ts";
+import { PodManager, podsOf } from "./sources/pod-manager.ts";
+import { StatusManager } from "./status/status-manager.ts";
+import { PodWorkers } from "./worker/pod-workers.ts";
+
+export type KubeletComponents = ReturnType<typeof createComponents>;
+
+/** Creates the kubelet's components in dependency order. A component notifies one that is created later through an emitter. */
+export function createComponents(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
+  const known = createSources(deps, config, shutdown);
+  const pods = createPodComponents(deps, config, known, shutdown);
+  return { ...known, ...pods };
+}
+
+/** The sources of state: the node, its runtime, and the desired pods. */
+function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
+  const { clock, random, log, runtime, host, api } = deps;
+  const { nodeName } = config;
+  const emitters = createEmitters();
+  const node = new LocalNode(host, config);
+  const { network } = host;
+  const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
+  const known = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), newest: config.newestPods }));
+  const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
+  const recorder =
+    deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
+  const nodeEvents = createNodeEvents(recorder, nodeName);
+  const podChanged = (uid: string) => emitters.pod.send(uid);
+  const plugins = api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
+  return { emitters, node, network, runtimeWatch, known, status, recorder, nodeEvents, plugins };
+}
+
+/** The components that run, admit and evict pods. */
+function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
+  const { clock, log, api, metrics } = deps;
+  const { emitters, node, network, known, status, nodeEvents } = from;
+  const client = api?.client;
+  const workerDeps = createWorkerDeps(deps, config, from);
+  const { podCache, devices, events } = workerDeps;
+  const mirrors = client && new MirrorClient({ clock, log, client, known, node, emitters }, shutdown);
+  const forget = (uid: string) => metrics?.forget(uid);
+  const life = createPodCallbacks({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
+  const workers = new PodWorkers(workerDeps, life, shutdown);
+  const changed = () => emitters.nodeStatus.send();
+  const shutdownManager = new NodeShutdownManager({ clock, log, workers, event: nodeEvents.normal, changed }, config.shutdownSteps);
+  const eviction = new EvictionManager(
+    { workerDeps, stats: deps.host.stats, workers, changed, event: nodeEvents.warn },
+    config.eviction,
+    config.imageCollection,
+  );
+  const host = () => ({
+    node: node.objectOrNew(),
+    allocatable: node.allocatable(),
+    pressures: eviction.pressures,
+    allowedUnsafeSysctls: config.allowedUnsafeSysctls,
+    appArmor: node.machine.appArmor,
+    shuttingDown: shutdownManager.active,
+  });
+  const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
+  const gate = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
+  const sources = new PodConfig({
+    log,
+    client,
+    known,
+    workers,
+    admit: (pod) => gate.admit(pod),
+    admitStatic: (pod) => gate.admitStatic(pod),
+    shown: (uid, pod) => status.reconcile(uid, pod),
+    mirrorChanged() {
+      for (const worker of workers.all()) if (isStaticPod(worker.pod)) worker.wake();
+      status.resync();
+    },
+  });
+  emitters.pod.subscribe((uid) => workers.wake(uid));
+  emitters.node.subscribe(() => workers.wakeAll());
+  return { workerDeps, workers, shutdownManager, eviction, sources };
+}

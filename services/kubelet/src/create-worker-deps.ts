@@ -1,0 +1,74 @@
+import { join } from "node:path";
+import type { EventRecorder } from "@flotilla/client";
+import { RestartDelays } from "./actions/restart-delays.ts";
+import type { KubeletConfig } from "./config.ts";
+import { PodCache } from "./cri/pod-cache.ts";
+import type { KubeletDeps } from "./deps.ts";
+import type { Emitters } from "./emitters.ts";
+import { createPodEvents } from "./events/pod-events.ts";
+import { ImageManager } from "./images/manager.ts";
+import { PullRecords } from "./images/pull-records.ts";
+import type { LocalNode } from "./node/local-node.ts";
+import { createNodeInfo } from "./node/node-info.ts";
+import type { RuntimeWatch } from "./node/runtime-watch.ts";
+import type { NodePlugins } from "./plugins/node-plugins.ts";
+import { ProbeManager } from "./probes/manager.ts";
+import { createApiReader, standaloneApiReader } from "./sources/api-reader.ts";
+import { StartQueue } from "./starts/start-queue.ts";
+import type { StatusManager } from "./status/status-manager.ts";
+import { VolumeManager } from "./volumes/manager.ts";
+import type { WorkerDeps } from "./worker/deps.ts";
+
+export interface WorkerComponents {
+  emitters: Emitters;
+  node: LocalNode;
+  runtimeWatch: RuntimeWatch;
+  status: StatusManager;
+  /** Both are undefined if there is no API server. */
+  recorder: EventRecorder | undefined;
+  plugins: NodePlugins | undefined;
+}
+
+/** Creates the dependencies that all pod workers share. */
+export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts: WorkerComponents): WorkerDeps {
+  const { clock, random, log, host, runtime, api, metrics } = deps;
+  const { emitters, node, runtimeWatch, plugins } = parts;
+  const { rootDirectory } = config;
+  const pulled = host.files.checkpoint<never>(join(rootDirectory, "image_manager/pulled"));
+  const events = createPodEvents(parts.recorder);
+  const probes = new ProbeManager({
+    clock,
+    random,
+    reach: host.reach,
+    starved: host.isStarved,
+    changed: (uid) => emitters.pod.send(uid),
+    probed: (result) => metrics?.probed(result),
+    event: (pod, container, reason, message) => events.emit(pod, "Warning", reason, message, container),
+  });
+  return {
+    clock,
+    random,
+    log,
+    host,
+    runtime,
+    events,
+    probes,
+    rootDirectory,
+    status: parts.status,
+    claims: plugins?.claims,
+    podCache: new PodCache(runtime, clock),
+    images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
+    volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) => events.emit(pod, "Warning", reason, message)),
+    devices: host.createDevices(() => emitters.node.send()),
+    node: createNodeInfo(config, { own: node, host, runtimeWatch }),
+    api: api ? createApiReader({ client: api.client, clock, informers: api.informers }) : standaloneApiReader,
+    restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriod_ms),
+    starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limit_ms),
+    logDirectory: config.podLogsDirectory,
+    cgroupRoot: config.cgroupRoot,
+    defaultRuntimeHandler: config.defaultRuntimeHandler,
+    staticPodRuntimeHandler: config.staticPodRuntimeHandler,
+    syncPeriod_ms: config.syncFrequency_ms,
+    metrics,
+  };
+}

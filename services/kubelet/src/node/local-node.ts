@@ -1,0 +1,74 @@
+import type { Node, ResourceList } from "@flotilla/api";
+import { addressAt, parseCidr } from "@flotilla/base";
+import type { KubeletConfig } from "../config.ts";
+import { evictionReserve } from "../eviction/thresholds.ts";
+import { allocatableOf, type HostResources, machineCapacity } from "./capacity.ts";
+import { type NodeIdentity, newNode } from "./registration.ts";
+import { podCIDRsOf } from "./routes.ts";
+import type { MachineInfo } from "./status.ts";
+
+type Settings = Pick<
+  KubeletConfig,
+  | "nodeName"
+  | "nodeIPs"
+  | "reachedByPodNetwork"
+  | "nodeLabels"
+  | "registerTaints"
+  | "providerID"
+  | "maxPods"
+  | "nodeCapacity"
+  | "systemReserved"
+  | "kubeReserved"
+  | "eviction"
+>;
+
+export interface NodeHardware {
+  readonly machine: MachineInfo & { appArmor: boolean };
+  readonly resources: HostResources;
+}
+
+/** The node on which this kubelet runs: its node info, its resources, and its Node object. */
+export class LocalNode {
+  readonly machine;
+  readonly memory_bytes: number;
+  readonly identity: NodeIdentity;
+  readonly capacity: ResourceList;
+  readonly reserved: readonly ResourceList[];
+  private readonly settings: Settings;
+  /** The latest Node object. Undefined until it has been read from the API server. */
+  object: Node | undefined;
+
+  constructor({ machine, resources }: NodeHardware, settings: Settings) {
+    this.settings = settings;
+    const { nodeName, maxPods, nodeCapacity } = settings;
+    this.machine = machine;
+    this.memory_bytes = resources.memory_bytes;
+    this.capacity = machineCapacity(resources, { maxPods, override: nodeCapacity });
+    this.reserved = [settings.systemReserved, settings.kubeReserved, evictionReserve(settings.eviction.thresholds, this.capacity)];
+    this.identity = {
+      name: nodeName,
+      hostname: nodeName,
+      architecture: this.machine.architecture,
+      labels: settings.nodeLabels,
+      taints: settings.registerTaints,
+      providerID: settings.providerID,
+    };
+  }
+
+  /** Returns the Node object, or the one with which this node will register. */
+  objectOrNew(): Node {
+    return this.object ?? newNode(this.identity, {});
+  }
+
+  /** Returns the addresses at which this node is reached. Those in the pod network are known once the node has a pod CIDR. */
+  addresses(): readonly string[] {
+    const { nodeIPs, reachedByPodNetwork } = this.settings;
+    const ranges = reachedByPodNetwork && this.object ? podCIDRsOf(this.object) : [];
+    return ranges.length > 0 ? ranges.map((cidr) => addressAt(parseCidr(cidr)!, 0)) : nodeIPs;
+  }
+
+  /** Returns the resources that pods can request. Resources that others have added to the node come from its status. */
+  allocatable(): ResourceList {
+    return { ...this.object?.status?.allocatable, ...allocatableOf(this.capacity, this.reserved) };
+  }
+}

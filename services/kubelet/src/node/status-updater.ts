@@ -1,0 +1,143 @@
+import { findCondition, isAlreadyExists, isConditionTrue, isNotFound, jsonEqual, type Node, Nodes } from "@flotilla/api";
+import { type Clock, type Logger, sleep } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { labelChanges, type NodeIdentity, newNode } from "./registration.ts";
+import { type NodeReport, nodeStatus, PRESSURES, statusChanged, statusPatch } from "./status.ts";
+
+/**
+ * The wait before another attempt to reach the API server. It is short, because the control plane may be starting on this node.
+ */
+const REGISTER_RETRY_MS = 200;
+/** How often a status without changes is written (upstream's nodeStatusReportFrequency). */
+const REPORT_PERIOD_MS = 300_000;
+
+/**
+ * How long a kubelet that has just started may take to reach its runtime and to set up the network. A node that was ready stays so
+ * meanwhile. Otherwise each restart would take all its pods out of their Services for a moment.
+ */
+const STARTING_MS = 10_000;
+
+export interface NodeStatusUpdaterDeps {
+  clock: Clock;
+  log: Logger;
+  client: ApiClient;
+  report(): Promise<NodeReport>;
+  event(reason: string, message: string): void;
+  /** Called with the node's object whenever this agent has read or written it. */
+  seen(node: Node): void;
+}
+
+/** Registers this node as a Node object and keeps its status up to date. */
+export class NodeStatusUpdater {
+  private readonly deps: NodeStatusUpdaterDeps;
+  private readonly identity: NodeIdentity;
+  private readonly register: boolean;
+  private wakeUp = new AbortController();
+  private node: Node | undefined;
+  private written_ms = Number.NEGATIVE_INFINITY;
+  private ready: boolean | undefined;
+  private cordoned = false;
+  private readonly started_ms: number;
+
+  constructor(deps: NodeStatusUpdaterDeps, identity: NodeIdentity, register: boolean) {
+    this.started_ms = deps.clock.monotonic();
+    this.deps = deps;
+    this.identity = identity;
+    this.register = register;
+  }
+
+  /** Called when something in the node's status has changed, so that it is written immediately. */
+  changed(): void {
+    this.wakeUp.abort();
+  }
+
+  /**
+   * Adopts the Node object after another client has changed it. For example, the node may have been marked unreachable while this kubelet
+   * couldn't reach the API server.
+   */
+  observed(node: Node): void {
+    const cordoned = node.spec?.unschedulable === true;
+    if (cordoned !== this.cordoned) this.recordStatusEvent(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
+    this.cordoned = cordoned;
+    if (!this.node) return;
+    const sameCapacity = jsonEqual(this.node.status?.capacity, node.status?.capacity);
+    this.node = node;
+    if (!sameCapacity) this.changed(); // a client has added or removed a resource, so the allocatable ones have to follow
+  }
+
+  async run(period_ms: number, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.wakeUp = new AbortController();
+      let delay_ms = period_ms;
+      try {
+        if (!this.node) await this.registerNode();
+        await this.update();
+      } catch (error) {
+        if (isNotFound(error)) this.node = undefined; // the node was deleted, so it registers again
+        this.deps.log.debug("node status not written", { error: (error as Error).message });
+        delay_ms = REGISTER_RETRY_MS;
+      }
+      await sleep(this.deps.clock, delay_ms, this.wakeUp.signal, signal);
+    }
+  }
+
+  private async registerNode(): Promise<void> {
+    const { client } = this.deps;
+    const status = nodeStatus(undefined, await this.deps.report());
+    if (this.register) {
+      try {
+        this.setNode(await client.create(Nodes, newNode(this.identity, status)));
+        this.recordPressureEvents(undefined, status);
+        this.deps.log.info("node registered", { node: this.identity.name });
+        return;
+      } catch (error) {
+        if (!isAlreadyExists(error)) throw error;
+      }
+    }
+    const existing = await client.get(Nodes, this.identity.name);
+    const labels = labelChanges(existing, this.identity);
+    if (this.register && Object.keys(labels).length > 0) {
+      this.setNode(await client.patch(Nodes, this.identity.name, { type: "merge", body: { metadata: { labels } } }));
+    } else this.setNode(existing);
+  }
+
+  private async update(): Promise<void> {
+    const { client, clock } = this.deps;
+    const report = await this.deps.report();
+    const starting = this.ready === undefined && clock.monotonic() - this.started_ms < STARTING_MS;
+    if (starting && report.problems.length > 0 && isConditionTrue(this.node!.status?.conditions, "Ready")) return;
+    const status = nodeStatus(this.node!.status, report);
+    const due = clock.monotonic() - this.written_ms >= REPORT_PERIOD_MS;
+    if (due || statusChanged(this.node!.status, status)) {
+      const before = this.node!.status;
+      const body = { status: statusPatch(before, status) };
+      this.setNode(await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" }));
+      this.recordPressureEvents(before, status);
+      this.written_ms = clock.monotonic();
+    }
+    this.recordReadiness(report.problems.length === 0);
+  }
+
+  private recordReadiness(ready: boolean): void {
+    if (ready === this.ready) return;
+    if (ready) this.recordStatusEvent("NodeReady");
+    else if (this.ready === true) this.recordStatusEvent("NodeNotReady");
+    this.ready = ready;
+  }
+
+  private recordStatusEvent(reason: string): void {
+    this.deps.event(reason, `Node ${this.identity.name} status is now: ${reason}`);
+  }
+
+  private recordPressureEvents(before: Node["status"], now: NonNullable<Node["status"]>): void {
+    for (const { type, status, reason = "" } of now.conditions ?? []) {
+      if (!PRESSURES[type] || findCondition(before?.conditions, type)?.status === status) continue;
+      this.recordStatusEvent(reason.replace("Kubelet", "Node"));
+    }
+  }
+
+  private setNode(node: Node): void {
+    this.node = node;
+    this.deps.seen(node);
+  }
+}

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { FakeClock } from "@flotilla/testing";
+import { runWithStarvationRetry } from "./starvation-retry.ts";
+
+/** Probes a container that responds after `response_ms`, and returns the result with the timeouts that were used. */
+async function probe(response_ms: number, { starved = false, noticed_ms = 0 } = {}) {
+  const clock = new FakeClock();
+  const limits: number[] = [];
+  const result = await runWithStarvationRetry({ clock, starved: async () => starved }, 1_000, async (timeout_ms) => {
+    limits.push(timeout_ms);
+    clock.advance(Math.min(response_ms, timeout_ms) + noticed_ms);
+    return { success: response_ms < timeout_ms, output: "" };
+  });
+  return [result!.success, ...limits];
+}
+
+test("a late response is a failure, unless the node is CPU-starved", async () => {
+  assert.deepEqual(await probe(3_000), [false, 1_000]);
+  assert.deepEqual(await probe(3_000, { starved: true }), [true, 1_000, 10_000]);
+  assert.deepEqual(await probe(3_000, { noticed_ms: 600 }), [true, 1_000, 10_000], "the kubelet itself was starved");
+});
+
+test("a container that hangs fails on a starved node, too", async () => {
+  assert.deepEqual(await probe(Number.POSITIVE_INFINITY, { starved: true }), [false, 1_000, 10_000]);
+});
+
+test("a failure before the timeout counts immediately", async () => {
+  const refused = async () => ({ success: false, output: "connection refused" });
+  const result = await runWithStarvationRetry({ clock: new FakeClock(), starved: () => assert.fail("not asked") }, 1_000, refused);
+  assert.equal(result!.success, false);
+});

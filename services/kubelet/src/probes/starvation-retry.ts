@@ -1,0 +1,32 @@
+import type { Clock } from "@flotilla/base";
+import type { ProbeResult } from "./handler.ts";
+
+/** The factor by which a probe's timeout is extended on a CPU-starved node. */
+const TIMEOUT_MULTIPLIER = 10;
+/** If the timeout itself fires late by this factor, the node is CPU-starved. */
+const LATE = 1.5;
+/** Timers may fire a moment too early. */
+const EARLY = 0.95;
+
+export interface StarvationRetryDeps {
+  clock: Clock;
+  /** Whether this node's processes spend most of their time waiting for a CPU. */
+  starved(): Promise<boolean>;
+}
+
+/**
+ * Runs a probe. A timeout on a CPU-starved node says nothing about the container, which may not have been scheduled at all, and a restart
+ * would only add load. So the probe is retried with ten times its timeout, and only that result counts: a slow container survives, and a
+ * hung one is still detected.
+ */
+export async function runWithStarvationRetry(
+  deps: StarvationRetryDeps,
+  timeout_ms: number,
+  run: (timeout_ms: number) => Promise<ProbeResult | undefined>,
+): Promise<ProbeResult | undefined> {
+  const began_ms = deps.clock.monotonic();
+  const result = await run(timeout_ms);
+  const took_ms = deps.clock.monotonic() - began_ms;
+  if (!result || result.success || took_ms < timeout_ms * EARLY) return result;
+  return took_ms > timeout_ms * LATE || (await deps.starved()) ? run(timeout_ms * TIMEOUT_MULTIPLIER) : result;
+}

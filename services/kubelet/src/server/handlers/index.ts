@@ -1,0 +1,73 @@
+import { HealthMetrics, healthPage, type ZPages } from "@flotilla/process";
+import type { KubeletConfig } from "../../config.ts";
+import { streamLog } from "../../containers/log-file.ts";
+import type { Kubelet } from "../../kubelet.ts";
+import { type Handler, HttpError, respond, TEXT } from "../http.ts";
+import type { Route } from "../routes.ts";
+import { EXPOSITION } from "../stats/exposition.ts";
+import { configzHandler } from "./config.ts";
+import { containerLogsHandler } from "./logs.ts";
+import { podsHandler, runningPodsHandler } from "./pods.ts";
+import { runHandler } from "./run.ts";
+import { commandHandler, portForwardHandler } from "./streams.ts";
+import { systemLogsHandler } from "./system-logs.ts";
+
+const READ = ["GET", "HEAD"];
+const STREAM = ["GET", "POST"];
+
+/** Returns all routes of the kubelet server. The paths with a UID are legacy forms. */
+export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
+  const { components: components } = kubelet;
+  const [exec, attach, portForward, run] = [
+    commandHandler(components, "exec"),
+    commandHandler(components, "attach"),
+    portForwardHandler(components),
+    runHandler(components),
+  ];
+  const health = new HealthMetrics();
+  const routes: Route[] = [
+    { methods: READ, path: "/healthz", page: healthChecks(kubelet, health) },
+    { methods: READ, path: "/healthz/:check", page: healthChecks(kubelet, health) },
+    { methods: READ, path: "/pods", page: podsHandler(components) },
+    { methods: READ, path: "/runningpods", page: runningPodsHandler(components.workerDeps) },
+    { methods: READ, path: "/configz", page: configzHandler(config) },
+    ...metrics,
+    { methods: READ, path: "/metrics/slis", page: async (_, response) => respond(response, EXPOSITION, await health.text()) },
+    { methods: READ, path: "/logs/*", page: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery) },
+    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", page: containerLogsHandler(components, streamLog) },
+    { methods: STREAM, path: "/exec/:namespace/:pod/:container", upgrade: exec },
+    { methods: STREAM, path: "/exec/:namespace/:pod/:uid/:container", upgrade: exec },
+    { methods: STREAM, path: "/attach/:namespace/:pod/:container", upgrade: attach },
+    { methods: STREAM, path: "/attach/:namespace/:pod/:uid/:container", upgrade: attach },
+    { methods: STREAM, path: "/portForward/:namespace/:pod", upgrade: portForward },
+    { methods: STREAM, path: "/portForward/:namespace/:pod/:uid", upgrade: portForward },
+    { methods: ["POST"], path: "/run/:namespace/:pod/:container", page: run },
+    { methods: ["POST"], path: "/run/:namespace/:pod/:uid/:container", page: run },
+    { methods: READ, path: "/statusz", page: zPage(zPages, () => routes) },
+    { methods: READ, path: "/flagz", page: zPage(zPages, () => routes) },
+  ];
+  return routes;
+}
+
+const zPage =
+  (zPages: ZPages, routes: () => readonly Route[]): Handler =>
+  async ({ request, path }, response) => {
+    const paths = routes().map((route) => route.path);
+    const { code, body, type = TEXT } = zPages.page(path, request.headers.accept, paths)!;
+    if (code !== 200) throw new HttpError(code, body);
+    respond(response, type, body);
+  };
+
+/** Serves upstream's health checks. syncloop fails while the container runtime is unresponsive. */
+const healthChecks = (kubelet: Kubelet, metrics: HealthMetrics): Handler => {
+  const checks = [
+    { name: "ping", check: () => undefined },
+    { name: "log", check: () => undefined },
+    { name: "syncloop", check: () => (kubelet.healthy() ? undefined : "the container runtime is not responding") },
+  ];
+  return async ({ path, query }, response) => {
+    const { code, body } = healthPage(path, checks, query, metrics);
+    if (code !== 200) throw new HttpError(code, body);
+    respond(response, TEXT, body);
+  };
+};

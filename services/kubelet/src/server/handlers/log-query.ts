@@ -1,0 +1,113 @@
+import { createReadStream, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import { createInterface } from "node:readline";
+import { FieldErrors } from "@flotilla/api";
+import { HttpError } from "../http.ts";
+
+/** A query for the logs of a node's services, such as `/logs/?query=kubelet&tailLines=10` (KEP-2258). */
+export interface LogQuery {
+  /** Names of services, such as "kubelet". */
+  services: string[];
+  /** The path of one file below the log directory, instead of services. */
+  file: string | undefined;
+  since_ms: number;
+  until_ms: number;
+  tailLines: number;
+  pattern: { test(line: string): boolean } | undefined;
+}
+
+const SERVICES_MAX = 4;
+const NAME_LENGTH_MAX = 256;
+const TAIL_LINES_MAX = 100_000;
+const OPTIONS = ["sinceTime", "untilTime", "tailLines", "pattern", "boot"];
+const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
+
+/**
+ * Reads the parameters of a request. Returns undefined if it has none, and then wants the list of files.
+ * @throws HttpError 400 with upstream's messages
+ */
+export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery | undefined> {
+  const given = OPTIONS.filter((name) => params.get(name));
+  if (!params.has("query") && given.length === 0) return undefined;
+  const errors = new FieldErrors();
+  const names = params.getAll("query").filter((name) => name.trim() !== "");
+  const files = names.filter((name) => /[/\\]/.test(name));
+  const services = names.filter((name) => !files.includes(name));
+  if (names.length === 0) errors.required("query", "cannot be empty with options");
+  for (const name of services) {
+    if (name.length > NAME_LENGTH_MAX) errors.invalid("query", name, "length must be less than 100");
+    else if (/[^\w@-]/.test(name)) errors.invalid("query", name, "input contains unsupported characters");
+  }
+  if (services.length > SERVICES_MAX) errors.tooMany("query", services.length, SERVICES_MAX);
+  if (files.length > 0 && services.length > 0) errors.invalid("query", names.join(", "), "cannot specify a file and service");
+  else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
+  else if (files.length === 1 && given.length > 0) errors.invalid("query", files, "cannot specify file with options");
+  const query = { services, file: files[0], ...optionsOf(params, errors), pattern: await patternOf(params, errors) };
+  if (!errors.empty) {
+    const texts = errors.list.map(({ field, message }) => `${field}: ${message}`);
+    throw new HttpError(400, texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
+  }
+  return query;
+}
+
+function optionsOf(params: URLSearchParams, errors: FieldErrors): Omit<LogQuery, "services" | "file" | "pattern"> {
+  const time = (name: string, missing: number): number => {
+    const text = params.get(name);
+    if (!text) return missing;
+    const at_ms = TIME.test(text) ? Date.parse(text) : Number.NaN;
+    if (Number.isNaN(at_ms)) errors.invalid(name, text, "invalid time format");
+    return at_ms;
+  };
+  const [since_ms, until_ms] = [time("sinceTime", Number.NEGATIVE_INFINITY), time("untilTime", Number.POSITIVE_INFINITY)];
+  if (since_ms > until_ms) errors.invalid("untilTime", params.get("untilTime"), "must be after `sinceTime`");
+  const tail = Number(params.get("tailLines") || TAIL_LINES_MAX);
+  if (!Number.isInteger(tail) || tail < 0 || tail > TAIL_LINES_MAX)
+    errors.invalid("tailLines", params.get("tailLines"), `must be between 0 and ${TAIL_LINES_MAX}, inclusive`);
+  const boot = params.get("boot");
+  if (boot && boot !== "0") errors.invalid("boot", boot, "log files don't tell which boot their lines are from");
+  return { since_ms, until_ms, tailLines: tail };
+}
+
+/** Few kubelets ever need regular expressions, so the library for them is only loaded here. */
+async function patternOf(params: URLSearchParams, errors: FieldErrors): Promise<LogQuery["pattern"]> {
+  const text = params.get("pattern");
+  if (!text) return undefined;
+  const { compilePattern } = await import("@flotilla/api/custom/regex.ts");
+  try {
+    return compilePattern(text);
+  } catch (error) {
+    errors.invalid("pattern", text, (error as Error).message);
+    return undefined;
+  }
+}
+
+/**
+ * Finds the log files of a query. The file of a service has its name, with or without ".log", and may be in a directory with that name.
+ * Services without a file are named in `missing`.
+ */
+export function findLogs(dir: string, { services, file }: LogQuery): { files: string[]; missing: string[] } {
+  // The path is first joined to "/", so that ".." can't lead out of the directory.
+  const find = (names: string[]) =>
+    names.map((name) => join(dir, posix.join("/", name))).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+  const wanted = file === undefined ? services.map((name) => [name, `${name}.log`, `${name}/${name}.log`]) : [[file]];
+  const found = wanted.map((names) => ({ name: names[0]!, path: find(names) }));
+  return {
+    files: found.flatMap(({ path }) => path ?? []),
+    missing: found.filter(({ path }) => path === undefined).map(({ name }) => name),
+  };
+}
+
+/** Yields the lines of a log file that match the query. A line without a timestamp inherits that of the previous line. */
+export async function* logLines(path: string, { since_ms, until_ms, tailLines, pattern }: LogQuery): AsyncGenerator<string> {
+  let last: string[] = [];
+  let at_ms = Number.NEGATIVE_INFINITY;
+  for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Number.POSITIVE_INFINITY })) {
+    const time = TIME.exec(line);
+    if (time) at_ms = Date.parse(time[0]);
+    if ((since_ms > Number.NEGATIVE_INFINITY && at_ms < since_ms) || at_ms > until_ms || (pattern && !pattern.test(line))) continue;
+    last.push(line);
+    // To remove one line at a time would be slow in long logs.
+    if (last.length > 2 * tailLines) last = last.slice(last.length - tailLines);
+  }
+  yield* last.slice(Math.max(0, last.length - tailLines));
+}

@@ -1,0 +1,53 @@
+import type { KubeletConfig } from "../../config.ts";
+import { readMachine, readResources } from "../../node/machine.ts";
+import type { WorkerDeps } from "../../worker/deps.ts";
+import { respond, respondJson } from "../http.ts";
+import type { Route } from "../routes.ts";
+import { cadvisorMetrics } from "../stats/cadvisor-metrics.ts";
+import { EXPOSITION, exposition } from "../stats/exposition.ts";
+import type { KubeletMetrics } from "../stats/kubelet-metrics.ts";
+import { ProcessMeter } from "../stats/processes.ts";
+import { resourceMetrics } from "../stats/resource-metrics.ts";
+import { UsageSource } from "../stats/source.ts";
+import { summaryOf } from "../stats/summary.ts";
+import { VolumeMetrics } from "../stats/volume-metrics.ts";
+
+/** Returns the routes that expose the resource usage of the node and its pods. metrics-server and Prometheus scrape them. */
+export function statsRoutes(
+  deps: Pick<WorkerDeps, "clock" | "runtime" | "podCache" | "volumes">,
+  config: KubeletConfig,
+  metrics: KubeletMetrics,
+): Route[] {
+  const usage = new UsageSource(deps);
+  const processes = new ProcessMeter(deps.clock, deps.runtime);
+  const volumes = new VolumeMetrics(deps.clock);
+  const { cpus, memory_bytes } = readResources("/");
+  const machine = { ...readMachine(config.nodeName), cpus, memory_bytes };
+  const facts = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
+  const methods = ["GET", "HEAD"];
+  return [
+    {
+      methods: [...methods, "POST"],
+      path: "/stats/summary",
+      page: async ({ query }, response) => {
+        const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
+        respondJson(response, await summaryOf(await usage.read(), await processes.read(), facts, onlyCpuAndMemory));
+      },
+    },
+    {
+      methods,
+      path: "/metrics",
+      page: async (_, response) => {
+        const families = await volumes.families(deps.volumes.claims());
+        respond(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
+      },
+    },
+    { methods, path: "/metrics/probes", page: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()) },
+    {
+      methods,
+      path: "/metrics/cadvisor",
+      page: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
+    },
+    { methods, path: "/metrics/resource", page: async (_, response) => respond(response, EXPOSITION, resourceMetrics(await usage.read())) },
+  ];
+}

@@ -1,0 +1,66 @@
+import type { Logger } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { wantsHostPorts } from "../admission/host-ports.ts";
+import type { PodCache } from "../cri/pod-cache.ts";
+import type { Devices } from "../devices/manager.ts";
+import { messageOf } from "../errors.ts";
+import type { NodeNetwork } from "../node/network.ts";
+import { describePod, type Pod } from "../pods/pod.ts";
+import type { StatusManager } from "../status/status-manager.ts";
+import type { EventSink } from "../worker/deps.ts";
+import type { PodCallbacks, PodWorkers } from "../worker/pod-workers.ts";
+import { removeMirror } from "./mirror.ts";
+import type { MirrorClient } from "./mirror-pods.ts";
+import type { PodManager } from "./pod-manager.ts";
+import { rejectPod } from "./reject.ts";
+
+export interface PodCallbacksDeps {
+  log: Logger;
+  /** Both are undefined if there is no API server. */
+  client: ApiClient | undefined;
+  mirrors: MirrorClient | undefined;
+  known: PodManager;
+  podCache: PodCache;
+  devices: Devices;
+  events: EventSink;
+  network: NodeNetwork;
+  status: StatusManager;
+  /** Called when the pod with this UID has been removed. */
+  forget(uid: string): void;
+}
+
+/** Creates the callbacks for the work outside a pod's worker, from device allocation to deleting the pod's API object. */
+export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
+  const { log, client, mirrors, network, status } = deps;
+  return {
+    async beforeSync(pod, workers) {
+      await allocateDevices(deps, pod, workers);
+      mirrors?.reconcile(pod);
+    },
+    async confirmDeletion(pod) {
+      if (!client) return;
+      await status.flush(pod.metadata.uid);
+      await removeMirror(client, pod); // this call also fits here, since it deletes only the pod with this UID, and immediately
+      log.info("pod is gone", { pod: describePod(pod) });
+    },
+    removed(pod, workers) {
+      status.forget(pod.metadata.uid);
+      deps.forget(pod.metadata.uid);
+      if (wantsHostPorts([pod])) void network.update({ hostPorts: wantsHostPorts(workers.all().map((w) => w.pod)) });
+      mirrors?.delete(pod);
+    },
+  };
+}
+
+/**
+ * Allocates devices for a new pod. A pod that has run before keeps its devices, and missing ones are allocated when its containers are
+ * created.
+ */
+async function allocateDevices({ podCache, devices, known, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
+  if (podCache.peek(pod.metadata.uid)) return;
+  const active = known.allSourcesReady() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
+  await devices.allocate(pod, active).catch((error) => {
+    const message = `Allocate failed due to ${messageOf(error)}, which is unexpected`;
+    rejectPod({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });
+  });
+}

@@ -1,0 +1,105 @@
+import type { Int64 } from "@flotilla/api";
+import type { Logger } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { messageOf } from "../errors.ts";
+import { HASH_ANNOTATION, isMirrorPod, type Pod, podKey } from "../pods/pod.ts";
+import type { PodWorkers } from "../worker/pod-workers.ts";
+import { podChanged } from "./changes.ts";
+import { removeMirror } from "./mirror.ts";
+import type { PodManager } from "./pod-manager.ts";
+
+export interface PodConfigDeps {
+  log: Logger;
+  client: ApiClient | undefined;
+  known: PodManager;
+  workers: PodWorkers;
+  /** Starts a pod of the API, or rejects it. */
+  admit(pod: Pod): void;
+  /** Starts a static pod. */
+  admitStatic(pod: Pod): void;
+  /** Called with each new version of a pod from the API. `uid` is that of the pod on this node, which differs for mirror pods. */
+  shown(uid: string, pod: Pod): void;
+  /** Called when a mirror pod was created, changed or deleted. */
+  mirrorChanged(): void;
+}
+
+/**
+ * Dispatches pod updates from the manifests and the API server to the pod workers. Invariants:
+ * 1. No pod is stopped as an orphan before both sources have been read once.
+ * 2. A mirror pod never runs. It only represents the static pod with the same name.
+ */
+export class PodConfig {
+  private readonly deps: PodConfigDeps;
+
+  constructor(deps: PodConfigDeps) {
+    this.deps = deps;
+  }
+
+  /** Finds a pod by its name in the API. */
+  byName(namespace: string, name: string): Pod | undefined {
+    const key = `${namespace}/${name}`;
+    const running = this.deps.workers.all().filter((w) => podKey(w.pod) === key);
+    return running.at(-1)?.pod;
+  }
+
+  deliverManifests(pods: Pod[]): void {
+    const { known, workers } = this.deps;
+    const before = known.staticPods ?? new Map<string, Pod>();
+    const next = new Map(pods.map((pod) => [pod.metadata.uid, before.get(pod.metadata.uid) ?? pod]));
+    for (const uid of before.keys()) if (!next.has(uid)) workers.remove(uid);
+    for (const [uid, pod] of next) if (!before.has(uid)) this.deps.admitStatic(pod);
+    known.staticPods = next;
+  }
+
+  subscribe(): void {
+    this.deps.known.api?.subscribe({
+      add: (pod) => this.seen(pod),
+      update: (pod, old) => {
+        this.deps.shown((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
+        if (pod.metadata.uid !== old.metadata.uid) {
+          this.deps.workers.remove(old.metadata.uid);
+          this.seen(pod);
+        } else if (podChanged(pod, old)) this.seen(pod);
+      },
+      delete: (pod) => {
+        if (isMirrorPod(pod)) this.deps.mirrorChanged();
+        else this.removed(pod);
+      },
+    });
+  }
+
+  private seen(pod: Pod): void {
+    if (isMirrorPod(pod)) {
+      this.deps.mirrorChanged();
+      return;
+    }
+    const uid = pod.metadata.uid;
+    if (this.deps.workers.get(uid)) this.deps.workers.update(pod);
+    else this.deps.admit(pod);
+  }
+
+  private removed(pod: Pod): void {
+    const worker = this.deps.workers.get(pod.metadata.uid);
+    // A forced deletion shortens the rest of the grace period.
+    if (worker) worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...gracePart(pod) } };
+    this.deps.workers.remove(pod.metadata.uid);
+  }
+
+  /** Deletes mirror pods whose manifest doesn't exist anymore. */
+  async deleteOrphanedMirrorPods(): Promise<void> {
+    const { known, client, log } = this.deps;
+    if (!known.allSourcesReady() || !client || !known.staticPods || !known.api) return;
+    const wanted = new Set([...known.staticPods.values()].map(podKey));
+    for (const pod of known.api.lister.list()) {
+      if (!isMirrorPod(pod) || wanted.has(podKey(pod))) continue;
+      await removeMirror(client, pod).catch((error) =>
+        log.warn("could not delete mirror pod", { pod: podKey(pod), error: messageOf(error) }),
+      );
+    }
+  }
+}
+
+function gracePart(pod: Pod): { deletionGracePeriodSeconds?: Int64 } {
+  const { deletionGracePeriodSeconds } = pod.metadata;
+  return deletionGracePeriodSeconds === undefined ? {} : { deletionGracePeriodSeconds };
+}

@@ -1,0 +1,232 @@
+import { isDeepStrictEqual } from "node:util";
+import { isApiError, isNotFound, type PodStatus, Pods } from "@flotilla/api";
+import { Backoff, type Clock, type Logger, type Random, readJson, sleep, type Timer } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
+import { DISRUPTION_TARGET, OWN_CONDITIONS } from "./conditions.ts";
+
+/** All pods of a node fail together when the API server is down, and must not flood it with retries when it recovers. */
+const RETRY = { initial_ms: 300, max_ms: 5_000, jitter: 0.5 };
+/**
+ * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop with a client that keeps overwriting
+ * the status.
+ */
+const CORRECTION_MS = 10_000;
+
+export interface StatusManagerDeps {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  client?: ApiClient;
+  /** Returns the API's object for a pod of this node. For a static pod this is its mirror pod. */
+  apiPod(pod: Pod): Pod | undefined;
+}
+
+interface Entry {
+  pod: Pod;
+  status: PodStatus;
+  /** The last status that was written successfully. */
+  written?: PodStatus;
+  writtenUid?: string;
+  /** The object's resource version after the last write. */
+  version?: string;
+  writing?: Promise<void>;
+  again?: boolean;
+  /** The last version of the pod that arrived from the API during a write. */
+  seen?: Pod | undefined;
+  /** When a change by another client was last corrected (monotonic). */
+  corrected_ms: number;
+  /** Runs while a correction has to wait. */
+  correction?: Timer | undefined;
+}
+
+/**
+ * Caches the statuses of this node's pods and syncs them to the API server. Different pods are written concurrently, but each pod has at
+ * most one write in flight, which carries its latest status.
+ */
+export class StatusManager {
+  private readonly deps: StatusManagerDeps;
+  private readonly entries = new Map<string, Entry>();
+  private readonly shutdown: AbortSignal;
+
+  constructor(deps: StatusManagerDeps, shutdown: AbortSignal) {
+    this.deps = deps;
+    this.shutdown = shutdown;
+  }
+
+  /** Returns a pod's newest status. It contains the conditions that other clients have set, since readiness gates refer to them. */
+  current(pod: Pod): PodStatus {
+    const known = this.entries.get(pod.metadata.uid)?.status;
+    const shown = this.deps.apiPod(pod)?.status;
+    if (known) return shown ? withForeign(known, shown) : known;
+    // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still show the
+    // earlier pod's terminal phase, which must not terminate the new one.
+    if (isStaticPod(pod) && isTerminalPhase(shown?.phase)) return pod.status ?? {};
+    return shown ?? pod.status ?? {};
+  }
+
+  set(pod: Pod, status: PodStatus): void {
+    const entry = this.entries.get(pod.metadata.uid);
+    if (entry) {
+      entry.pod = pod;
+      if (isDeepStrictEqual(entry.status, status)) return;
+      entry.status = status;
+    } else {
+      this.entries.set(pod.metadata.uid, { pod, status, corrected_ms: Number.NEGATIVE_INFINITY });
+    }
+    this.kick(pod.metadata.uid);
+  }
+
+  /** Writes all statuses that the API doesn't have yet. It is called when the API or a mirror pod becomes available. */
+  resync(): void {
+    for (const uid of this.entries.keys()) this.kick(uid);
+  }
+
+  /**
+   * Compares a pod from the API with the kubelet's own status, and writes the latter again if another client has changed it. For
+   * example, the pods of a node that seems to be dead are marked as unready.
+   */
+  reconcile(uid: string, seen: Pod): void {
+    const entry = this.entries.get(uid);
+    // Another client may have changed the status right after the write, whose response is still in flight.
+    if (entry?.writing) entry.seen = seen;
+    if (!entry?.written || entry.writing || entry.writtenUid !== seen.metadata.uid) return;
+    if (Number(seen.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
+    if (verdict(seen.status) === verdict(entry.status)) return;
+    const { clock } = this.deps;
+    const wait_ms = entry.corrected_ms + CORRECTION_MS - clock.monotonic();
+    if (wait_ms > 0) {
+      entry.correction ??= clock.setTimeout(() => this.correct(uid, entry), wait_ms);
+      return;
+    }
+    entry.corrected_ms = clock.monotonic();
+    entry.written = seen.status ?? {};
+    this.kick(uid);
+  }
+
+  private correct(uid: string, entry: Entry): void {
+    entry.correction = undefined;
+    const now = this.entries.get(uid) === entry && !this.shutdown.aborted && this.deps.apiPod(entry.pod);
+    if (now) this.reconcile(uid, now);
+  }
+
+  /** Resolves when the newest status is written, or if the API doesn't have the pod. */
+  async flush(uid: string): Promise<void> {
+    for (let entry = this.entries.get(uid); entry?.writing; entry = this.entries.get(uid)) await entry.writing;
+  }
+
+  forget(uid: string): void {
+    this.entries.get(uid)?.correction?.cancel();
+    this.entries.delete(uid);
+  }
+
+  all(): { pod: Pod; status: PodStatus }[] {
+    return [...this.entries.values()];
+  }
+
+  private kick(uid: string): void {
+    const entry = this.entries.get(uid);
+    if (!entry || !this.deps.client) return;
+    // The current write may have read the status already, so another one follows.
+    if (entry.writing) entry.again = true;
+    else {
+      entry.writing = this.write(entry).finally(() => {
+        entry.writing = undefined;
+        const { seen } = entry;
+        entry.seen = undefined;
+        if (seen) this.reconcile(uid, seen);
+        if (!entry.again) return;
+        entry.again = false;
+        this.kick(uid);
+      });
+    }
+  }
+
+  private async write(entry: Entry): Promise<void> {
+    const retries = new Backoff(RETRY, this.deps.random);
+    while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
+      const target = this.deps.apiPod(entry.pod);
+      if (!target) return; // the mirror pod doesn't exist yet; `resync` is called when it does
+      const status = entry.status;
+      const base = entry.writtenUid === target.metadata.uid ? entry.written! : (target.status ?? {});
+      if (isDeepStrictEqual(plain(ownPart(base, status)), plain(ownPart(status, status)))) {
+        entry.written = status;
+        entry.writtenUid = target.metadata.uid;
+        return;
+      }
+      try {
+        entry.version = (await this.patch(target, base, status)).metadata.resourceVersion;
+        entry.written = status;
+        entry.writtenUid = target.metadata.uid;
+      } catch (error) {
+        if (isNotFound(error) || (isOfAnotherPod(error) && !isStaticPod(entry.pod))) return;
+        this.deps.log.warn("could not write pod status", { pod: podKey(entry.pod), error: (error as Error).message });
+        await sleep(this.deps.clock, retries.next(""), this.shutdown);
+      }
+      if (entry.status === entry.written) return;
+    }
+  }
+
+  private async patch(target: Pod, base: PodStatus, status: PodStatus): Promise<Pod> {
+    const removed = Object.fromEntries(
+      Object.keys(base)
+        .filter((key) => !(key in status) && !NOT_OURS.has(key))
+        .map((key) => [key, null]),
+    );
+    const conditions = ownConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
+    const lists = {
+      conditions: [...conditions, ...deleteDirectives("type", ownConditions(base, status), conditions)],
+      ...(status.podIPs ? { podIPs: [...status.podIPs, ...deleteDirectives("ip", base.podIPs, status.podIPs)] } : {}),
+      ...(status.hostIPs ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] } : {}),
+    };
+    const body = { metadata: { uid: target.metadata.uid }, status: { ...removed, ...status, ...lists } };
+    const options = { namespace: target.metadata.namespace, subresource: "status" };
+    // This kind of patch merges the lists above, so conditions that another client sets at the same time aren't lost.
+    return this.deps.client!.patch(Pods, target.metadata.name, { type: "strategic", body }, options);
+  }
+}
+
+/**
+ * Whether the API has another pod of this name by now. The kubelet may not know it yet, if its API server is behind the others. It
+ * stops writing then, because the pod whose status this is won't come back.
+ */
+const isOfAnotherPod = (error: unknown): boolean =>
+  isApiError(error, "Conflict") ||
+  (isApiError(error, "Invalid") && !!error.status.details?.causes?.some(({ field }) => field === "metadata.uid"));
+
+/** Fields of a pod's status that other clients write. */
+const NOT_OURS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
+
+/** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `own` status has it. */
+function ownConditions({ conditions = [] }: PodStatus, own: PodStatus) {
+  const disrupted = own.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
+  return conditions.filter(({ type }) => OWN_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
+}
+
+const ownPart = (status: PodStatus, own: PodStatus): PodStatus => ({ ...status, conditions: ownConditions(status, own) });
+
+/** Adds the conditions of other clients as the API has them. */
+function withForeign(status: PodStatus, shown: PodStatus): PodStatus {
+  const own = ownConditions(status, status);
+  const foreign = (shown.conditions ?? []).filter((c) => !OWN_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
+  return { ...status, conditions: [...own, ...foreign] };
+}
+
+/** Returns the strategic merge patch directives that delete the removed items of a list. `key` is the merge key. */
+const deleteDirectives = <K extends string>(
+  key: K,
+  before: readonly { [key in K]?: string }[] = [],
+  now: readonly { [key in K]?: string }[],
+) => before.filter((old) => !now.some((item) => item[key] === old[key])).map((old) => ({ [key]: old[key], $patch: "delete" }));
+
+/**
+ * Returns the parts of a status that matter to other clients, as a text that can be compared. The API server may change the
+ * format of other parts.
+ */
+function verdict(status: PodStatus | undefined): string {
+  const conditions = (status?.conditions ?? []).filter((c) => OWN_CONDITIONS.includes(c.type)).map((c) => `${c.type}=${c.status}`);
+  return [status?.phase, ...conditions.sort()].join(" ");
+}
+
+/** Removes undefined fields, so that statuses can be compared. */
+const plain = (status: PodStatus): unknown => readJson(JSON.stringify(status));

@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ContainerStatus, PodStatus } from "@flotilla/api";
+import type { Pod } from "../pods/pod.ts";
+import { terminalStatus } from "./terminal.ts";
+
+const pod: Pod = { metadata: { name: "p" }, spec: { containers: [] } };
+const waiting = (name: string) => ({ name, state: { waiting: { reason: "Any" } } }) as ContainerStatus;
+const done = (name: string) => ({ name, state: { terminated: { exitCode: 0, reason: "Completed" } } }) as ContainerStatus;
+
+/** Returns the phase, and the reason of each container's state. */
+function ending(status: PodStatus): string[] {
+  const { phase, initContainerStatuses = [], containerStatuses = [] } = terminalStatus(pod, status, status);
+  return [phase!, ...[...initContainerStatuses, ...containerStatuses].map(({ state }) => (state!.terminated ?? state!.waiting)!.reason!)];
+}
+
+test("a pod that is deleted before its container could start has failed", () => {
+  assert.deepEqual(ending({ phase: "Pending", containerStatuses: [waiting("c")] }), ["Failed", "ContainerStatusUnknown"]);
+});
+
+test("containers that were blocked by an init container stay waiting", () => {
+  const status = { phase: "Pending", initContainerStatuses: [waiting("a"), waiting("b")], containerStatuses: [waiting("c")] };
+  assert.deepEqual(ending(status), ["Failed", "ContainerStatusUnknown", "Any", "Any"]);
+  const initialized = { ...status, initContainerStatuses: [done("a")], conditions: [{ type: "Initialized", status: "True" }] };
+  assert.deepEqual(ending(initialized), ["Failed", "Completed", "ContainerStatusUnknown"]);
+});
+
+test("a pod that has succeeded stays so", () => {
+  assert.deepEqual(ending({ phase: "Succeeded", containerStatuses: [done("c")] }), ["Succeeded", "Completed"]);
+});

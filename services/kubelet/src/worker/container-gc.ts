@@ -1,0 +1,62 @@
+import { join } from "node:path";
+import { podLogDirectory } from "../containers/sandbox-config.ts";
+import type { ObservedContainer, ObservedPod } from "../cri/observed.ts";
+import { isRpcNotFound } from "../errors.ts";
+import type { Pod } from "../pods/pod.ts";
+import type { WorkerDeps } from "./deps.ts";
+
+/** The newest container and the one before are kept, for lastState and for `kubectl logs --previous`. */
+const KEPT_PER_CONTAINER = 2;
+
+/** Returns the dead containers beyond those that are kept, and the sandboxes that no container needs anymore. */
+export function collectableContainers(observed: ObservedPod): { containers: ObservedContainer[]; sandboxes: string[] } {
+  const seen = new Map<string, number>();
+  const containers = observed.containers.filter((c) => {
+    const count = (seen.get(c.name) ?? 0) + 1;
+    seen.set(c.name, count);
+    return count > KEPT_PER_CONTAINER && c.state !== "running";
+  });
+  const kept = new Set(observed.containers.filter((c) => !containers.includes(c)).map((c) => c.sandboxId));
+  const sandboxes = observed.sandboxes
+    .slice(1)
+    .filter((s) => !s.ready && !kept.has(s.id))
+    .map((s) => s.id);
+  return { containers, sandboxes };
+}
+
+export async function garbageCollectPod(
+  deps: Pick<WorkerDeps, "host" | "logDirectory" | "runtime">,
+  pod: Pod,
+  observed: ObservedPod,
+): Promise<void> {
+  const old = collectableContainers(observed);
+  for (const c of old.containers) await removeContainer(deps, pod, c);
+  for (const id of old.sandboxes) await deps.runtime.removePodSandbox(id);
+}
+
+/** Removes a container and its log. */
+export async function removeContainer(
+  deps: Pick<WorkerDeps, "host" | "logDirectory" | "runtime">,
+  pod: Pod,
+  container: ObservedContainer,
+): Promise<void> {
+  await deps.runtime.removeContainer(container.id);
+  await deps.host.files.removeLog(join(podLogDirectory(deps.logDirectory, pod), container.name, `${container.restartCount}.log`));
+}
+
+/** Removes everything of a deleted pod from the runtime and the log directory. */
+export async function removePodFromRuntime(
+  deps: Pick<WorkerDeps, "host" | "logDirectory" | "podCache" | "runtime" | "starts">,
+  pod: Pod,
+): Promise<void> {
+  const observed = await deps.podCache.observe(pod.metadata.uid);
+  const ignoreNotFound = (error: unknown) => {
+    if (!isRpcNotFound(error)) throw error;
+  };
+  await deps.starts.remove(pod, async () => {
+    await Promise.all(observed.containers.map((c) => deps.runtime.removeContainer(c.id).catch(ignoreNotFound)));
+    await Promise.all(observed.sandboxes.map((s) => deps.runtime.removePodSandbox(s.id).catch(ignoreNotFound)));
+  });
+  await deps.host.files.removeLogDirectory(podLogDirectory(deps.logDirectory, pod));
+  await deps.podCache.observe(pod.metadata.uid);
+}

@@ -1,0 +1,95 @@
+import type { Container, RuntimeClass, Secret, Service } from "@flotilla/api";
+import type { Clock, Logger, Random } from "@flotilla/base";
+import type { DNSConfig } from "@flotilla/rpc/cri";
+import type { RestartDelays } from "../actions/restart-delays.ts";
+import type { PodCache } from "../cri/pod-cache.ts";
+import type { Runtime } from "../cri/runtime.ts";
+import type { CsiSource } from "../csi/volumes.ts";
+import type { Devices } from "../devices/manager.ts";
+import type { ObjectSource } from "../env/resolve.ts";
+import type { HostFiles } from "../files/host-files.ts";
+import type { ImageManager } from "../images/manager.ts";
+import type { Pod } from "../pods/pod.ts";
+import type { ProbeClient } from "../probes/handler.ts";
+import type { ProbeManager } from "../probes/manager.ts";
+import type { DraManager } from "../resource-claims/manager.ts";
+import type { StartQueue } from "../starts/start-queue.ts";
+import type { ClaimSource } from "../volumes/claims.ts";
+import type { VolumeManager } from "../volumes/manager.ts";
+import type { KubeletMetricsRecorder } from "./metrics-recorder.ts";
+
+/** The node information that pod workers need. */
+export interface NodeInfo {
+  name: string;
+  /** The node's IPs, primary first. */
+  hostIPs(): readonly string[];
+  allocatable(): Record<string, string>;
+  memory_bytes: number;
+  /** The lowest oom_score_adj that containers can get on this node. */
+  oomScoreAdjMin: number;
+  runtimeName(): string;
+  /** Whether the runtime can do this for pods with this runtime handler. "" is the default handler. */
+  hasFeature(handler: string, feature: "userNamespaces" | "recursiveReadOnlyMounts"): boolean;
+  /** Returns why pods can't get a network yet, or undefined if they can. */
+  networkProblem(): string | undefined;
+  clusterDomain: string;
+  /** @param omitted called with a message if the settings have more entries than resolv.conf may have */
+  podDns(pod: Pod, omitted: (message: string) => void): DNSConfig;
+  hostsFile(): string;
+}
+
+/** Reads API objects for pods. Falls back to cached versions where possible if the API server is unavailable. */
+export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
+  services(pod: Pod): Promise<readonly Service[]>;
+  runtimeClass(name: string): Promise<RuntimeClass | undefined>;
+  pullSecrets(pod: Pod): Promise<Secret[]>;
+  token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
+  /** Called when a pod is gone. Its tokens aren't needed anymore. */
+  forget(uid: string): void;
+}
+
+export interface StatusSink {
+  /** Returns the status that was published last, or the one from the API. */
+  current(pod: Pod): NonNullable<Pod["status"]>;
+  set(pod: Pod, status: NonNullable<Pod["status"]>): void;
+}
+
+export interface EventSink {
+  emit(pod: Pod, type: "Normal" | "Warning", reason: string, message: string, container?: Container): void;
+}
+
+/** The dependencies needed to kill a container. */
+export type KillDeps = Pick<WorkerDeps, "clock" | "events" | "host" | "log" | "node" | "podCache" | "runtime">;
+
+/** The dependencies that all pod workers share. */
+export interface WorkerDeps {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  host: { files: HostFiles; reach: ProbeClient };
+  runtime: Runtime;
+  podCache: PodCache;
+  images: ImageManager;
+  volumes: VolumeManager;
+  devices: Devices;
+  /** Prepares the devices of ResourceClaims. Undefined without an API server, or if the host can't run DRA plugins. */
+  claims: DraManager | undefined;
+  probes: ProbeManager;
+  node: NodeInfo;
+  api: ApiReader;
+  status: StatusSink;
+  events: EventSink;
+  restarts: RestartDelays;
+  starts: StartQueue;
+  rootDirectory: string;
+  logDirectory: string;
+  /** The cgroup for containers. "" means the runtime's default. */
+  cgroupRoot: string;
+  defaultRuntimeHandler: string;
+  /** The runtime handler of static pods without a RuntimeClass. "" means the default one. */
+  staticPodRuntimeHandler: string;
+  /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
+  syncPeriod_ms: number;
+  /** Undefined if metrics are disabled. */
+  metrics: KubeletMetricsRecorder | undefined;
+}

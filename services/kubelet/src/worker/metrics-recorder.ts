@@ -1,0 +1,20 @@
+import type { Probed } from "../probes/manager.ts";
+
+/** Records the kubelet's metrics. */
+export interface KubeletMetricsRecorder {
+  /** Called after each PLEG relist. */
+  relisted(took_ms: number): void;
+  probed(result: Probed): void;
+  /** Called when the pod with this UID has been removed. */
+  forget(uid: string): void;
+  /** Called when a pod runs. `took_ms` is the time since the kubelet first saw it. */
+  podStarted(took_ms: number): void;
+  /** Called after each attempt to create a pod's sandbox. */
+  sandboxCreated(hasUserNamespace: boolean, failed: boolean): void;
+  /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
+  containerStarted(type: ContainerType, failure?: string, hasUserNamespace?: boolean): void;
+  containerTerminated(type: ContainerType, exitCode: number, reason: string): void;
+}
+
+/** Upstream's names in metrics. */
+export type ContainerType = "init_container" | "container" | "ephemeral_container";
