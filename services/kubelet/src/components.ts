@@ -54,8 +54,8 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
   const { podCache, devices, events } = workerDeps;
   const mirrors = client && new MirrorClient({ clock, log, client, known, node, emitters }, shutdown);
   const forget = (uid: string) => metrics?.forget(uid);
-  const life = createPodCallbacks({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
-  const workers = new PodWorkers(workerDeps, life, shutdown);
+  const callbacks = createPodCallbacks({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
+  const workers = new PodWorkers(workerDeps, callbacks, shutdown);
   const changed = () => emitters.nodeStatus.send();
   const shutdownManager = new NodeShutdownManager({ clock, log, workers, event: nodeEvents.normal, changed }, config.shutdownSteps);
   const eviction = new EvictionManager(
@@ -72,14 +72,14 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
     shuttingDown: shutdownManager.active,
   });
   const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
-  const gate = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
+  const admitter = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
   const sources = new PodConfig({
     log,
     client,
     known,
     workers,
-    admit: (pod) => gate.admit(pod),
-    admitStatic: (pod) => gate.admitStatic(pod),
+    admit: (pod) => admitter.admit(pod),
+    admitStatic: (pod) => admitter.admitStatic(pod),
     shown: (uid, pod) => status.reconcile(uid, pod),
     mirrorChanged() {
       for (const worker of workers.all()) if (isStaticPod(worker.pod)) worker.wake();

@@ -9,7 +9,7 @@ export type { HostStats } from "./eviction/host-stats.ts";
 export type { HostFiles } from "./files/host-files.ts";
 export type { Host } from "./host/host.ts";
 export { Kubelet } from "./kubelet.ts";
-export type { Volume } from "./pods/pod.ts";
+export type { Pod, Volume } from "./pods/pod.ts";
 export { findRunning } from "./server/find.ts";
 export { containerLogsHandler } from "./server/handlers/logs.ts";
 export { errorResponse, type HandlerRequest, respond, respondJson, TEXT } from "./server/http.ts";

@@ -32,7 +32,7 @@ test("an unreadable checkpoint isn't an empty one", (t) => {
 test("a pod doesn't get the user IDs of another pod whose record is unreadable", (t) => {
   const root = temporaryDirectory(t);
   unreadable(join(root, "other/userns"));
-  const pod: Pod = { metadata: { uid: "new" }, spec: { hostUsers: false, containers: [] } };
+  const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "new" }, spec: { hostUsers: false, containers: [] } };
   assert.throws(() => userNamespaceOf(pod, root), { code: "ELOOP" });
 });
 

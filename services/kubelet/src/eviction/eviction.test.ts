@@ -57,7 +57,7 @@ test("a soft threshold has a grace period, pressure persists for the transition 
 const usage = (name: string, used: number, request: string, priority = 0): EvictionCandidate => {
   const containers = [{ name, resources: { requests: { memory: request } } }];
   return {
-    pod: { metadata: { name }, spec: { priority, containers } } as Pod,
+    pod: { metadata: { name, namespace: "default", uid: name }, spec: { priority, containers } } as Pod,
     memory: new Map([[name, used]]),
     disk: new Map(),
     volumes: new Map(),
@@ -86,7 +86,10 @@ test("pods above their requests are evicted first, then by priority, then by usa
 test("if PIDs are short, pods are evicted by priority, and then by the number of their processes", async () => {
   const [threshold] = flags({ hard: ["pid.available<100"] }) as [Threshold];
   const processes: Record<string, number[]> = { few: [40], many: [30, 30], dear: [900] };
-  const pods = Object.keys(processes).map((uid) => ({ metadata: { uid }, spec: { containers: [], priority: uid === "dear" ? 1 : 0 } }));
+  const pods = Object.keys(processes).map((uid) => ({
+    metadata: { name: uid, namespace: "default", uid },
+    spec: { containers: [], priority: uid === "dear" ? 1 : 0 },
+  }));
   const deps = {
     podCache: { peek: (uid: string) => ({ containers: processes[uid]!.map((count) => ({ id: String(count), state: "running" })) }) },
     runtime: { listContainerStats: async () => [], mainProcess: async () => 1 },
@@ -101,7 +104,7 @@ test("if PIDs are short, pods are evicted by priority, and then by the number of
 test("the message of an eviction also names sidecars, and the request of the pod", () => {
   const [threshold] = flags({ hard: ["memory.available<100"] }) as [Threshold];
   const spec = { resources: { requests: { memory: "1Mi" } }, containers: [], initContainers: [{ name: "s", restartPolicy: "Always" }] };
-  const candidate = { ...usage("s", 2 ** 21, "0"), pod: { metadata: { name: "p" }, spec } };
+  const candidate = { ...usage("s", 2 ** 21, "0"), pod: { metadata: { name: "p", namespace: "default", uid: "u" }, spec } };
   const message = shortageMessage(threshold, { available: 1, capacity: 4096 }, candidate);
   assert.match(message, /Pod p was using 2Mi, request is 1Mi, .* Container s was using 2Mi, request is 0, /);
 });
@@ -112,7 +115,7 @@ test("a soft eviction's grace period is at most the pod's own, and at least one 
 });
 
 test("a pod exceeds its limits for disk space", () => {
-  const pod = (spec: object) => ({ metadata: { name: "p" }, spec: { containers: [], ...spec } }) as Pod;
+  const pod = (spec: object) => ({ metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], ...spec } }) as Pod;
   const over = (spec: object, disk: [string, number][], volumes: [string, number][]) =>
     overLimit({ pod: pod(spec), memory: new Map(), disk: new Map(disk), volumes: new Map(volumes) });
   const volume = { volumes: [{ name: "d", emptyDir: { sizeLimit: "10Mi" } }] };

@@ -27,7 +27,7 @@ export interface NodeHardware {
   readonly resources: HostResources;
 }
 
-/** The node on which this kubelet runs: its node info, its resources, and its Node object. */
+/** The node on which this kubelet runs: its hardware, its resources, and its Node object. */
 export class LocalNode {
   readonly machine;
   readonly memory_bytes: number;

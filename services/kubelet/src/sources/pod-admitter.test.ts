@@ -7,27 +7,27 @@ import { PodAdmitter, type PodAdmitterDeps } from "./pod-admitter.ts";
 
 /** Admits a pod that selects a label which the kubelet hasn't seen on its node yet. Returns what happens to the pod. */
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
-  const pod: Pod = { metadata: { name: "p", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
+  const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
   const happened: string[] = [];
   const worker = { terminate: (_grace_s: number, { reason }: { reason: string }) => happened.push(reason) };
   const deps = {
     clock: new FakeClock(),
     podCache: { peek() {} },
-    workers: { otherActivePods: () => [], update: () => happened.push("entered"), get: () => (happened.length > 0 ? worker : undefined) },
+    workers: { otherActivePods: () => [], update: () => happened.push("admitted"), get: () => (happened.length > 0 ? worker : undefined) },
     events: { emit() {} },
     host: () => ({ node: { metadata: {} }, allocatable: {}, pressures: [], allowedUnsafeSysctls: [] }),
     newest: () => pod,
     readNode,
   };
-  const gate = new PodAdmitter(deps as unknown as PodAdmitterDeps);
-  gate.admit(pod);
-  gate.admit(pod);
+  const admitter = new PodAdmitter(deps as unknown as PodAdmitterDeps);
+  admitter.admit(pod);
+  admitter.admit(pod);
   await new Promise(setImmediate);
   return happened;
 }
 
 test("the node is read again before a pod is rejected because of its labels", async () => {
-  assert.deepEqual(await outcome(async () => ({ metadata: { labels: { disk: "ssd" } } })), ["entered"]);
-  assert.deepEqual(await outcome(async () => ({ metadata: {} })), ["entered", "NodeAffinity"]);
-  assert.deepEqual(await outcome(() => Promise.reject(new Error("no answer"))), ["entered", "NodeAffinity"]);
+  assert.deepEqual(await outcome(async () => ({ metadata: { labels: { disk: "ssd" } } })), ["admitted"]);
+  assert.deepEqual(await outcome(async () => ({ metadata: {} })), ["admitted", "NodeAffinity"]);
+  assert.deepEqual(await outcome(() => Promise.reject(new Error("no response"))), ["admitted", "NodeAffinity"]);
 });

@@ -1,3 +1,4 @@
+import type { Pod as ApiPod } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import { HASH_ANNOTATION, isMirrorPod, isStaticPod, type Pod } from "../pods/pod.ts";
 
@@ -7,11 +8,11 @@ export const podsOf = (nodeName: string) => ({ fieldSelector: `spec.nodeName=${n
 /** Holds the desired pods of this node: the static pods, and those bound to it in the API server. */
 export class PodManager {
   /** The pods that the API has bound to this node. Undefined if there is no API server. */
-  readonly api: Informer<Pod> | undefined;
+  readonly api: Informer<ApiPod> | undefined;
   /** The pods of the manifests, by UID. Undefined until the manifests have been read. */
   staticPods: ReadonlyMap<string, Pod> | undefined;
 
-  constructor(api: Informer<Pod> | undefined) {
+  constructor(api: Informer<ApiPod> | undefined) {
     this.api = api;
   }
 

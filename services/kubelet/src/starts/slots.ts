@@ -42,7 +42,7 @@ export function sharedSlots(log: Logger, dir: string, count: number): Slots {
     if (lstatSync(dir).uid !== process.getuid?.()) throw new Error("it belongs to another user");
     return lockedSlots(Array.from({ length: count }, (_, at) => new FileLock(join(dir, String(at)))));
   } catch (error) {
-    log.warn("cannot share start slots with other kubelets on this host", { folder: dir, error });
+    log.warn("cannot share start slots with other kubelets on this host", { dir, error });
     return localSlots(count);
   }
 }

@@ -45,7 +45,7 @@ interface Waiting {
 }
 
 /**
- * Throttles container starts and removals to what the host can handle. If hundreds started immediately, each would get so little CPU time that
+ * Throttles container starts and removals to what the host can handle. If hundreds started at once, each would get so little CPU time that
  * calls and probes time out, and the retries would add even more load.
  */
 export class StartQueue {

@@ -24,8 +24,9 @@ test("the limits of a pod are the sums of its containers, and only follow a resi
 
 test("a deleted pod doesn't show anymore why a container couldn't be started", () => {
   const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
-  const reasonWith = (metadata: Pod["metadata"]) =>
-    statusOf({ metadata, spec }, {}, { reason: "ErrImageNeverPull", message: "" }).ephemeralContainerStatuses![0]!.state!.waiting!.reason;
+  const reasonWith = (extra: { deletionTimestamp?: string }) =>
+    statusOf({ metadata: { name: "p", namespace: "default", uid: "u", ...extra }, spec }, {}, { reason: "ErrImageNeverPull", message: "" })
+      .ephemeralContainerStatuses![0]!.state!.waiting!.reason;
   assert.deepEqual([reasonWith({}), reasonWith({ deletionTimestamp: "2026-01-01T00:00:00Z" })], ["ErrImageNeverPull", "ContainerCreating"]);
 });
 

@@ -4,7 +4,7 @@ import type { ContainerStatus, PodStatus } from "@flotilla/api";
 import type { Pod } from "../pods/pod.ts";
 import { terminalStatus } from "./terminal.ts";
 
-const pod: Pod = { metadata: { name: "p" }, spec: { containers: [] } };
+const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [] } };
 const waiting = (name: string) => ({ name, state: { waiting: { reason: "Any" } } }) as ContainerStatus;
 const done = (name: string) => ({ name, state: { terminated: { exitCode: 0, reason: "Completed" } } }) as ContainerStatus;
 

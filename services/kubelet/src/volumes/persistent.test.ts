@@ -103,7 +103,7 @@ test("a volume of files has directories for the volumes that are mounted in it, 
   const pod = usesClaim();
   const items = [{ path: "labels", fieldRef: { fieldPath: "metadata.labels" } }];
   pod.spec!.volumes = [{ name: "d", downwardAPI: { items } }, { name: "e" }];
-  pod.spec!.containers[0]!.volumeMounts!.push({ name: "e", mountPath: "/d/in/side/" }, { name: "e", mountPath: "/door" });
+  pod.spec!.containers[0]!.volumeMounts!.push({ name: "e", mountPath: "/d/in/side/" }, { name: "e", mountPath: "/data" });
   const { mount } = mounting(undefined, {});
   await mount(pod);
   pod.metadata.labels = { a: "b" };

@@ -110,7 +110,7 @@ test("each type of volume has its own plan", () => {
 
 test("the size of an emptyDir in memory is limited by its own limit, its pod and its node", () => {
   const withLimits = (...limits: (string | undefined)[]): Pod => ({
-    metadata: { name: "p" },
+    metadata: { name: "p", namespace: "default", uid: "u" },
     spec: { containers: limits.map((memory, i) => ({ name: `c${i}`, resources: memory ? { limits: { memory } } : {} })) },
   });
   const node = { memory: "100Mi" };

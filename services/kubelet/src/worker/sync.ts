@@ -57,7 +57,7 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
       deps.api.services(pod),
       deps.api.pullSecrets(pod),
     ]);
-  // If hundreds of new pods requested their tokens and ConfigMaps immediately, they would slow down the API server for users.
+  // If hundreds of new pods requested their tokens and ConfigMaps at once, they would slow down the API server for users.
   const isNew = observed.sandboxes.length === 0 && !isCritical(pod);
   const [volumes, services, secrets] = await (isNew ? deps.starts.run("prepare", signal, prepare) : prepare());
   warnOfMissingSecrets(deps, pod, secrets);

@@ -1,5 +1,4 @@
-import type { Pod } from "@flotilla/api";
-import { planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
+import { type Pod, planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
 import { File, type FileTree, Folder } from "@flotilla/shell";
 
 type SetUp = Parameters<VolumeMounter["setUp"]>;
