@@ -1,4 +1,4 @@
-// Tests that everybody gets to the parts of the page: with a keyboard, on a phone, and in a cluster without a past.
+// Accessibility tests: keyboard navigation, phone screens, and a cluster with no history yet.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
 const FOLDER = builtPage();
-/** On a busy machine, a browser may take long for each step. */
+/** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
 
 let browser: Browser;
@@ -33,7 +33,7 @@ const visit = (run: (page: Page) => Promise<void>, viewport = { width: 1100, hei
     await run(page);
   });
 
-test("a keyboard opens a part, goes on in its details, and returns", () =>
+test("the keyboard opens a component's details, moves focus there, and returns", () =>
   visit(async (page) => {
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
     await page.locator(".machine-name", { hasText: "worker2" }).focus();
@@ -48,7 +48,7 @@ test("a keyboard opens a part, goes on in its details, and returns", () =>
     assert.equal(await page.evaluate(() => document.activeElement?.className), "machine-name");
   }));
 
-test("links between machines can be chosen by the keyboard, and the cluster can still be explained then", () =>
+test("links between nodes are selectable by keyboard, and the cluster explanation still works", () =>
   visit(async (page) => {
     const link = page.locator(".link").first();
     await link.focus();
@@ -59,7 +59,7 @@ test("links between machines can be chosen by the keyboard, and the cluster can 
     await page.locator("summary", { hasText: "What is wrong?" }).waitFor();
   }));
 
-test("the time slider begins at its right end, also before there is a history", () =>
+test("the time slider starts at its right end, even before there is a history", () =>
   visit(async (page) => {
     const place = await page.locator("input[type=range]").evaluate((input: HTMLInputElement) => {
       return (Number(input.value) - Number(input.min)) / (Number(input.max) - Number(input.min));
@@ -67,7 +67,7 @@ test("the time slider begins at its right end, also before there is a history", 
     assert.ok(place > 0.95, String(place));
   }));
 
-test("on a phone, the time axis leaves room for the machines until somebody goes back in time", () =>
+test("on a phone, the timeline is collapsed until the user goes back in time", () =>
   visit(
     async (page) => {
       const height = () => page.locator(".axis").evaluate((axis) => axis.getBoundingClientRect().height);

@@ -1,6 +1,6 @@
 import type { Ports } from "./state/ports.ts";
 
-/** In a frame of another site, some browsers refuse to keep anything. */
+/** Some browsers deny localStorage in a cross-origin iframe. */
 function storage(): Ports["storage"] {
   try {
     return localStorage;
@@ -10,7 +10,7 @@ function storage(): Ports["storage"] {
   }
 }
 
-/** The real browser. */
+/** The dependencies, implemented with the real browser APIs. */
 export const browser: Ports = {
   now: Date.now,
   after(ms, action) {

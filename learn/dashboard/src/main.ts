@@ -1,6 +1,6 @@
-// Starts the page that flotillad serves.
+// Entry point of the dashboard that flotillad serves.
 import { showPage } from "./app.tsx";
 import { browser } from "./browser.ts";
 
-// The terminal is as large as the rest of the page, and is loaded when the first one is opened.
+// The terminal is as large as the rest of the bundle, so it is loaded on first use.
 showPage(document.body, { ...browser, loadScreen: () => import("./terminal/screen.ts") });

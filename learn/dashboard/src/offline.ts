@@ -1,17 +1,17 @@
-// The site's service worker. It keeps all files of the site in the browser, so that the site opens without a network. After the site
-// has changed, it gets all new files, which are used as soon as no page of the old ones is open any more.
+// The playground's service worker. It caches all files for offline use. After a new release it fetches the new files, which take effect
+// once all tabs with the old ones are closed.
 
-// The build puts both there: a name that changes with the files, and their paths.
+// Defined by the build: a version that changes with the files, and their paths.
 declare const VERSION: string;
 declare const FILES: readonly string[];
 
-/** What this program uses of a service worker's global object. */
+/** The subset of ServiceWorkerGlobalScope that is used here. */
 interface ServiceWorkerScope {
   addEventListener(type: "install" | "activate", listener: (event: { waitUntil(work: Promise<unknown>): void }) => void): void;
   addEventListener(type: "fetch", listener: (event: { request: Request; respondWith(answer: Promise<Response>): void }) => void): void;
   registration: { scope: string };
 }
-// The types of a page, which the rest of this room has, don't include it.
+// This workspace is compiled with the DOM types, which don't include it.
 const scope = globalThis as unknown as ServiceWorkerScope;
 
 /** Other sites on the same server may have caches, too. */

@@ -15,7 +15,7 @@ import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
 const FOLDER = builtPage();
 const LIMIT_BYTES = 150_000;
-/** On a busy machine, a browser may take long for each step. */
+/** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
 
 type Locale = "en-US" | "es-ES";
@@ -34,7 +34,7 @@ after(async () => {
   server?.close();
 });
 
-/** Opens the page, and fails if anything is written to the console, such as an error or a refusal by the Content-Security-Policy. */
+/** Opens the dashboard, and fails on any console output, such as an error or a Content-Security-Policy violation. */
 function visit(
   locale: Locale,
   run: (page: Page) => Promise<void>,
@@ -60,7 +60,7 @@ const isTitleVisible = () => {
 const shows = (page: Page, what: string, text: RegExp) =>
   eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), LIMIT_MS);
 
-test("without the terminal, the page is smaller than 150 KB", () => {
+test("without the terminal, the bundle is smaller than 150 KB", () => {
   const files = readdirSync(join(FOLDER, "assets")).filter((name) => name.endsWith(".br"));
   const bytes = files.map((name) => statSync(join(FOLDER, "assets", name)).size).sort((a, b) => a - b);
   // The largest file is xterm.js, which is loaded when a terminal is opened.
@@ -68,7 +68,7 @@ test("without the terminal, the page is smaller than 150 KB", () => {
   assert.ok(page < LIMIT_BYTES, `${page} bytes`);
 });
 
-test("a click kills the store's leader, and the page says who led next and how long writes stood still", () =>
+test("a click kills the etcd leader, and the dashboard shows the new leader and the write outage", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /^etcd leader: cp\d/);
     const before = await page.locator("h1").textContent();
@@ -78,7 +78,7 @@ test("a click kills the store's leader, and the page says who led next and how l
     await shows(page, ".answer", /flotilla kill etcd-leader/);
   }));
 
-test("a part has its facts, its object, and buttons that break and restore it", () =>
+test("the details panel shows status, the object, and buttons that inject and remove faults", () =>
   visit("es-ES", async (page) => {
     await shows(page, "h1", /^Líder de etcd: cp\d/);
     await page.locator('.served a[href="http://web.default.svc.localhost:7080/"]').waitFor();
@@ -93,7 +93,7 @@ test("a part has its facts, its object, and buttons that break and restore it", 
     await page.locator('.link[data-broken="cut"]').waitFor({ state: "detached" });
   }));
 
-test("the YAML of an object can be edited, and the page says why the API server refuses it", () =>
+test("an object's YAML can be edited, and API server errors are shown", () =>
   visit("en-US", async (page) => {
     await page.getByRole("button", { name: "Objects" }).click();
     await page.getByLabel("Kind").selectOption("apps/v1/deployments");
@@ -103,7 +103,7 @@ test("the YAML of an object can be edited, and the page says why the API server 
     await replace(-1);
     await page.keyboard.press("Control+Enter");
     await shows(page, ".problem", /spec\.replicas: Invalid value: -1/);
-    // What isn't applied yet is still there after a look at something else.
+    // Unapplied edits survive navigation.
     await page.locator(".machine-name", { hasText: "worker1" }).click();
     await shows(page, ".details h2", /worker1/);
     await page.getByRole("button", { name: "Objects" }).click();
@@ -122,7 +122,7 @@ test("the YAML of an object can be edited, and the page says why the API server 
     assert.equal(await text.count(), 0);
   }));
 
-test("the values of a Secret are shown only when somebody asks for them", () =>
+test("a Secret's values are shown only on request", () =>
   visit("en-US", async (page) => {
     await page.getByRole("button", { name: "Objects" }).click();
     await page.getByLabel("Kind").selectOption("v1/secrets");
@@ -135,7 +135,7 @@ test("the values of a Secret are shown only when somebody asks for them", () =>
     assert.equal(await text.isEditable(), true);
   }));
 
-test("new objects are made from YAML, and a mistake is shown in its line", () =>
+test("objects are created from YAML, and a syntax error is located", () =>
   visit("es-ES", async (page) => {
     await page.getByRole("button", { name: "Objetos" }).click();
     await page.getByRole("button", { name: "Crear desde YAML" }).click();
@@ -150,7 +150,7 @@ test("new objects are made from YAML, and a mistake is shown in its line", () =>
     await shows(page, ".answer", /configmap\/a applied/);
   }));
 
-test("an experiment is started, followed and judged in the page", () =>
+test("an experiment can be started, and its output and verdict are shown", () =>
   visit("en-US", async (page) => {
     await page.getByRole("button", { name: "Experiments" }).click();
     await shows(page, ".details", /There are no reports yet/);
@@ -170,7 +170,7 @@ test("an experiment is started, followed and judged in the page", () =>
     await eventually("both reports are listed", async () => (await page.locator(".experiments a").count()) === 2, LIMIT_MS);
   }));
 
-test("a lab is played in the page, beside the terminal", () =>
+test("a lab runs in the dashboard, next to the terminal", () =>
   visit("en-US", async (page) => {
     const writes = { ok: 1, failed: 0, gap: 0, silence: 0, answers: {}, rates: {}, seconds: 1 };
     server.labs.see({ etcdLeader: "cp3", term: 2, probe: { writes } });
@@ -194,7 +194,7 @@ test("a lab is played in the page, beside the terminal", () =>
     await page.getByLabel("For how many seconds").fill("1");
     await page.getByRole("button", { name: "Answer" }).click();
     await shows(page, ".present h4", /^Step 3 of 4: Kill the leader/);
-    // Another terminal does the rest, and the page notices.
+    // The rest happens in another terminal, and the dashboard picks it up.
     server.labs.see({ etcdLeader: "cp1", term: 3, probe: { writes: { ...writes, gap: 0.42 } } });
     await shows(page, ".present h4", /^Step 4 of 4: The old leader comes back/);
     const shown = page.locator(".done[open]").last();
@@ -206,7 +206,7 @@ test("a lab is played in the page, beside the terminal", () =>
     await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
   }));
 
-test("a lab that was started by a command is shown in the chosen language", () =>
+test("a lab started from the CLI is shown in the selected language", () =>
   visit("es-ES", async (page) => {
     await page.getByRole("button", { name: "Prácticas" }).click();
     await page.getByRole("button", { name: "Empezar: Elección de líder en etcd" }).waitFor();
@@ -218,7 +218,7 @@ test("a lab that was started by a command is shown in the chosen language", () =
     await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
   }));
 
-test("dragging the time axis shows the cluster as it was, and its differences", () =>
+test("dragging the timeline shows past states and their differences", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Compare from here" }).click();
@@ -238,7 +238,7 @@ test("dragging the time axis shows the cluster as it was, and its differences", 
     server.cluster.act({ action: "start", target: "worker3" });
   }));
 
-test("the logs of several parts stand beside each other, and follow the time axis", () =>
+test("logs are shown side by side and follow the timeline", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Logs", exact: true }).click();
@@ -256,7 +256,7 @@ test("the logs of several parts stand beside each other, and follow the time axi
     await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), LIMIT_MS);
   }));
 
-test("a request shows its way through the cluster", () =>
+test("a request shows its trace", () =>
   visit("en-US", async (page) => {
     await eventually("a request was traced", async () => server.cluster.traces.size > 0, LIMIT_MS);
     await page.locator(".find input").fill("deployment/web");
@@ -279,7 +279,7 @@ test("the terminal types and prints, under the strict Content-Security-Policy", 
     await shows(page, ".xterm-rows", /kubectl/);
   }));
 
-test("when flotillad restarts, the page says so and connects again", () =>
+test("when flotillad restarts, the dashboard shows a warning and reconnects", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /etcd leader: cp\d/);
     const said = page.getByText("flotillad is not responding").waitFor();
@@ -328,7 +328,7 @@ test("on a phone, nothing is wider than the screen", () =>
     async (page) => {
       await shows(page, "h1", /etcd leader: cp\d/);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
-      // What is opened is below the machines, so the page scrolls there.
+      // The panel is below the nodes, so it is scrolled into view.
       await page.locator(".machine-name", { hasText: "worker1" }).click();
       await eventually("the title of the details is visible", () => page.evaluate(isTitleVisible), LIMIT_MS);
     },

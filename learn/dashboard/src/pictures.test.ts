@@ -1,5 +1,5 @@
-// Compares each view of the page with the picture of it in learn/dashboard/pictures, and looks for barriers in it.
-// UPDATE_TESTDATA=1 writes the pictures again. Look at them afterwards.
+// Compares each view with its screenshot in learn/dashboard/pictures, and checks its accessibility. UPDATE_TESTDATA=1 rewrites the
+// screenshots; review them afterwards.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { barriersIn } from "@flotilla/testing/accessibility.ts";
@@ -16,11 +16,11 @@ const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 const SIZE = { controlPlanes: 3, workers: 3, podsPerWorker: 4 };
 const SCREEN = { width: 1200, height: 750 };
 const PHONE = { width: 390, height: 844 };
-/** On a busy machine, a browser may take long for each step. */
+/** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
 /**
- * Messages disappear after 15 seconds. On a busy machine that can be before the second picture of a view, so timers that take this
- * long never end.
+ * Toasts disappear after 15 seconds, which on a loaded host can be before a view's second screenshot. So timers at least this long never
+ * fire.
  */
 const ENDLESS_MS = 10_000;
 
@@ -36,7 +36,7 @@ before(async () => {
 });
 after(() => browser?.close());
 
-describe("each view looks as it should, and has no barriers", { concurrency: 2 }, () => {
+describe("each view matches its screenshot and has no accessibility violations", { concurrency: 2 }, () => {
   for (const scene of SCENES) test(scene.name, () => pages.lend((page) => picture(page, scene)));
 });
 

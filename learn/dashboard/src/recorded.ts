@@ -1,4 +1,4 @@
-// Starts the page in a file that somebody has saved. It shows the recording in that file, and needs neither a server nor a cluster.
+// Entry point of a saved recording, which needs neither a server nor a cluster.
 import type { Excerpt } from "@flotilla/recording";
 import { showPage } from "./app.tsx";
 import { browser } from "./browser.ts";

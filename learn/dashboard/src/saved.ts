@@ -1,15 +1,15 @@
-// Starts the page in a file into which somebody has saved a cluster that runs in a browser. The cluster goes on from there.
+// Entry point of a saved playground cluster, which resumes from its saved state.
 import { showPage } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { workerPorts } from "./in-browser/worker-ports.ts";
 import { openScreen } from "./terminal/screen.ts";
 import { unpacked } from "./unpacked.ts";
 
-// This file must be read before the page is drawn into it.
+// Capture the document before the dashboard renders into it.
 const html = `<!doctype html>\n${document.documentElement.outerHTML}`;
-const saved = document.querySelector("#recording")!.textContent!;
+const saved = document.querySelector("#recording")!.textContent;
 const program = URL.createObjectURL(new Blob([await unpacked("#program").arrayBuffer()], { type: "text/javascript" }));
-// When the page was opened as a file, Chromium refuses workers that are modules, and lets workers read no address that begins with "blob:".
+// On file: URLs, Chromium rejects module workers and doesn't let workers fetch blob: URLs.
 const worker = new Worker(program);
 const labs = `data:application/json,${encodeURIComponent(await unpacked("#labs").text())}`;
 

@@ -1,4 +1,4 @@
-// Starts the page of the site. Its cluster runs in a Web Worker of the reader's browser.
+// Entry point of the playground, whose cluster runs in a Web Worker.
 import { showPage } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { firstFrame } from "./in-browser/first-frame.ts";
@@ -8,7 +8,7 @@ import { workerPorts } from "./in-browser/worker-ports.ts";
 /** By then, the cluster has usually started. */
 const STARTED_MS = 5000;
 
-// The build puts the cluster's program there.
+// The build sets this link to the worker's bundle.
 const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), { type: "module" });
 const { scenario, ...address } = addressOf(location, (to) => history.replaceState(null, "", to));
 const isPart = new URLSearchParams(location.search).has("part");
@@ -29,10 +29,11 @@ showPage(document.body, {
   ...(isPart ? { wholePage: `${location.pathname}${location.hash}` } : { hasSite: true, hasGuide: scenario === undefined }),
   loadScreen: () => import("./terminal/screen.ts"),
 });
-// From the second visit on, the site also opens without a network. Its files are loaded when the cluster has started, which would
-// otherwise take longer.
-// If the browser refuses service workers, the site still works online.
+// Cache the playground for offline use, after the cluster has started so as not to slow it down. If service workers are unavailable, it
+// still works online.
 if (!isPart) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
 if (isPart)
-  // Somebody may have many clusters on one page. Those that nobody sees wait.
-  new IntersectionObserver(([seen]) => worker.postMessage({ kind: "visible", isVisible: seen!.isIntersecting })).observe(document.body);
+  // A page may embed many clusters, so pause those that are off screen.
+  new IntersectionObserver(([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting })).observe(
+    document.body,
+  );

@@ -75,9 +75,11 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
 
 /** Returns one finding per reason, listing the affected nodes. */
 export function tellObstacles(obstacles: readonly Obstacle[], weight: Weight): Finding[] {
-  return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].map((group) => {
+  return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].flatMap((group) => {
+    const [first] = group;
+    if (!first) return [];
     const say = (language: "en" | "es") =>
-      `${group[0]!.reason[language]}: ${names(group.map(({ node, detail }) => `${node.metadata.name}${detail?.[language] ?? ""}`))}.`;
-    return { weight, text: { en: say("en"), es: say("es") }, evidence: [group[0]!.evidence] };
+      `${first.reason[language]}: ${names(group.map(({ node, detail }) => `${node.metadata.name}${detail?.[language] ?? ""}`))}.`;
+    return { weight, text: { en: say("en"), es: say("es") }, evidence: [first.evidence] };
   });
 }

@@ -18,7 +18,7 @@ export function alternative(snapshot: ClusterSnapshot, type: ResourceType, missi
   const all = (snapshot.all(type, namespace) ?? []) as readonly KubeObject[];
   const name = similarName(
     missing,
-    all.map(({ metadata }) => metadata.name!),
+    all.flatMap(({ metadata }) => metadata.name ?? []),
   );
   return name === undefined ? { en: "", es: "" } : { en: ` There is one called "${name}".`, es: ` Hay uno que se llama "${name}".` };
 }

@@ -94,7 +94,8 @@ export class Segments {
   }
 
   private write(text: string): void {
-    const { segment } = this.current!;
+    const current = this.current!;
+    const { segment } = current;
     try {
       this.files.append(segment.start, text);
     } catch (error) {
@@ -102,7 +103,7 @@ export class Segments {
       this.current = undefined;
       throw error;
     }
-    this.current!.chars += text.length;
+    current.chars += text.length;
     segment.bytes += text.length;
     this.limit();
   }

@@ -14,7 +14,7 @@ const table = new Map<Key, Entry>([
 const offered = (selected: Selected) =>
   actionsFor(selected, table).map(({ label, act, inject }) => `${label} ${act?.target ?? inject?.targets.join("-")}`);
 
-test("a part offers what makes sense in its state", () => {
+test("the available actions depend on the target's state", () => {
   assert.deepEqual(offered("machine/cp1"), ["kill cp1", "pause cp1", "restart cp1", "stop cp1"]);
   assert.deepEqual(offered("machine/cp2"), ["start cp2"]);
   assert.deepEqual(offered("member/cp1"), ["resume etcd@cp1", "kill etcd@cp1"]);
@@ -24,7 +24,7 @@ test("a part offers what makes sense in its state", () => {
   assert.deepEqual(offered("service/default/web"), []);
 });
 
-test("the faults of a part can be found to end them", () => {
+test("faultsOn finds the active faults of a target", () => {
   assert.deepEqual(faultsOn("link/cp1/cp2", table), ["fault/1"]);
   assert.deepEqual(faultsOn("member/cp1", table), ["fault/2"]);
   assert.deepEqual(faultsOn("machine/cp2", table), []);

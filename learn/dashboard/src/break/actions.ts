@@ -1,4 +1,4 @@
-// What can be done to a part of the cluster, by a click.
+// The actions that the dashboard offers for a node, component, pod or link.
 import type { ActionRequest, FaultRequest, Key, Table } from "@flotilla/recording";
 import { linkFaults } from "../state/links.ts";
 import type { Selected } from "../state/page.ts";
@@ -10,10 +10,10 @@ export interface Action {
   inject?: FaultRequest;
 }
 
-/** Lasting faults end by themselves after this time, even if nobody looks at the page any more. */
+/** Injected faults expire after this time, even if the dashboard is closed. */
 const LASTING_MS = 60_000;
 
-/** Returns what can be done to this part in its present state. Each action has a request to act or to inject a fault. */
+/** Returns the actions available in the target's current state. Each has either an action request or a fault request. */
 export function actionsFor(selected: Selected, table: Table): Action[] {
   const [type, first = "", second = ""] = selected.split("/");
   switch (type) {
@@ -50,7 +50,7 @@ function machineActions(target: string, state: string): Action[] {
 
 function processActions(target: string, state: string): Action[] {
   const act = (action: ActionRequest["action"]): Action => ({ label: action, act: { action, target } });
-  // A part that doesn't answer may be paused.
+  // An unreachable process may be paused.
   if (state === "paused" || state === "unreachable") return [act("resume"), act("kill")];
   const down: Action = { label: "down", inject: { action: "down", targets: [target], durationMs: LASTING_MS } };
   return state === "running" ? [act("kill"), act("pause"), act("restart"), down] : [down];
@@ -71,7 +71,7 @@ function linkActions(targets: string[]): Action[] {
   ];
 }
 
-/** The faults that last and break this part. */
+/** Returns the active faults that affect this target. */
 export function faultsOn(selected: Selected, table: Table): Key<"fault">[] {
   if (selected.startsWith("link/")) {
     return linkFaults(table).flatMap(({ a, b, fault }) => (selected === `link/${a}/${b}` ? [fault] : []));

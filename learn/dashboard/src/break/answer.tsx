@@ -3,7 +3,7 @@ import { usePage, useTexts } from "../state/context.ts";
 
 const SHOWN_MS = 15_000;
 
-/** What the server answered to the last click: the command that does the same, or why it didn't work. */
+/** A toast with the result of the last action: the equivalent CLI command, or the error. */
 export function Answer() {
   const page = usePage();
   const { page: words } = useTexts();

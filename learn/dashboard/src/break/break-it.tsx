@@ -2,7 +2,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import type { Selected } from "../state/page.ts";
 import { actionsFor, faultsOn } from "./actions.ts";
 
-/** The buttons that break a part and that restore it. The past can't be changed, so there they are missing. */
+/** Buttons that inject and remove faults. Hidden while viewing the past. */
 export function BreakIt({ selected }: { selected: Selected }) {
   const page = usePage();
   const { actions, details } = useTexts();

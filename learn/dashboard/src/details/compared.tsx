@@ -5,7 +5,7 @@ import { differencesOf } from "./differences.ts";
 
 const LIMIT = 200;
 
-/** What differs between the two moments that somebody compares. */
+/** The differences between the two compared times. */
 export function Compared() {
   const page = usePage();
   const settings = useSettings();

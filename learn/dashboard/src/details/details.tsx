@@ -25,7 +25,7 @@ import { TextOf } from "./text-of.tsx";
 
 const WITH_LOGS: string[] = ["process", "member", "pod"];
 
-/** Everything about the selected part, or what happened in the cluster if nothing is selected. */
+/** The side panel: details of the selection, or an overview if nothing is selected. */
 export function Details() {
   const page = usePage();
   const texts = useTexts();
@@ -87,14 +87,15 @@ function Part({ selected }: { selected: Selected }) {
   );
 }
 
-/** The log of a member of the store is that of its process. */
+/** An etcd member's log is that of its process. */
 const logKey = (key: Key): Key => (typeOf(key) === "member" ? `process/${partsOf(key)[0]}/etcd` : key);
 
 function ShellButton({ selected }: { selected: Selected }) {
   const page = usePage();
   const { details } = useTexts();
   const [type, ...names] = selected.split("/");
-  const open = () => page.openTerminal(type === "machine" ? { machine: names[0]! } : { pod: names.join("/") });
+  const name = names.join("/");
+  const open = () => page.openTerminal(type === "machine" ? { machine: name } : { pod: name });
   return (
     <button type="button" class="shell" onClick={open}>
       {details.shell}

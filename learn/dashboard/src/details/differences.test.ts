@@ -16,7 +16,7 @@ const member = (role: MemberEntry["role"], last: number): MemberEntry => ({
   dbBytes: 1,
 });
 
-test("two moments differ in what came, went and changed, but not in what always moves", () => {
+test("differencesOf reports added, removed and changed entries, and ignores volatile fields", () => {
   const before = new Map<Key, Entry>([
     ["pod/default/a", pod("w1")],
     ["pod/default/b", pod("w1")],

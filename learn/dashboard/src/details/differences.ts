@@ -9,12 +9,12 @@ export interface Difference {
   changes: { label: string; before: string; after: string }[];
 }
 
-/** Types whose entries always change, so that their differences say nothing. */
+/** Entry types that change constantly, so that their differences are noise. */
 const RESTLESS: string[] = ["traffic", "cluster"];
-/** The same for single facts. */
+/** Fields that change constantly. */
 const RESTLESS_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "struck"];
 
-/** Returns in which entries two moments differ. */
+/** Returns the entries that differ between two tables. */
 export function differencesOf(before: Table, after: Table, texts: Texts): Difference[] {
   const restless = new Set(RESTLESS_FACTS.map((name) => texts.facts[name]));
   const facts = (key: Key, table: Table) =>

@@ -7,11 +7,11 @@ import { isAbout } from "./is-about.ts";
 
 const LIMIT = 40;
 
-/** The events of a part, newest first. */
+/** The selection's events, newest first. */
 export function Events({ selected }: { selected: Selected }) {
   const page = usePage();
   const texts = useTexts();
-  void page.eventsVersion.value; // read, so that this runs again after each new event
+  void page.eventsVersion.value; // subscribe to new events
   const until = page.moment.value ?? Number.POSITIVE_INFINITY;
   const events = page.events.between(0, until + 1).filter((event) => isAbout(event, selected));
   return (

@@ -5,7 +5,7 @@ import { innerNameOf } from "../text/names.ts";
 
 export type Fact = [label: string, value: string];
 
-/** Returns what the page knows about an entry, for people. Unknown values are left out. */
+/** Returns an entry's fields as localized label and value pairs. Omits unknown values. */
 export function factsOf(key: Key, table: Table, texts: Texts): Fact[] {
   const entry = table.get(key);
   if (!entry) return [];

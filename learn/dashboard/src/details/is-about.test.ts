@@ -20,7 +20,7 @@ const about = (event: ClusterEvent) =>
     (selected) => isAbout(event, selected),
   );
 
-test("an event is about the parts that it names", () => {
+test("an event concerns the targets that it names", () => {
   assert.deepEqual(about({ ...request, resource: "deployments/scale", namespace: "default", name: "web" }), [
     "workload/default/Deployment/web",
   ]);

@@ -1,7 +1,7 @@
 import { type ClusterEvent, subjectOf } from "@flotilla/recording";
 import type { Selected } from "../state/page.ts";
 
-/** Whether an event is about this part of the cluster. */
+/** Whether an event concerns the selection. */
 export function isAbout(event: ClusterEvent, selected: Selected): boolean {
   const [type, name, other] = selected.split("/");
   if (event.type === "request") return selected === subjectOf(event);

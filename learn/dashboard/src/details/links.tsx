@@ -1,10 +1,10 @@
 import { usePage, useTexts } from "../state/context.ts";
 import { linkFaults } from "../state/links.ts";
 
-/** A large cluster has too many links to list them all. Those to control planes and broken ones are the interesting ones. */
+/** A large cluster has too many links to list. Links to control plane nodes and faulty links take priority. */
 const LIMIT = 12;
 
-/** The links of a machine, each of which can be selected and then broken. */
+/** A node's network links, which can be selected to inject a fault. */
 export function Links({ machine }: { machine: string }) {
   const page = usePage();
   const { details } = useTexts();

@@ -7,7 +7,7 @@ const WORKLOADS: Record<string, string> = {
   Job: "batch/v1/jobs",
 };
 
-/** Returns the object of Kubernetes that an entry describes. Processes, for example, have none. */
+/** Returns the Kubernetes object behind an entry, if any. Processes, for example, have none. */
 export function objectOf(key: Key): ObjectRef | undefined {
   const [type, first = "", second = "", third = ""] = key.split("/");
   switch (type) {

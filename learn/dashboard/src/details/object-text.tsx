@@ -3,7 +3,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import { objectOf } from "./object-of.ts";
 import { TextOf } from "./text-of.tsx";
 
-/** The object of Kubernetes that belongs to a part, as it was at the shown moment. Now, it can be edited, too. */
+/** The selection's Kubernetes object at the displayed time. Editable in the live view. */
 export function ObjectText({ of }: { of: Key }) {
   const page = usePage();
   const { details } = useTexts();

@@ -8,7 +8,7 @@ import { innerNameOf } from "../text/names.ts";
 
 const LIMIT = 30;
 
-/** What is shown while nothing is selected: faults that last, and what was broken so far. */
+/** Shown while nothing is selected: active faults and recent incidents. */
 export function Overview() {
   const page = usePage();
   const texts = useTexts();

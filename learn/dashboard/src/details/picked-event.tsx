@@ -5,16 +5,16 @@ import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { nameOf } from "../text/names.ts";
 
-/** How long each part is marked when a request's way is shown. */
+/** How long each component is highlighted while a trace is replayed. */
 const STEP_MS = 700;
 
-/** The event that somebody clicked on the time axis. A request also shows its way through the parts. */
+/** The event selected on the timeline. A request also shows its trace. */
 export function PickedEvent() {
   const page = usePage();
   const texts = useTexts();
   const event = page.event.value;
   const trace = page.trace.value;
-  // Marks the parts one after the other, in the order in which the request passed them, or all at once for people who prefer less motion.
+  // Highlights the components in the order of the trace, or all at once with prefers-reduced-motion.
   useEffect(() => {
     if (!trace) return;
     const parts = trace.steps.map((step) => partOf(step, page.table.peek()));
@@ -50,10 +50,11 @@ export function PickedEvent() {
         <ol class="trace">
           {trace.steps.map((step, at) => {
             const part = partOf(step, page.table.value);
+            const previous = trace.steps[at - 1];
             return (
               <li key={`${step.at} ${step.what} ${step.subject}`} data-marked={part !== undefined && page.marked.value.has(part)}>
                 <i style={{ marginLeft: `${((step.at - first) / whole) * 100}%` }} />
-                <b>{at === 0 ? "" : `+${texts.duration(step.at - trace.steps[at - 1]!.at)}`}</b>
+                <b>{previous ? `+${texts.duration(step.at - previous.at)}` : ""}</b>
                 <span>
                   {nameOf(step.subject, texts)} {texts.steps[step.what]}
                   {step.machine && <small> {step.machine}</small>}

@@ -1,7 +1,7 @@
 import { usePage, useTexts } from "../state/context.ts";
 import { partsOf } from "../text/names.ts";
 
-/** The pods of a machine by name. In a large cluster this is the way to them for keyboards and screen readers. */
+/** A node's pods by name. In a large cluster, this is how keyboard and screen reader users reach them. */
 export function PodList({ machine }: { machine: string }) {
   const page = usePage();
   const { details } = useTexts();

@@ -7,11 +7,11 @@ interface TextGiven {
   /** Returns undefined if there is no text. */
   load(): Promise<string | undefined>;
   none: string;
-  /** What is said above the text. */
+  /** Rendered above the text. */
   children?: ComponentChildren;
 }
 
-/** A text that is loaded when somebody opens it. */
+/** A collapsible text that is loaded when expanded. */
 export const TextOf = ({ none, ...given }: TextGiven) => (
   <Loaded
     {...given}

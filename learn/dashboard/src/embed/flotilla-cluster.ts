@@ -1,10 +1,9 @@
-// Defines <flotilla-cluster>, which puts a living cluster into any web page:
+// Defines <flotilla-cluster>, which embeds a running cluster in any web page:
 //
 //   <script type="module" src="https://example.org/flotilla/flotilla-cluster.js"></script>
 //   <flotilla-cluster scenario="steps: [kill etcd-leader]"></flotilla-cluster>
 //
-// Each element has a frame with the site's own page, so that the styles and scripts of both pages, and several clusters, don't disturb
-// each other.
+// Each element loads the playground in an iframe, which isolates its styles and scripts from the host page and from other clusters.
 
 const STYLE =
   ":host { display: block; height: 520px; } iframe { width: 100%; height: 100%; border: 1px solid #8886; border-radius: 10px; }";
@@ -21,7 +20,7 @@ class FlotillaCluster extends HTMLElement {
       root.adoptedStyleSheets = [sheet];
       this.frame = document.createElement("iframe");
       this.frame.title = this.title || "A Kubernetes cluster running in this page";
-      // A cluster far below starts when the reader comes near it.
+      // A cluster below the fold starts when the reader scrolls near it.
       this.frame.loading = "lazy";
       this.frame.allow = "clipboard-write";
       root.append(this.frame);
@@ -38,7 +37,7 @@ class FlotillaCluster extends HTMLElement {
     const scenario = this.getAttribute("scenario");
     const page = new URL("./?part", import.meta.url);
     if (scenario) page.hash = `scenario=${encodeURIComponent(scenario)}`;
-    // A change of what comes after "#" alone wouldn't load the page again.
+    // Changing only the fragment would not reload the iframe.
     page.searchParams.set("part", String(++opened));
     if (this.frame) this.frame.src = page.href;
   }

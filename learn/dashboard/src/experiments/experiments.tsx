@@ -7,7 +7,7 @@ import { Run } from "./run.tsx";
 
 const LOOK_MS = 1000;
 
-/** The experiments that can be run, the newest one, and the reports of former ones. */
+/** The available experiments, the latest run, and past reports. */
 export function Experiments() {
   const page = usePage();
   const texts = useTexts();
@@ -16,7 +16,7 @@ export function Experiments() {
   const [reports, setReports] = useState<readonly ExperimentReport[]>();
   const [run, setRun] = useState<ExperimentRun>({ text: "" });
   const isRunning = run.running !== undefined;
-  // flotillad may be away for a moment, and the page says so already. What is known stays.
+  // Ignore errors and keep the last state: the dashboard already shows when flotillad is unreachable.
   const keep = () => {};
   useEffect(() => void page.requests.experiments().then(setFiles, keep), []);
   useEffect(() => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { outcomeOf } from "./outcome.ts";
 
-test("the verdict and the report are found in what an experiment prints", () => {
+test("outcomeOf parses the verdict and the report from an experiment's output", () => {
   const begun =
     "etcd-leader: The leader of the store is killed.\nRun 1 of 3, seed 5\n     4.367 s  killed etcd-cp3 (pid 23801), the leader\n";
   assert.deepEqual(outcomeOf(begun), { name: "etcd-leader" });

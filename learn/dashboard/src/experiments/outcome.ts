@@ -2,7 +2,7 @@ export interface Outcome {
   name: string;
   /** "passed", "failed", … Undefined while it runs. */
   verdict?: string;
-  /** The page of the report. */
+  /** The report's file name. */
   report?: string;
 }
 
@@ -10,5 +10,5 @@ export interface Outcome {
 export function outcomeOf(text: string): Outcome {
   const verdict = /^(PASSED|FAILED|INCONCLUSIVE|ABORTED)$/m.exec(text)?.[1]?.toLowerCase();
   const report = /^Report: .*?([^/\n]+)$/m.exec(text)?.[1];
-  return { name: /^[^:\n]*/.exec(text)![0], ...(verdict && { verdict }), ...(report && { report }) };
+  return { name: text.replace(/[:\n].*/s, ""), ...(verdict && { verdict }), ...(report && { report }) };
 }

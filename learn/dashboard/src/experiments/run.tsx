@@ -4,13 +4,13 @@ import { usePage, useTexts } from "../state/context.ts";
 import { outcomeOf } from "./outcome.ts";
 import { ReportLink, Verdict } from "./reports.tsx";
 
-/** The experiment that runs, or the last one: what it has seen so far, and then its verdict. */
+/** The running or most recent experiment: its output so far, then its verdict. */
 export function Run({ run: { running, text } }: { run: ExperimentRun }) {
   const page = usePage();
   const { experiments: words, details } = useTexts();
   const section = useRef<HTMLElement>(null);
   const output = useRef<HTMLPreElement>(null);
-  // The user may have scrolled down to start the experiment, so that this part of the page isn't visible.
+  // The user may have scrolled this section out of view to start the experiment.
   useEffect(() => {
     if (running) section.current?.scrollIntoView({ block: "nearest" });
   }, [running?.since]);

@@ -2,7 +2,7 @@ import { type Machine, podState } from "../state/fleet.ts";
 import type { Selected } from "../state/page.ts";
 import { type FieldLayout, machineAt, podAt } from "./layout.ts";
 
-/** Draws all machines and pods. One call takes a few milliseconds with 10,000 pods. */
+/** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */
 export function drawField(
   canvas: HTMLCanvasElement,
   machines: readonly Machine[],

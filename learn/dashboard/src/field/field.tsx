@@ -5,7 +5,7 @@ import { partsOf } from "../text/names.ts";
 import { drawField } from "./draw.ts";
 import { fieldLayout, hitAt } from "./layout.ts";
 
-/** The workers of a large cluster: a field for each machine with a dot for each pod. */
+/** The workers of a large cluster as a grid: a cell for each node, with a dot for each pod. */
 export function Field({ machines }: { machines: readonly Machine[] }) {
   const page = usePage();
   const texts = useTexts();
@@ -20,8 +20,9 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
   const selected = page.selected.value;
 
   useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setWidth(entry!.contentRect.width));
-    observer.observe(canvas.current!.parentElement!);
+    const observer = new ResizeObserver(([entry]) => entry && setWidth(entry.contentRect.width));
+    const parent = canvas.current?.parentElement;
+    if (parent) observer.observe(parent);
     return () => observer.disconnect();
   }, []);
   useEffect(() => {
@@ -30,10 +31,9 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
     system.addEventListener("change", change);
     return () => system.removeEventListener("change", change);
   }, []);
-  useEffect(
-    () => drawField(canvas.current!, machines, layout, { cursor, ...(selected && { selected }) }),
-    [machines, width_px, cursor, selected, theme, isDark],
-  );
+  useEffect(() => {
+    if (canvas.current) drawField(canvas.current, machines, layout, { cursor, ...(selected && { selected }) });
+  }, [machines, width_px, cursor, selected, theme, isDark]);
 
   const find = (event: MouseEvent) => {
     const hit = hitAt(layout, { x: event.offsetX, y: event.offsetY });

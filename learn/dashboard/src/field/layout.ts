@@ -1,15 +1,15 @@
-// Where each machine and pod is in the field of workers. Everything gets smaller the more there is, so that the whole cluster is visible.
+// The geometry of the worker grid. Cells shrink as the cluster grows, so that all of it stays visible.
 
 export interface FieldLayout {
-  /** Machines in one line. */
+  /** Nodes per row. */
   columns: number;
-  /** Pods in one line of a machine. */
+  /** Pods per row within a node. */
   podColumns: number;
-  /** Side of the square of a pod, with the space after it. */
+  /** Side of a pod's square, including the gap. */
   pod_px: number;
   width_px: number;
   height_px: number;
-  /** Height of a machine's name, 0 if there is no room for names. */
+  /** Height of a node's label, 0 if labels don't fit. */
   name_px: number;
   total_px: number;
 }
@@ -18,7 +18,7 @@ const GAP_PX = 3;
 const EDGE_PX = 2;
 const SIZES_PX = [12, 10, 8, 7, 6, 5, 4, 3];
 const NAME_PX = 13;
-/** Names need machines of at least this width. */
+/** Minimum cell width for labels. */
 const NAMED_PX = 52;
 
 export function fieldLayout(given: { machines: number; maxPods: number; width_px: number; height_px: number }): FieldLayout {
@@ -54,7 +54,7 @@ export function machineAt(layout: FieldLayout, index: number): Point {
   };
 }
 
-/** The place of a pod within its machine. */
+/** A pod's position within its node's cell. */
 export function podAt(layout: FieldLayout, index: number): Point {
   return {
     x: EDGE_PX + (index % layout.podColumns) * layout.pod_px,
@@ -62,7 +62,7 @@ export function podAt(layout: FieldLayout, index: number): Point {
   };
 }
 
-/** Which machine is at this point, and which of its pods. */
+/** Returns the node and the pod at this point. */
 export function hitAt(layout: FieldLayout, { x, y }: Point): { machine: number; pod?: number } | undefined {
   const [column, row] = [Math.floor(x / (layout.width_px + GAP_PX)), Math.floor(y / (layout.height_px + GAP_PX))];
   if (column < 0 || row < 0 || column >= layout.columns) return undefined;

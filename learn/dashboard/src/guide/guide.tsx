@@ -4,7 +4,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import { STEPS } from "./scenes.ts";
 import { type GuideState, useGuide } from "./use-guide.ts";
 
-/** Shows newcomers by a few clicks why two of three machines must agree. */
+/** A guided tour that shows why etcd needs a quorum. */
 export function Guide() {
   const page = usePage();
   const { guide: words, page: pageWords } = useTexts();
@@ -12,9 +12,9 @@ export function Guide() {
   const { at, step, cast, played } = guide;
   const texts = words.steps[step.name];
   const heading = useRef<HTMLHeadingElement>(null);
-  // Whoever uses a keyboard or a screen reader goes on from here.
+  // Move focus here for keyboard and screen reader users.
   useEffect(() => {
-    if (at > 0) heading.current!.focus({ preventScroll: true });
+    if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
   return (
     <section class="guide" aria-label={words.title} hidden={page.moment.value !== undefined}>
@@ -46,7 +46,7 @@ export function Guide() {
   );
 }
 
-/** What can be done in the present step. */
+/** The choices of the current step. */
 function Choices({ guide: { step, cast, played, isReady, begin } }: { guide: GuideState }) {
   const { steps } = useTexts().guide;
   return steps[step.name].choices(cast).map((label, choice) => (
@@ -62,12 +62,12 @@ function Choices({ guide: { step, cast, played, isReady, begin } }: { guide: Gui
   ));
 }
 
-/** Where to go on when a step is over. */
+/** Navigation after a step is complete. */
 function After({ guide: { at, goTo } }: { guide: GuideState }) {
   const page = usePage();
   const { guide: words } = useTexts();
   const next = useRef<HTMLButtonElement>(null);
-  // The button that had the focus is gone.
+  // The focused button has been removed.
   useEffect(() => {
     if (document.activeElement === document.body) next.current?.focus({ preventScroll: true });
   }, []);

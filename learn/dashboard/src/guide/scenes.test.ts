@@ -5,7 +5,7 @@ import { fleetOf } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
 import { castOf, play, STEPS } from "./scenes.ts";
 
-/** Three control planes: which of them are off, who leads, and who is cut off from the others. */
+/** Three control plane nodes: which are stopped, which is the leader, and which is partitioned. */
 function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut?: string }) {
   const table = new Map<Key, Entry>();
   const member = { term: 1, last: 9, committed: 9 };
@@ -17,7 +17,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
   return fleetOf(table as Table);
 }
 
-/** Returns what a step asks of the cluster. */
+/** Returns the requests that a step sends. */
 async function asked(name: (typeof STEPS)[number]["name"], ...[given, alone]: [Parameters<typeof fleet>[0], string?]): Promise<string[]> {
   const calls: string[] = [];
   const requests = {
@@ -31,7 +31,7 @@ async function asked(name: (typeof STEPS)[number]["name"], ...[given, alone]: [P
   return calls;
 }
 
-test("each step brings the cluster to where it has to be, whatever somebody did before", async () => {
+test("each step reconciles the cluster to its scene, regardless of the previous state", async () => {
   assert.deepEqual(await asked("write", { leader: "cp1" }), ["apply"]);
   assert.deepEqual(await asked("one", { leader: "cp2" }), ["stop cp2"]);
   assert.deepEqual(await asked("two", { leader: "cp1", off: ["cp2"] }), ["stop cp3"]);
@@ -40,7 +40,7 @@ test("each step brings the cluster to where it has to be, whatever somebody did 
   assert.deepEqual(await asked("one", { leader: "cp2", off: ["cp1"], cut: "cp3" }), ["heal", "start cp1", "stop cp2"]);
 });
 
-test("a step is over when the cluster shows what it is about", () => {
+test("a step is complete when the cluster reaches the expected state", () => {
   const isShown = (name: string, given: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], alone?: string) =>
     STEPS.find((step) => step.name === name)!.isShown(fleet(given), castOf(fleet(before), alone));
   assert.ok(!isShown("one", { off: ["cp1"] }, { leader: "cp1" }));

@@ -1,30 +1,30 @@
-// What the guide for newcomers does to the cluster, and how it sees that this has happened.
+// The steps of the guided tour: the changes that each makes, and how its completion is detected.
 import { type Fleet, type Machine, podState } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
 import type { Cast } from "../text/guide-en.ts";
 
-/** How the control planes are while a step is shown. */
+/** The desired state of the control plane nodes during a step. */
 interface Scene {
   off: readonly string[];
-  /** The machine that reaches no other control plane. */
+  /** The node that is partitioned from the other control plane nodes. */
   cut?: string;
 }
 
 export interface Step {
   name: "write" | "one" | "two" | "cut" | "mend";
   scene(cast: Cast, names: readonly string[]): Scene;
-  /** Whether the cluster does now what the step wants to show. */
+  /** Whether the cluster has reached the state that the step demonstrates. */
   isShown(fleet: Fleet, before: Cast): boolean;
 }
 
-/** The cut ends by itself after this time, also if nobody goes on with the guide. */
+/** The partition expires after this time, even if the tour is abandoned. */
 const CUT_MS = 15 * 60_000;
-/** A member that is fewer entries behind than this has copied what it had missed. */
+/** A member that lags by fewer entries than this has caught up. */
 const BEHIND_MAX = 20;
 const PODS = 3;
 const NAME = "web";
 
-/** Three web servers, so that there is something that runs on. */
+/** A workload that keeps running throughout the tour. */
 const WEB = `apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ${NAME} }
@@ -39,7 +39,7 @@ spec:
 const isOn = ({ entry }: Machine) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
-/** @param alone the machine that was left alone earlier */
+/** @param isolated the node that was isolated in an earlier step */
 export function castOf(fleet: Fleet, alone = ""): Cast {
   const running = fleet.controlPlanes.filter(isOn).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";
@@ -84,7 +84,7 @@ export const STEPS: readonly Step[] = [
   },
 ];
 
-/** Does what a step needs, also if somebody has changed the cluster in between. */
+/** Reconciles the cluster to a step's scene, even if the user has changed it in the meantime. */
 export async function play(step: Step, fleet: Fleet, cast: Cast, requests: Requests): Promise<void> {
   const names = namesOf(fleet);
   const { off, cut } = step.scene(cast, names);
@@ -94,6 +94,6 @@ export async function play(step: Step, fleet: Fleet, cast: Cast, requests: Reque
     if (isOn(machine) !== off.includes(machine.name)) continue;
     await requests.act({ action: isOn(machine) ? "stop" : "start", target: machine.name });
   }
-  for (const name of cut ? names : [])
-    if (name !== cut) await requests.inject({ action: "cut", targets: [cut!, name], durationMs: CUT_MS });
+  if (!cut) return;
+  for (const name of names) if (name !== cut) await requests.inject({ action: "cut", targets: [cut, name], durationMs: CUT_MS });
 }

@@ -4,7 +4,7 @@ import { usePage } from "../state/context.ts";
 import type { Cast } from "../text/guide-en.ts";
 import { castOf, play, STEPS, type Step } from "./scenes.ts";
 
-/** What was done in a step, and who was in which role before and afterwards. */
+/** A step that was run, with the nodes' roles before and after. */
 interface Played {
   before: Cast;
   after?: Cast;
@@ -18,14 +18,14 @@ export interface GuideState {
   step: Step;
   cast: Cast;
   played: Played | undefined;
-  /** Whether the cluster is there. */
+  /** Whether all workers are ready. */
   isReady: boolean;
-  /** Does what the step needs. */
+  /** Runs the step. */
   begin(choice: number): void;
   goTo(at: number): void;
 }
 
-/** Goes through the steps of the guide, and notices when the cluster shows what each of them is about. */
+/** Tracks the tour's current step and detects its completion. */
 export function useGuide(): GuideState {
   const page = usePage();
   const [at, setAt] = useState(0);
@@ -35,7 +35,7 @@ export function useGuide(): GuideState {
   const step = STEPS[at]!;
   const cast = played?.before ?? castOf(fleet, alone);
   const [cluster] = [...entriesOf(page.table.value, "cluster")].map(([, entry]) => entry);
-  // Machines that have just been switched on take a moment until the cluster answers again. Only in this step it can't.
+  // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
   const isCalm = step.name === "two" || cluster?.unknown.length === 0;
   const isOver = page.moment.value === undefined && played !== undefined && !played.after && isCalm && step.isShown(fleet, cast);
   useEffect(() => {

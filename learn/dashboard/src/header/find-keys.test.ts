@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findKeys } from "./find-keys.ts";
 
-test("names that begin with the word come first, and all words must be there", () => {
+test("all words must match, and prefix matches come first", () => {
   const keys = ["pod/default/web-1", "service/default/web", "pod/kube-system/dns", "traffic/cp1"] as const;
   assert.deepEqual(findKeys(keys, "web"), ["pod/default/web-1", "service/default/web"]);
   assert.deepEqual(findKeys(keys, "pod WEB"), ["pod/default/web-1"]);

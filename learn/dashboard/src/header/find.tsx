@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { usePage, useTexts } from "../state/context.ts";
 import { findKeys } from "./find-keys.ts";
 
-/** Finds machines, processes, pods, workloads and services by a part of their name. */
+/** Searches nodes, processes, pods, workloads and Services by substring. */
 export function Find() {
   const page = usePage();
   const texts = useTexts();

@@ -61,10 +61,10 @@ export function Header() {
 
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 100];
 
-/** A speed that is lower than this share of the chosen one is shown. */
+/** The actual speed is shown when it falls below this fraction of the selected one. */
 const SLOW = 0.8;
 
-/** Lets the time of a cluster in the browser pass faster or more slowly, and tells if the browser can't follow. */
+/** Selects the simulation speed, and shows the actual speed if the browser can't keep up. */
 function TempoChoice({ speed, reached, choose }: Tempo) {
   const { page } = useTexts();
   const isSlow = reached.value < speed.value * SLOW;

@@ -1,6 +1,6 @@
 import { usePage, useTexts } from "../state/context.ts";
 
-/** The other pages of the site. */
+/** The playground's navigation links. */
 export function SiteLinks() {
   const page = usePage();
   const { site, guide } = useTexts();

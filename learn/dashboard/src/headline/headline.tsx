@@ -7,10 +7,10 @@ import { unbroken } from "../story/unbroken.tsx";
 import { clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
 
-/** How long the headline tells what somebody did last. */
+/** How long the headline shows the last incident. */
 const FRESH_MS = 5 * 60_000;
 
-/** The state of the cluster as a sentence, and what happened last. */
+/** The cluster's state in one sentence, and the last incident. */
 export function Headline() {
   const page = usePage();
   const texts = useTexts();
@@ -19,9 +19,9 @@ export function Headline() {
   const moment = page.moment.value;
   const story = lastStory(page.incidents.value, (moment ?? page.ports.now()) - FRESH_MS);
   const members = fleet.controlPlanes.filter(({ member }) => member);
-  // The cluster in a browser begins with its page. In its first seconds, there is no last state that could be shown.
+  // A playground cluster starts on page load, so at first there is no last known state.
   const isNew = page.ports.tempo && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
-  // What two incidents have in common, such as "Writes are unavailable.", is only said once.
+  // Deduplicate sentences that two incidents share, such as "Writes are unavailable."
   const sentences = new Set(story.flatMap((incident) => incidentSentences(incident, texts)));
   return (
     <section class="headline" data-leader={fleet.leader !== undefined}>

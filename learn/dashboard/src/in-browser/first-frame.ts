@@ -3,7 +3,7 @@ import type { Entry, Frame, Key } from "@flotilla/recording";
 const machines = (prefix: string, role: "control-plane" | "worker", octet: number): [Key, Entry][] =>
   [1, 2, 3].map((at) => [`machine/${prefix}${at}`, { role, address: `172.30.0.${octet + at}`, state: "running" }]);
 
-/** The machines of a new cluster. The page shows them at once, while the browser still reads the cluster's program. */
+/** The nodes of a new cluster, shown immediately while the worker's bundle is still loading. */
 export const firstFrame = (at: number): Frame => ({
   at,
   full: true,

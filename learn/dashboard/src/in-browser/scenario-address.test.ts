@@ -8,7 +8,7 @@ function setUp(hash: string) {
   return { written, ...addressOf(place, (to) => written.push(to)) };
 }
 
-test("the scenario stays in the address while the page writes there what it shows", () => {
+test("the scenario stays in the URL when the view state is written to it", () => {
   const { scenario, read, write, written } = setUp("#scenario=steps%3A%20%5Bkill%20cp1%5D&at=17");
   assert.equal(scenario, "steps: [kill cp1]");
   assert.equal(read(), "#at=17");
@@ -17,7 +17,7 @@ test("the scenario stays in the address while the page writes there what it show
   assert.deepEqual(written, ["#scenario=steps%3A%20%5Bkill%20cp1%5D&on=machine/cp1", "#scenario=steps%3A%20%5Bkill%20cp1%5D"]);
 });
 
-test("without a scenario, the address is as on every live page", () => {
+test("without a scenario, the URL is the same as in flotillad's dashboard", () => {
   const { scenario, read, write, written } = setUp("#at=17");
   assert.equal(scenario, undefined);
   assert.equal(read(), "#at=17");

@@ -1,9 +1,9 @@
 import type { Ports } from "../state/ports.ts";
 
-/** What comes after "#" in a link with a scenario: "scenario=…", and behind it what the page shows. */
+/** The fragment of a scenario link: "scenario=…", followed by the view state. */
 const SCENARIO = /^#?scenario=([^&]*)&?/;
 
-/** Reads the scenario from the page's address, and keeps it there, so that the cluster begins anew when the page is loaded again. */
+/** Reads the scenario from the URL and preserves it there, so that a reload restarts the same scenario. */
 export function addressOf(place: Location, replace: (to: string) => void): Ports["address"] & { scenario: string | undefined } {
   const packed = SCENARIO.exec(place.hash)?.[1];
   return {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type WorkerGiven, workerPorts } from "./worker-ports.ts";
 
-test("the page's clock goes on between two messages of the cluster, but doesn't run ahead of a cluster that is too busy", () => {
+test("the clock is interpolated between worker messages, but doesn't run ahead of an overloaded cluster", () => {
   const worker: WorkerGiven["worker"] = { postMessage() {}, onmessage: null };
   let real_ms = 0;
   const { now } = workerPorts({ worker, real_ms: () => real_ms, now: 0, begin: { labs: "" }, savedPage: async () => "" });

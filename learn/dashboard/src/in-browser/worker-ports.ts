@@ -1,4 +1,4 @@
-// Connects the page with a cluster in a Web Worker, in place of flotillad.
+// Connects the dashboard to a cluster in a Web Worker instead of flotillad.
 import type { Begin, Frame, FromWorker, ToWorker } from "@flotilla/recording";
 import { signal } from "@preact/signals";
 import type { Ports, ScenarioPort, Tempo } from "../state/ports.ts";
@@ -7,22 +7,22 @@ type Channel = Pick<Worker, "postMessage" | "onmessage">;
 
 export interface WorkerGiven {
   worker: Channel;
-  /** Returns the real time, which never jumps. */
+  /** Monotonic real time. */
   real_ms(): number;
-  /** The Unix time until the cluster tells its own. */
+  /** The Unix time to use until the worker reports its own. */
   now: number;
   begin: Omit<Begin, "kind">;
-  /** What the page shows until the cluster's program has been read. */
+  /** Shown until the worker's bundle has loaded. */
   first?: Frame;
-  /** Returns the HTML of a page that shows the saved cluster which takes the place of the word RECORDING in it. */
+  /** Returns the HTML template of a saved cluster, with the placeholder RECORDING. */
   savedPage(): Promise<string>;
-  /** The address of the page without a scenario, if others can open it. */
+  /** The playground's URL without a scenario, if it can be shared. */
   address?: string;
 }
 
 /**
- * The worker tells the time four times a second, and the page's clock goes on by itself in between. If the worker is late, it is busy,
- * and so the cluster's time passes more slowly.
+ * The worker reports the time four times a second, and the clock is interpolated in between. A late report means that the worker is busy
+ * and simulated time is slower, so interpolation is capped.
  */
 const UNTOLD_MS_MAX = 250;
 
@@ -82,7 +82,7 @@ export function workerPorts(given: WorkerGiven): Pick<Ports, "now" | "socket" | 
       sockets.set(id, socket);
       post({ kind: "open", id, path });
       if (first && path === "stream") queueMicrotask(() => socket.onmessage?.({ data: JSON.stringify(first) }));
-      // The page uses no other members of a WebSocket.
+      // The dashboard uses no other members of WebSocket.
       return socket as unknown as WebSocket;
     },
     tempo: { speed, reached, choose: (wanted) => post({ kind: "speed", speed: wanted }) },
@@ -111,7 +111,7 @@ class WorkerSocket {
   constructor(id: number, post: (message: ToWorker) => void) {
     this.id = id;
     this.post = post;
-    // Whoever opens the socket sets its listeners afterwards.
+    // Deferred, because the caller sets its listeners after construction.
     queueMicrotask(() => this.onopen?.());
   }
 

@@ -2,7 +2,7 @@ import type { StepView } from "@flotilla/labs/view.ts";
 import { useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
-/** What a finished step has shown: each prediction beside what the learner's own run did, and the explanation. */
+/** A completed step: each prediction next to the actual result, and the explanation. */
 export function DoneStep({ step: { title, text, result }, isOpen }: { step: StepView; isOpen: boolean }) {
   const { labs: words } = useTexts();
   return (

@@ -10,7 +10,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
   const { controlPlanes, workers } = page.fleet.value;
   const start = (lab: string) => {
     page.labs.wish({ wish: "start", lab });
-    // The commands of the lab are typed there. The learner reads first, so the keyboard stays here.
+    // Open a terminal for the lab's commands, without focusing it: the learner reads first.
     if (page.terminals.value.length === 0) page.openTerminal({ isQuiet: true });
   };
   return (

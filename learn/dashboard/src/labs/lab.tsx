@@ -6,7 +6,7 @@ import { DoneStep } from "./done-step.tsx";
 import { PresentStep } from "./present-step.tsx";
 import { Text } from "./text.tsx";
 
-/** The lab that is going on: what was done, and what comes next. */
+/** The lab in progress: completed steps and the current one. */
 export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) {
   const page = usePage();
   const { labs: words } = useTexts();
@@ -15,7 +15,7 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   const present = steps.find(({ result }) => !result);
   const latest = useRef<HTMLDivElement>(null);
   const before = useRef(done.length);
-  // What the last step has shown comes first, and below it is the next one.
+  // Scroll to the result of the last step, which is followed by the next step.
   useEffect(() => {
     if (done.length > before.current) latest.current?.scrollIntoView({ block: "start", behavior: "smooth" });
     before.current = done.length;

@@ -5,7 +5,7 @@ import { Lab } from "./lab.tsx";
 import { LabList } from "./lab-list.tsx";
 import { Sentence } from "./text.tsx";
 
-/** All labs, or the one that is going on. */
+/** The list of labs, or the lab in progress. */
 export function Labs() {
   const page = usePage();
   const texts = useTexts();

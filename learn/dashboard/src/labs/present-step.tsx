@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { usePage, useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
-/** The step that the learner is at. */
+/** The learner's current step. */
 export function PresentStep({ step, number, count }: { step: StepView; number: number; count: number }) {
   const page = usePage();
   const { labs: words } = useTexts();
@@ -45,7 +45,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
   return (
     <form class="questions" onSubmit={answer}>
       {questions.map(({ name, text, isPrediction, answer, isWrong }) => {
-        // While somebody changes an answer, nothing is known about the new one.
+        // Hide the feedback while the answer is being edited.
         const isShown = (typed[name]?.trim() ?? answer) === answer;
         return (
           <label key={name}>

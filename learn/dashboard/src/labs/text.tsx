@@ -1,7 +1,7 @@
 import { type Block, type Inline, readLine, readMarkdown } from "@flotilla/labs/markdown.ts";
 import { Commands } from "../terminal/commands.tsx";
 
-/** Shows Markdown. It only creates the elements below, so a lab of somebody else can't bring any script or style. */
+/** Renders Markdown using only the elements below, so that a third-party lab can't inject scripts or styles. */
 export const Text = ({ of }: { of: string }) => (
   <div class="prose">
     {readMarkdown(of).map((block, i) => (
@@ -10,7 +10,7 @@ export const Text = ({ of }: { of: string }) => (
   </div>
 );
 
-/** A text without a block around it. */
+/** Renders inline Markdown. */
 export const Sentence = ({ of }: { of: string }) => <Line of={readLine(of)} />;
 
 function Part({ of }: { of: Block }) {

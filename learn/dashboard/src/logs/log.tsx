@@ -4,12 +4,12 @@ import { usePage, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { nameOf } from "../text/names.ts";
 
-/** How often a log is read while the page shows the present. */
+/** How often a log is polled in the live view. */
 const LOOK_MS = 1000;
-/** While somebody drags the time axis, logs are read only where the hand rests. */
+/** Debounces log requests while the timeline is dragged. */
 const REST_MS = 150;
 
-/** One of the logs that stand beside each other. */
+/** One of the side-by-side logs. */
 export function Log({ of, color, remove }: { of: Key; color: number; remove(): void }) {
   const page = usePage();
   const texts = useTexts();
@@ -20,7 +20,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     let wanted = true;
     let cancel = () => {};
     const look = async () => {
-      // flotillad may be away for a moment, and the page says so already. What is known stays.
+      // Ignore errors and keep the last lines: the dashboard already shows when flotillad is unreachable.
       await page.requests.lines(of, moment).then(
         (found) => wanted && setLines(found),
         () => {},
@@ -34,7 +34,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
       cancel();
     };
   }, [of, moment]);
-  // The newest line stays visible, unless somebody reads further up.
+  // Follow the tail, unless the user has scrolled up.
   const isAtEnd = !list.current || list.current.scrollTop + list.current.clientHeight > list.current.scrollHeight - 30;
   useEffect(() => {
     if (list.current && (isAtEnd || moment !== undefined)) list.current.scrollTop = list.current.scrollHeight;

@@ -5,10 +5,10 @@ import type { Fleet } from "../state/fleet.ts";
 import { componentName, nameOf } from "../text/names.ts";
 import { Log } from "./log.tsx";
 
-/** Beyond this, the pods would make the list too long. Their logs are among their details, too. */
+/** With more pods than this, they are omitted from the list. Their logs are still in their details. */
 const PODS_MAX = 200;
 
-/** The logs of several parts beside each other, each until the moment that the page shows. */
+/** Several logs side by side, each up to the displayed time. */
 export function Logs() {
   const page = usePage();
   const texts = useTexts();

@@ -3,18 +3,16 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 const FLIGHT_MS = 650;
 
-/**
- * Lets pods move to their new places instead of jumping there. `places` must change whenever a pod comes, goes or changes its machine.
- */
+/** Animates pods to their new positions (FLIP). `positions` must change whenever a pod is added, removed or scheduled. */
 export function useFlight(container: RefObject<HTMLElement | null>, places: string): void {
-  const before = useRef({ places, rects: new Map<string, DOMRect>() });
-  // The page still shows the old places while this runs, and the new ones when the effect below runs.
+  const before = useRef({ places, rects: new Map<string | undefined, DOMRect>() });
+  // The DOM still has the old positions during render, and the new ones when the effect runs.
   if (before.current.places !== places) before.current = { places, rects: rectsIn(container.current) };
   useLayoutEffect(() => {
     const { rects } = before.current;
     if (rects.size === 0 || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
     for (const element of podsIn(container.current)) {
-      const old = rects.get(element.dataset["key"]!);
+      const old = rects.get(element.dataset["key"]);
       const now = element.getBoundingClientRect();
       if (!old || Math.hypot(old.x - now.x, old.y - now.y) < 2) continue;
       const from = `translate(${old.x - now.x}px, ${old.y - now.y}px)`;
@@ -26,4 +24,4 @@ export function useFlight(container: RefObject<HTMLElement | null>, places: stri
 
 const podsIn = (container: HTMLElement | null) => container?.querySelectorAll<HTMLElement>(".pod") ?? [];
 const rectsIn = (container: HTMLElement | null) =>
-  new Map([...podsIn(container)].map((element) => [element.dataset["key"]!, element.getBoundingClientRect()]));
+  new Map([...podsIn(container)].map((element) => [element.dataset["key"], element.getBoundingClientRect()]));

@@ -4,7 +4,7 @@ import { Member } from "./member.tsx";
 import { Pods } from "./pods.tsx";
 import { Process } from "./process.tsx";
 
-/** One machine: its member of the store, its processes and its pods. */
+/** One node: its etcd member, its processes and its pods. */
 export function MachineColumn({ machine, fleet, smallPods }: { machine: Machine; fleet: Fleet; smallPods: boolean }) {
   const page = usePage();
   const texts = useTexts();

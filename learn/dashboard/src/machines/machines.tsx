@@ -6,13 +6,13 @@ import { useFlight } from "./flight.ts";
 import { MachineColumn } from "./machine-column.tsx";
 import { Pods } from "./pods.tsx";
 
-/** With more workers or pods than this, workers are drawn as a field instead of as columns. */
+/** With more workers or pods than this, workers are drawn as a grid instead of as columns. */
 const MAX_WORKERS = 24;
 const MAX_PODS = 400;
-/** With more pods on one machine, pods are squares without a name. */
+/** With more pods on one node, pods are unlabeled squares. */
 const MAX_NAMED_PODS = 12;
 
-/** The cluster: a column for each machine, and above them the network between the machines. */
+/** The cluster: a column for each node, and the network links above them. */
 export function Machines() {
   const fleet = usePage().fleet.value;
   const texts = useTexts();

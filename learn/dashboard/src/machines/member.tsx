@@ -4,7 +4,7 @@ import type { Fleet } from "../state/fleet.ts";
 import { wholeNumber } from "../text/clock-time.ts";
 import { Tape } from "./tape.tsx";
 
-/** A member of the store, with its role and the end of its log. */
+/** An etcd member, with its role and the tail of its Raft log. */
 export function Member({ name, member, fleet }: { name: string; member: MemberEntry; fleet: Fleet }) {
   const page = usePage();
   const texts = useTexts();

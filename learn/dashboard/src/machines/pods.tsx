@@ -2,7 +2,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import { type Pod, podState } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
 
-/** The pods of a machine. `small` pods are squares whose names are only in their titles. */
+/** A node's pods. `small` pods are squares whose names appear only as tooltips. */
 export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) {
   const page = usePage();
   const texts = useTexts();
@@ -37,7 +37,7 @@ export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) 
   );
 }
 
-/** The name of the workload and the pod's own last part. What is between them is the same for all its pods. */
+/** The workload's name and the pod's suffix. The template hash between them is omitted. */
 function PodName({ name, owner }: { name: string; owner: string | undefined }) {
   const workload = owner?.split("/").at(-1);
   if (!workload || !name.startsWith(`${workload}-`)) return <b>{name}</b>;

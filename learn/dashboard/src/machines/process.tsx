@@ -3,7 +3,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import type { Machine } from "../state/fleet.ts";
 import { componentName } from "../text/names.ts";
 
-/** A process of the cluster itself, and a button that kills it. */
+/** A component's process, with a button that kills it. */
 export function Process(given: {
   machine: string;
   process: Machine["processes"][number];

@@ -7,8 +7,8 @@ const MOVE_MS = 260;
 const CELLS = 34;
 
 /**
- * The last entries of a member's log. All members show the same range, so that one that is behind has a gap at its end. An entry is
- * an outline when it is written, and is filled when it is committed.
+ * The tail of a member's Raft log. All members show the same index range, so a lagging member has a gap at its end. Written entries are
+ * outlined, and committed ones are filled.
  */
 export function Tape({ member, end }: { member: MemberEntry; end: number }) {
   const strip = useRef<HTMLSpanElement>(null);

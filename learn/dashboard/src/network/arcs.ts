@@ -13,10 +13,10 @@ export interface Arc {
 
 export const STRIP_HEIGHT_PX = 76;
 const LOWEST_PX = 30;
-/** Above the highest line is room for the legend. */
+/** Space for the legend above the highest arc. */
 const LEGEND_PX = 18;
 
-/** The line between the columns of two machines, as an SVG path from `from` to `to`. It is higher the farther they are apart. */
+/** Returns the SVG path of the arc between two nodes' columns. Its height grows with their distance. */
 export function pathBetween(from: number, to: number, widest: number): string {
   const share = widest > 0 ? Math.abs(to - from) / widest : 0;
   // The middle of this curve has three quarters of the height of its control points.
@@ -27,7 +27,7 @@ export function pathBetween(from: number, to: number, widest: number): string {
 }
 const round = (value: number) => Math.round(value * 10) / 10;
 
-/** Links between the members of the store are always drawn, all others only when they are broken. */
+/** Links between etcd members are always drawn, all others only when they have a fault. */
 export function arcsOf(anchors: readonly Anchor[], members: readonly string[], faults: readonly LinkFault[]): Arc[] {
   const places = new Map(anchors.map(({ name, x }) => [name, x]));
   const widest = Math.max(0, ...anchors.map(({ x }) => x)) - Math.min(...anchors.map(({ x }) => x));

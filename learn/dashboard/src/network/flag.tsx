@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
 
-/** The flag flies over the store's leader. It goes down when there is none, and moves to the next one. */
+/** The flag above the etcd leader. It is lowered while there is no leader, and moves to the next one. */
 export function Flag({ x }: { x: number | undefined }) {
   const last = useRef(0);
   if (x !== undefined) last.current = x;

@@ -4,13 +4,12 @@ import type { Fleet } from "../state/fleet.ts";
 import { type Anchor, type Arc, pathBetween } from "./arcs.ts";
 
 const WAY_MS = 420;
-/** Dots that are on their way at the same time. More would not be seen one by one. */
+/** Maximum number of dots in flight. More would be indistinguishable. */
 const LIMIT = 24;
 
 /**
- * Shows writes on their way: a request from an API server to the store's leader as a ring, and the log entry from the leader to its
- * followers as a dot. There is at most one of each for every link and frame, however many there really were, and none on a link that is
- * cut.
+ * Animates writes: a request from an API server to the etcd leader as a ring, and the log entry from the leader to its followers as a dot.
+ * Draws at most one of each per link and frame, and none on a cut link.
  */
 export function useMessages(strip: RefObject<HTMLElement | null>, anchors: readonly Anchor[], arcs: readonly Arc[], fleet: Fleet): void {
   const before = useRef<{ leader?: string; last: number }>({ last: 0 });
@@ -18,23 +17,24 @@ export function useMessages(strip: RefObject<HTMLElement | null>, anchors: reado
     const { leader, last } = fleet;
     const grown = before.current.leader === leader && last > before.current.last && last - before.current.last < 100_000;
     before.current = { last, ...(leader !== undefined && { leader }) };
-    if (!grown || !leader || !strip.current || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+    const container = strip.current;
+    if (!grown || !leader || !container || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
     const places = new Map(anchors.map(({ name, x }) => [name, x]));
     const widest = Math.max(...places.values()) - Math.min(...places.values());
     const send = (kind: string, from: string, to: string, delay: number) => {
       const [start, end] = [places.get(from), places.get(to)];
       const link = arcs.find(({ a, b }) => (a === from && b === to) || (a === to && b === from));
       if (link?.fault?.action.startsWith("cut")) return;
-      if (start === undefined || end === undefined || strip.current!.querySelectorAll(".message").length >= LIMIT) return;
+      if (start === undefined || end === undefined || container.querySelectorAll(".message").length >= LIMIT) return;
       const dot = document.createElement("i");
       dot.className = `message ${kind}`;
       dot.style.offsetPath = `path("${pathBetween(start, end, widest)}")`;
-      strip.current!.append(dot);
+      container.append(dot);
       const way = dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], {
         duration: WAY_MS,
         delay,
         easing: "ease-in-out",
-        // With an effect after its end, too, Firefox would keep the dot in memory for as long as the page is open.
+        // With a forwards fill, Firefox would retain the dot until the tab is closed.
         fill: "backwards",
       });
       way.onfinish = () => dot.remove();

@@ -7,8 +7,8 @@ import { Flag } from "./flag.tsx";
 import { useMessages } from "./messages.ts";
 
 /**
- * The network above the columns: links between machines, the flag of the store's leader, and what travels between the members. The links
- * are buttons. Everything else here can also be read elsewhere on the page, so that screen readers skip it.
+ * The network above the columns: links between nodes, the etcd leader's flag, and Raft traffic. The links are buttons. Everything else
+ * duplicates information shown elsewhere, so it is hidden from screen readers.
  */
 export function Network({ columns, names }: { columns: RefObject<HTMLElement | null>; names: string }) {
   const page = usePage();
@@ -57,7 +57,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
   );
 }
 
-/** What the colours mean. It has its place over the workers, whose links are only drawn when they are broken. */
+/** The color legend. It sits above the workers, whose links are drawn only when they have a fault. */
 function Legend() {
   const { legend } = useTexts().machines;
   return (
@@ -75,7 +75,7 @@ function Legend() {
   );
 }
 
-/** Measures where the columns are. Only those in the first line have a place on the network. */
+/** Measures the columns' positions. Only the first row is connected to the network. */
 function useAnchors(columns: RefObject<HTMLElement | null>, names: string): Anchor[] {
   const [anchors, setAnchors] = useState<Anchor[]>([]);
   useEffect(() => {

@@ -1,7 +1,7 @@
-/** Returns the spaces with which the next line begins. It is as far in as the last one, and farther below a key without a value. */
+/** Returns the next line's indentation: the same as the last line's, or one level deeper after a key without a value. */
 export function indentationAfter(text: string): string {
   const line = text.slice(text.lastIndexOf("\n") + 1);
-  const spaces = /^ */.exec(line)![0];
+  const spaces = line.replace(/[^ ].*/s, "");
   return /:\s*$/.test(line) ? `${spaces}  ` : spaces;
 }
 

@@ -5,7 +5,7 @@ import { usePage, useTexts } from "../state/context.ts";
 
 const REFRESH_MS = 3000;
 const NAMESPACES = "v1/namespaces";
-/** The kinds of objects that a browser can open, and their entries in the table. */
+/** The kinds that can be opened in a browser, and their entry types. */
 const SERVED: Record<string, "service" | "ingress"> = { "v1/services": "service", "networking.k8s.io/v1/ingresses": "ingress" };
 
 interface Loaded {
@@ -15,7 +15,7 @@ interface Loaded {
   problem?: string;
 }
 
-/** Loads the objects of a kind, and again every few seconds. */
+/** Lists the objects of a kind, and polls every few seconds. */
 function useObjects(type: string, namespace: string): Loaded {
   const page = usePage();
   const [loaded, setLoaded] = useState<Loaded>({ kinds: [], namespaces: [] });

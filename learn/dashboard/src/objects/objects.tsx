@@ -3,7 +3,7 @@ import { usePage, useTexts } from "../state/context.ts";
 import { Editor } from "./editor.tsx";
 import { ObjectList } from "./object-list.tsx";
 
-/** All objects of the cluster: a list, or one of them in an editor. They are those of now, so an old moment has none. */
+/** The object list or editor. Only available in the live view. */
 export function Objects() {
   const page = usePage();
   const texts = useTexts();

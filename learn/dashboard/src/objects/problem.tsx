@@ -1,7 +1,7 @@
 import type { Problem } from "@flotilla/recording";
 import { usePage, useTexts } from "../state/context.ts";
 
-/** Why the API server refuses a text, with the fields that it names, and what to do if somebody else has changed the object. */
+/** An API server error with the fields that it names, and a merge button on a conflict. */
 export function ProblemText({ problem: { message, causes = [], merged } }: { problem: Problem }) {
   const { editor: state } = usePage();
   const { editor } = useTexts();

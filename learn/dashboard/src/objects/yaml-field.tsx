@@ -8,7 +8,7 @@ export function YamlField({ label, draft: { text, hidden, problem } }: { label: 
   const { editor } = usePage();
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []);
-  // Shows the line in which the text has a mistake.
+  // Move the cursor to the position of the error.
   useEffect(() => {
     const position = problem && positionOf(problem.message, text);
     if (position === undefined) return;

@@ -16,7 +16,7 @@ const entries: [Key, Entry][] = [
   ["ingress/default/web", { hosts: ["web.localhost", "api.localhost"] }],
 ];
 
-test("what users have made can be opened through the cluster's port", () => {
+test("user Services and Ingresses get URLs on the cluster's proxy port", () => {
   const table: Table = new Map([cluster(7081), ...entries]);
   assert.deepEqual(servedIn(table), [
     { key: "ingress/default/web", url: "http://web.localhost:7081/" },
@@ -26,7 +26,7 @@ test("what users have made can be opened through the cluster's port", () => {
   assert.deepEqual(urlsOf("service/kube-system/ingress", table), ["http://ingress.kube-system.svc.localhost:7081/"]);
 });
 
-test("a stopped cluster and old recordings have no addresses", () => {
+test("a stopped cluster and old recordings have no URLs", () => {
   assert.deepEqual(servedIn(new Map([cluster(), ...entries])), []);
   assert.deepEqual(urlsOf("service/default/web", new Map([["service/default/web", { type: "", address: "", endpoints: [] }]])), []);
 });

@@ -5,7 +5,7 @@ import { servedIn, urlsOf } from "./addresses.ts";
 /** The others are in the list of objects. */
 const LIMIT = 8;
 
-/** Links that open a Service or an Ingress. Only the present can be opened. */
+/** Links that open a Service or an Ingress. Only in the live view. */
 export function OpenLinks({ of }: { of: Key }) {
   const page = usePage();
   const { open } = useTexts();
@@ -30,7 +30,7 @@ export function OpenLink({ of }: { of: Key }) {
   return url ? <Link url={url} text={open.short} /> : null;
 }
 
-/** Everything that users have made and that a browser can open. */
+/** All user Services and Ingresses that a browser can open. */
 export function Served() {
   const page = usePage();
   const { open } = useTexts();

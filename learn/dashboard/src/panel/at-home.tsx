@@ -1,10 +1,10 @@
 import { usePage, useTexts } from "../state/context.ts";
 import { PanelHeader } from "./panel-header.tsx";
 
-/** The command that starts a cluster with real machines. */
+/** The command that starts a cluster with real nodes. */
 const START = "npm start";
 
-/** Says of a part of the page that it needs more than a cluster in the browser, and how to get that. */
+/** Explains that a panel needs a local cluster rather than the playground, and how to start one. */
 export function AtHome({ of }: { of: "experiments" }) {
   const { page, [of]: words } = useTexts();
   return (
@@ -16,7 +16,7 @@ export function AtHome({ of }: { of: "experiments" }) {
   );
 }
 
-/** The command that brings up real machines, with a sentence about what needs them. */
+/** The command that starts a local cluster, with the reason why it is needed. */
 export function StartAtHome({ about }: { about: string }) {
   const { ports } = usePage();
   const { page } = useTexts();

@@ -4,15 +4,15 @@ import { useTexts } from "../state/context.ts";
 
 interface LoadedGiven<T> {
   title: string;
-  /** What it is about. When this changes, it is loaded again. */
+  /** A cache key: the content is reloaded when it changes. */
   of: string;
   load(): Promise<T>;
   show(found: T): ComponentChildren;
-  /** What is said above it. */
+  /** Rendered above the content. */
   children?: ComponentChildren;
 }
 
-/** A part of the details that is loaded when somebody opens it. */
+/** A collapsible section that is loaded when expanded. */
 export function Loaded<T>({ title, of, load, show, children }: LoadedGiven<T>) {
   const { details } = useTexts();
   const [open, setOpen] = useState(false);

@@ -2,8 +2,8 @@ import { useEffect, useRef } from "preact/hooks";
 import { usePage, useTexts } from "../state/context.ts";
 
 /**
- * The title of what is open at the side. It gets the focus whenever it changes, so that a keyboard goes on from there, and a phone
- * scrolls to it. When it is closed, the focus returns to where it was.
+ * The side panel's title. It takes focus whenever it changes, so that keyboard navigation continues there and phones scroll to it. Closing
+ * the panel restores the previous focus.
  */
 export function PanelHeader({ title, about, close }: { title: string; about?: string; close?: () => void }) {
   const page = usePage();
@@ -12,8 +12,8 @@ export function PanelHeader({ title, about, close }: { title: string; about?: st
   const before = useRef<Element | null>(null);
   useEffect(() => {
     const { activeElement } = document;
-    if (!heading.current!.closest("aside")?.contains(activeElement)) before.current = activeElement;
-    heading.current!.focus();
+    if (!heading.current?.closest("aside")?.contains(activeElement)) before.current = activeElement;
+    heading.current?.focus();
   }, [title]);
   const onClose = () => {
     if (close) close();

@@ -3,10 +3,10 @@ import { Sentence } from "../labs/text.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { usePage, useTexts } from "../state/context.ts";
 
-/** Browsers take much longer links, but mail programs and messengers cut them. */
+/** Browsers accept much longer URLs, but mail clients and messengers truncate them. */
 const CHARACTERS_MAX = 2000;
 
-/** Makes a link to a cluster like this one, with a question for whoever opens it. */
+/** Creates a link to a copy of this cluster, with a question for the recipient. */
 export function MakeLink() {
   const { ports } = usePage();
   const { site, page } = useTexts();
@@ -14,8 +14,9 @@ export function MakeLink() {
   const [made, setMade] = useState<{ link: string } | { problem: string }>();
   const make = async () => {
     try {
-      const link = await ports.scenario!.link!(question.trim());
-      // Some browsers refuse to copy. The link can then still be copied by hand.
+      if (!ports.scenario?.link) throw new Error("this cluster can't be shared");
+      const link = await ports.scenario.link(question.trim());
+      // Some browsers deny clipboard access. The link can still be copied manually.
       await ports.copy(link).catch(() => {});
       setMade({ link });
     } catch (error) {
@@ -53,7 +54,7 @@ export function MakeLink() {
   );
 }
 
-/** Returns the HTML that puts the cluster of a link into another page. */
+/** Returns the HTML that embeds a link's cluster in another page. */
 function elementOf(link: string): string {
   const [site = "", scenario = ""] = link.split("#scenario=");
   const script = new URL("flotilla-cluster.js", site).href;

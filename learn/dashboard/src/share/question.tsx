@@ -1,6 +1,6 @@
 import { usePage, useTexts } from "../state/context.ts";
 
-/** What the link that opened this cluster asks the reader. */
+/** The question from the scenario link that opened this cluster. */
 export function Question() {
   const { scenario } = usePage().ports;
   const { site } = useTexts();

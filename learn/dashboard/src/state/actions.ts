@@ -2,9 +2,9 @@ import type { ActionReply, ActionRequest, ExperimentRequest, FaultRequest, Key }
 import { type Signal, signal } from "@preact/signals";
 import type { Requests } from "./requests.ts";
 
-/** What the server answered to the last action. */
+/** The result of the last action. */
 export type Answer = { ok: true; reply: ActionReply } | { ok: false; message: string };
-/** What somebody can do to the cluster with the page. */
+/** The user's actions on the cluster. */
 export interface Actions {
   answer: Signal<Answer | undefined>;
   act(request: ActionRequest): Promise<void>;

@@ -1,10 +1,10 @@
-// What the page shows, as the part of its address after "#": "at=1760000000000&on=member/cp1". A copied address shows the same moment.
+// The view state, encoded in the URL fragment: "at=1760000000000&on=member/cp1". A copied URL shows the same time.
 import type { Selected } from "./page.ts";
 
 export interface Place {
-  /** The moment that is shown. Undefined: now. */
+  /** The displayed time. Undefined: live. */
   at?: number;
-  /** The moment with which it is compared. */
+  /** The time to compare with. */
   with?: number;
   /** What is selected. */
   on?: Selected;

@@ -1,4 +1,4 @@
-// Connections to flotillad. They are made again whenever they break, since flotillad may be restarted, too.
+// Connections to flotillad. They reconnect automatically, since flotillad may restart.
 import type { Frame } from "@flotilla/recording";
 import type { Ports } from "./ports.ts";
 
@@ -6,14 +6,14 @@ export type Connection = "connecting" | "open" | "lost";
 
 /** A connection that carries text in both directions. */
 export interface Line {
-  /** What is sent while there is no connection is lost. */
+  /** Messages sent while disconnected are dropped. */
   send(text: string): void;
   close(): void;
 }
 
 const RETRY = { first_ms: 250, last_ms: 4000 };
 
-/** Keeps a WebSocket open. After each failure it waits twice as long. */
+/** Keeps a WebSocket open, reconnecting with exponential backoff. */
 export function keepConnected(
   ports: Ports,
   path: string,

@@ -1,4 +1,4 @@
-// How views get the page's state: usePage() and useTexts().
+// How views get the dashboard's state: useDashboard() and useTexts().
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Texts } from "../text/en.ts";

@@ -1,4 +1,4 @@
-// The objects that somebody edits. Texts that aren't applied yet are kept, so that looking at something else loses nothing.
+// The object editor's state. Unapplied drafts are kept across navigation.
 import type { ActionReply, ObjectRef, Problem } from "@flotilla/recording";
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { NotDone, type Requests } from "./requests.ts";
@@ -30,7 +30,7 @@ export interface Editor {
   /** Loads the object again. The user's changes are lost. @param values whether to show the values of a Secret */
   reload(values: boolean): Promise<void>;
   apply(): Promise<void>;
-  /** After a conflict: shows the version that somebody else has written, with the user's changes merged into it. */
+  /** After a conflict: shows the latest version with the user's changes merged in. */
   takeMerged(): void;
 }
 
@@ -38,14 +38,14 @@ const EMPTY: Draft = { before: "", text: "", hidden: false };
 const SECRETS = "v1/secrets";
 const idOf = (edited: Edited): string => (edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`);
 
-/** @param tell called with the answer to each change, and without one when the next change is sent */
+/** @param notify called with the reply to each change, and without one when the next change is sent */
 export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">, tell: (reply?: ActionReply) => void): Editor {
   const edited = signal<Edited | undefined>();
   const draft = signal<Draft | undefined>();
   const busy = signal(false);
   const drafts = new Map<string, Draft>();
 
-  /** Keeps a draft, and shows it if its object is still the one that is edited. */
+  /** Stores a draft, and shows it if its object is still being edited. */
   const keep = (of: Edited, next: Draft) => {
     drafts.set(idOf(of), next);
     if (edited.peek() === of) draft.value = next;
@@ -74,7 +74,8 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
     },
     write(text) {
       const of = edited.peek();
-      if (of && draft.peek()) keep(of, { ...draft.peek()!, text });
+      const current = draft.peek();
+      if (of && current) keep(of, { ...current, text });
     },
     async reload(values) {
       const of = edited.peek();

@@ -5,7 +5,7 @@ import { EventLog } from "./event-log.ts";
 
 const created = (at: number): ClusterEvent => ({ type: "pod-created", at, pod: `pod/default/p${at}` });
 
-test("events are in order of time, whatever order they come in", () => {
+test("events are sorted by time, regardless of arrival order", () => {
   const log = new EventLog();
   log.add([created(10), created(20)]);
   log.add([created(5), created(7)]);
@@ -20,7 +20,7 @@ test("events are in order of time, whatever order they come in", () => {
   );
 });
 
-test("when the log is full, the oldest events go", () => {
+test("a full log evicts the oldest events", () => {
   const log = new EventLog();
   log.add(Array.from({ length: 60_010 }, (_, at) => created(at)));
   assert.equal(log.all.length, 60_000);

@@ -1,5 +1,4 @@
-// EventLog keeps the events that the page knows, oldest first. It is bounded: when it is full, the oldest events go, and can be asked
-// for again.
+// A bounded buffer of events, oldest first. Evicted events can be fetched again.
 import type { ClusterEvent } from "@flotilla/recording";
 
 const LIMIT = 60_000;

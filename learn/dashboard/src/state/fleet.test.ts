@@ -29,7 +29,7 @@ const table: Table = new Map<Key, Entry>([
   ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "worker2" }], action: "cut", since: 0, struck: 0 }],
 ]);
 
-test("machines are in the order of their numbers, with what runs on them", () => {
+test("nodes are sorted numerically, with their processes and pods", () => {
   const fleet = fleetOf(table);
   assert.deepEqual(
     fleet.workers.map(({ name }) => name),
@@ -54,7 +54,7 @@ test("machines are in the order of their numbers, with what runs on them", () =>
   );
 });
 
-test("of two members that believe to lead, the one with the higher term does", () => {
+test("of two members that claim leadership, the one with the higher term wins", () => {
   assert.equal(fleetOf(table).leader, "cp2");
   assert.equal(fleetOf(table).last, 12);
   assert.equal(takingPart(fleetOf(table)), 1, "the one with the lower term is cut off");

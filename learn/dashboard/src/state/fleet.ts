@@ -1,4 +1,4 @@
-// Arranges the flat table of entries by machine, as the page draws it.
+// Groups the flat table of entries by node, for rendering.
 import type { Entry, EntryTypes, Key, MachineEntry, MemberEntry, PodEntry, ProcessEntry, Table, TrafficEntry } from "@flotilla/recording";
 
 export interface Machine {
@@ -20,17 +20,17 @@ export interface Pod {
 export interface Fleet {
   controlPlanes: Machine[];
   workers: Machine[];
-  /** Pods that have no machine yet. */
+  /** Unscheduled pods. */
   waiting: Pod[];
   pods: number;
-  /** The machine of the store's leader. */
+  /** The etcd leader's node. */
   leader?: string;
   /** The last log entry that any member has written, and the last one that any member knows to be committed. */
   last: number;
   committed: number;
 }
 
-/** The order in which a machine lists its processes. Others follow by name. */
+/** The display order of a node's processes. Others follow by name. */
 const ORDER = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "kubelet", "container-runtime", "kube-proxy"];
 const rank = (component: string) => (ORDER.indexOf(component) + 1 || ORDER.length + 1) - 1;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
@@ -68,7 +68,7 @@ export function fleetOf(table: Table): Fleet {
     machine.processes.sort((a, b) => rank(a.component) - rank(b.component) || byName(a.component, b.component));
     machine.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
-  const members = all.filter(({ member }) => member);
+  const members = all.flatMap(({ name, member }) => (member ? [{ ...member, name }] : []));
   const leader = leaderOf(members);
   return {
     controlPlanes: all.filter(({ entry }) => entry.role === "control-plane"),
@@ -76,30 +76,30 @@ export function fleetOf(table: Table): Fleet {
     waiting,
     pods,
     ...(leader !== undefined && { leader }),
-    last: Math.max(0, ...members.map(({ member }) => member!.last)),
-    committed: Math.max(0, ...members.map(({ member }) => member!.committed)),
+    last: Math.max(0, ...members.map(({ last }) => last)),
+    committed: Math.max(0, ...members.map(({ committed }) => committed)),
   };
 }
 
-/** Counts the members that take part in the present term. One that is cut off soon looks for a leader, or stays in an earlier term. */
+/** Counts the members that participate in the current term. A partitioned member soon becomes a candidate or stays in an earlier term. */
 export function takingPart({ controlPlanes, leader }: Fleet): number {
   const term = controlPlanes.find(({ name }) => name === leader)?.member?.term ?? 0;
   return controlPlanes.filter(({ member }) => member && !["unreachable", "candidate"].includes(member.role) && member.term >= term).length;
 }
 
-/** A member that was cut off may still believe that it leads. The one with the highest term is right. */
-function leaderOf(members: readonly Machine[]): string | undefined {
-  return members.filter(({ member }) => member!.role === "leader").sort((a, b) => b.member!.term - a.member!.term)[0]?.name;
+/** A partitioned member may be a stale leader, so the highest term wins. */
+function leaderOf(members: readonly (MemberEntry & { name: string })[]): string | undefined {
+  return members.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.name;
 }
 
-/** The machines that a fault breaks as a whole. A fault of one process is shown at that process. */
+/** The nodes that a fault affects as a whole. A process fault is shown on that process. */
 function hit(entry: Entry): Set<string> {
   const { targets, flows = [] } = entry as EntryTypes["fault"];
   const names = targets.filter((key) => key.startsWith("machine/")).map((key) => key.slice("machine/".length));
   return new Set([...names, ...flows.flatMap(({ from, to }) => [from, to])]);
 }
 
-/** Statuses that pass by themselves. A pod with any other status that isn't ready has a problem. */
+/** Transient statuses. An unready pod with any other status has a problem. */
 const PASSING = /^(Pending|ContainerCreating|PodInitializing|Init:\d|Running)/;
 
 export function podState({ entry }: Pod): "ready" | "waiting" | "leaving" | "broken" {

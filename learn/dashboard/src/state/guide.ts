@@ -1,16 +1,16 @@
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Ports } from "./ports.ts";
 
-/** The guide for newcomers. */
+/** The state of the guided tour. */
 export interface Guide {
-  /** Whether newcomers are guided. */
+  /** Whether the tour is open. */
   isGuided: ReadonlySignal<boolean>;
   openGuide(): void;
-  /** Closes the guide, also for the next visits. */
+  /** Closes the tour, for later visits too. */
   closeGuide(): void;
 }
 
-/** Under this name, the browser keeps whether the guide was closed. */
+/** The localStorage key that records whether the tour was closed. */
 const GUIDE = "guide";
 
 export function createGuide({ hasGuide, storage }: Pick<Ports, "hasGuide" | "storage">): Guide {

@@ -1,19 +1,21 @@
-// The labs of the cluster. `flotilla lab follow` conducts them, and the page shows what it says.
+// The cluster's labs. `flotilla lab follow` runs them, and the dashboard renders its updates.
 import type { Classroom, ClassroomNews, Wish } from "@flotilla/labs/classroom.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Texts } from "../text/en.ts";
 import { keepConnected, type Line } from "./connection.ts";
 import type { Ports } from "./ports.ts";
 
-/** Each connection starts a program, so there must not be many one after the other. */
+/** Each connection spawns a process, so reconnect slowly. */
 const RETRY_MS = 4000;
 
 export interface Labs {
-  /** Undefined until the first answer. */
+  /** Undefined until the first update. */
   classroom: ReadonlySignal<Classroom | undefined>;
-  /** Connects with the labs, in a language. The connection then stays, since what a step measures goes on while the learner looks at something else. */
+  /**
+   * Connects in the given language. The connection stays open, because a step's measurements continue while the learner views other panels.
+   */
   follow(texts: Texts): void;
-  /** Ends the connection, unless a lab is going on. */
+  /** Disconnects, unless a lab is in progress. */
   leave(): void;
   wish(wish: Wish): void;
 }

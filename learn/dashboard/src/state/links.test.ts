@@ -25,7 +25,7 @@ test("links are broken in one direction or in both", () => {
   );
 });
 
-test("a machine that is cut off has no working link", () => {
+test("a partitioned node has no working link", () => {
   assert.deepEqual(
     broken([
       { from: "cp1", to: "" },

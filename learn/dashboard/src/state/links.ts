@@ -1,16 +1,16 @@
 import { entriesOf, type FaultEntry, type Key, type Table } from "@flotilla/recording";
 
-/** A fault on the link between two machines, whose names are in alphabetical order. */
+/** A fault on the link between two nodes, whose names are in alphabetical order. */
 export interface LinkFault {
   a: string;
   b: string;
   fault: Key<"fault">;
   action: string;
-  /** Undefined: both directions are broken. Otherwise the name of the machine whose packets don't arrive. */
+  /** The node whose packets are affected. Undefined: both directions. */
   onlyFrom?: string;
 }
 
-/** Returns the links that network faults break now. */
+/** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
   const machines = [...entriesOf(table, "machine")].map(([key]) => key.slice("machine/".length));
   return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, machines));
@@ -19,7 +19,7 @@ export function linkFaults(table: Table): LinkFault[] {
 function faultsOf(fault: Key<"fault">, { action, flows = [] }: FaultEntry, machines: readonly string[]): LinkFault[] {
   const links = new Map<string, LinkFault>();
   for (const { from, to } of flows) {
-    // An empty name stands for all other machines.
+    // An empty name stands for all other nodes.
     for (const source of from ? [from] : machines) {
       for (const target of to ? [to] : machines) {
         if (source === target) continue;

@@ -1,7 +1,7 @@
-// The state of the page. Everything that is drawn follows from these signals.
+// The dashboard's state. All views render from these signals.
 //
-// 1. `latest` is the cluster as it is now. `table` is what the page shows: the same, or the cluster at `moment`.
-// 2. Views never change the cluster directly: they call act(), inject() and heal(), and then see the change in the next frames.
+// 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at `moment`.
+// 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the result in later frames.
 import { applyFrame, type ClusterEvent, type Frame, type Key, type Table, type Trace, tableAt } from "@flotilla/recording";
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { findIncidents, type Incident } from "../story/incidents.ts";
@@ -20,9 +20,9 @@ import { createRequests, type Requests } from "./requests.ts";
 import { createTerminals, type Terminals } from "./terminals.ts";
 import { followTrace } from "./trace.ts";
 
-/** An entry of the table, or the link between two machines. */
+/** A table entry, or the link between two nodes. */
 export type Selected = Key | `link/${string}/${string}`;
-/** What can be open at the side. */
+/** The side panels. */
 export type Panel = "labs" | "objects" | "experiments" | "logs" | "link";
 
 export interface Page extends Guide, Terminals, Actions {
@@ -31,19 +31,19 @@ export interface Page extends Guide, Terminals, Actions {
   connection: ReadonlySignal<Connection>;
   latest: ReadonlySignal<Table>;
   table: ReadonlySignal<Table>;
-  /** `table`, arranged by machine. */
+  /** `table`, grouped by node. */
   fleet: ReadonlySignal<Fleet>;
-  /** The table of the moment with which the shown one is compared. */
+  /** The table at the comparison time. */
   compared: ReadonlySignal<Table | undefined>;
-  /** Undefined: the page shows the cluster as it is now. */
+  /** The displayed time. Undefined: live. */
   moment: Signal<number | undefined>;
-  /** The value of `moment` at the end of the time axis. A recording has an end, and a live cluster has none. */
+  /** The value of `moment` at the end of the timeline. Undefined for a live cluster. */
   end: number | undefined;
   comparedMoment: Signal<number | undefined>;
   events: EventLog;
   /** Changes with each new event, so that views of `events` are drawn again. */
   eventsVersion: ReadonlySignal<number>;
-  /** What somebody broke until the shown moment, and what followed. */
+  /** The incidents up to the displayed time. */
   incidents: ReadonlySignal<readonly Incident[]>;
   /** The earliest recorded moment. */
   start: ReadonlySignal<number>;
@@ -52,17 +52,17 @@ export interface Page extends Guide, Terminals, Actions {
   /** Loads the events since this moment, if they are not there yet. */
   loadSince(from: number): void;
   selected: Signal<Selected | undefined>;
-  /** What is open at the side, in place of the selected part. */
+  /** The open side panel, which replaces the selection's details. */
   panel: Signal<Panel | undefined>;
   editor: Editor;
-  /** The parts whose logs are beside each other. Undefined until somebody chooses: those of the store. */
+  /** The sources of the side-by-side logs. Undefined: the etcd members. */
   logs: Signal<readonly Key[] | undefined>;
   labs: Labs;
-  /** The event that somebody picked on the time axis. */
+  /** The event selected on the timeline. */
   event: Signal<ClusterEvent | undefined>;
-  /** What the picked event caused, if it is a request. */
+  /** The selected event's trace, if it is a request. */
   trace: ReadonlySignal<Trace | undefined>;
-  /** Parts that are marked for a moment, because the shown request passes them. */
+  /** Components that are highlighted while a trace is replayed. */
   marked: Signal<ReadonlySet<Key>>;
 }
 
@@ -126,7 +126,7 @@ export function createPage(ports: Ports): Page {
     events,
     eventsVersion,
     incidents: computed(() => {
-      void eventsVersion.value; // read, so that this runs again after each new event
+      void eventsVersion.value; // subscribe to new events
       return findIncidents(events.between(0, (moment.value ?? Number.POSITIVE_INFINITY) + 1));
     }),
     start: past.start,

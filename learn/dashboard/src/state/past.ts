@@ -1,4 +1,4 @@
-// What the page knows of the past: the events since `loadedFrom`, and the table at any moment that is asked for.
+// The loaded history: the events since `loadedFrom`, and the table at any requested time.
 import { applyFrame, type Table } from "@flotilla/recording";
 import { effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { EventLog } from "./event-log.ts";
@@ -12,10 +12,10 @@ const RETRY_MS = 2000;
 export interface Past {
   start: ReadonlySignal<number>;
   thinned: ReadonlySignal<boolean>;
-  /** A new connection begins with this moment. Events of the time without a connection are only in the history. */
+  /** Called when a connection starts. Events missed while disconnected must be loaded from the history. */
   connected(at: number): void;
   loadSince(from: number): void;
-  /** Follows a moment: the table as it was then, or undefined as long as there is no moment. */
+  /** Returns a signal with the table at `moment`, or undefined while `moment` is. */
   tableAt(moment: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
@@ -40,7 +40,7 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
       events.add(history.events);
       changed();
     } catch {
-      // The stream breaks, too, when the server is away. The next connection loads the history again.
+      // If the server is down, the stream fails too, and the next connection reloads the history.
       ports.after(RETRY_MS, () => mine === connection && loadedFrom > to && void load(from, to));
     } finally {
       loading = false;
@@ -65,7 +65,7 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
     tableAt(moment) {
       const table = signal<Table | undefined>();
       let asking = false;
-      // While somebody drags the axis, moments change faster than tables come. Only the newest moment is asked for then.
+      // Coalesces requests: while the timeline is dragged, only the latest time is fetched.
       const ask = async () => {
         const wanted = moment.peek();
         if (wanted === undefined || asking) return;
@@ -75,7 +75,7 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
           const frame = await requests.table(wanted);
           if (moment.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
-          failed = true; // the page already shows that the server is unreachable, so this only retries
+          failed = true; // the dashboard already shows that the server is unreachable, so just retry
           await new Promise<void>((resolve) => ports.after(RETRY_MS, resolve));
         }
         asking = false;

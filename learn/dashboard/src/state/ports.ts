@@ -3,9 +3,9 @@ import type { ReadonlySignal } from "@preact/signals";
 
 /** A terminal that is connected to a shell. */
 export interface Screen {
-  /** Fits the terminal into its element, and gives it the keyboard. */
+  /** Fits the terminal to its element and focuses it. */
   show(): void;
-  /** Writes text as if somebody had pasted it, as soon as the shell is ready. */
+  /** Pastes text as soon as the shell is ready. */
   type(text: string): void;
   /** Sends what a key sends, such as "\t". */
   press(key: string): void;
@@ -17,52 +17,52 @@ export type OpenScreen = (
   words: { ended: string; failed: string },
 ) => Screen;
 
-/** How fast time passes in a cluster that runs in the browser. */
+/** The speed of a playground cluster's simulated time. */
 export interface Tempo {
-  /** Seconds in the cluster for each second of real time. */
+  /** Simulated seconds per real second. */
   speed: ReadonlySignal<number>;
-  /** The same as it really is. A busy browser is slower than it should be. */
+  /** The actual speed, which is lower if the browser can't keep up. */
   reached: ReadonlySignal<number>;
   choose(speed: number): void;
 }
 
-/** What a link to a cluster in the browser may contain. */
+/** A playground cluster's scenario link. */
 export interface ScenarioPort {
-  /** What the link asks the reader, or why it can't happen. And whether a lab goes on in a saved cluster. */
+  /** The scenario's question or error, and whether a saved cluster has a lab in progress. */
   told: ReadonlySignal<{ question?: string; problem?: string; isInLab?: boolean }>;
-  /** Makes a link that opens a cluster like this one. A saved file has none, since it belongs to no site. */
+  /** Creates a link to a copy of this cluster. Unavailable in a saved file, which has no public URL. */
   link?(question: string): Promise<string>;
 }
 
-/** What the page needs from the browser. Tests hand in their own. */
+/** The dashboard's browser dependencies, which tests replace. */
 export interface Ports {
-  /** Unix milliseconds. The page and flotillad run on the same machine, so that their clocks agree. */
+  /** Unix milliseconds. The browser and flotillad run on the same host, so their clocks agree. */
   now(): number;
   /** Calls `action` once after this time. Returns a function that cancels it. */
   after(ms: number, action: () => void): () => void;
-  /** Opens a WebSocket to a path of the page's own server. */
+  /** Opens a WebSocket to a path on the dashboard's server. */
   socket(path: string): WebSocket;
   fetch(path: string, init?: RequestInit): Promise<Response>;
-  /** Saves what a request returns. Without it, the browser follows the link by itself. */
+  /** Saves a response as a file. If undefined, the browser follows the link itself. */
   download?(path: string): Promise<void>;
-  /** Saves a text as a file of the reader. */
+  /** Saves a text as a download. */
   saveFile(name: string, text: string): void;
   storage: Pick<Storage, "getItem" | "setItem">;
-  /** The part of the address after "#", which says what the page shows. */
+  /** The URL fragment, which holds the view state. */
   address: { read(): string; write(hash: string): void; whole(): string };
   copy(text: string): Promise<void>;
   languages: readonly string[];
-  /** Loads the terminal's screen. Without it, the page has no terminals. */
+  /** Loads the terminal emulator. If undefined, terminals are disabled. */
   loadScreen?(): Promise<{ openScreen: OpenScreen }>;
-  /** Only a cluster in the browser has it. */
+  /** Only set in the playground. */
   tempo?: Tempo;
   scenario?: ScenarioPort;
-  /** Whether the site's other pages are beside this one. */
+  /** Whether to show the playground's navigation links. */
   hasSite?: boolean;
-  /** Whether newcomers may begin with a guide, which breaks some of the cluster's machines. */
+  /** Whether to offer the guided tour, which stops and partitions nodes. */
   hasGuide?: boolean;
-  /** The address of the whole page, if this one is a part of another page. */
+  /** The standalone URL, if the dashboard is embedded in another page. */
   wholePage?: string;
-  /** The page shows this instead of a cluster. */
+  /** A recording to show instead of a live cluster. */
   recorded?: Excerpt;
 }

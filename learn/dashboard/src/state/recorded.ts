@@ -1,4 +1,4 @@
-// The page can show a part of a recording in place of a cluster. This answers its requests.
+// Serves the dashboard's requests from a recording's excerpt instead of a cluster.
 import { type Excerpt, objectAt, tableAt, traceOf } from "@flotilla/recording";
 import { Refused, type Requests } from "./requests.ts";
 

@@ -1,4 +1,4 @@
-// The requests of the page to flotillad, as page-api.ts of @flotilla/recording defines them.
+// The client for flotillad's dashboard API, which dashboard-api.ts in @flotilla/recording defines.
 import type {
   ActionReply,
   ActionRequest,
@@ -22,7 +22,7 @@ import type {
 } from "@flotilla/recording";
 import type { Ports } from "./ports.ts";
 
-/** A refusal by the server, with its own words. */
+/** An HTTP error response, with the server's message. */
 export class Refused extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
@@ -31,7 +31,7 @@ export class Refused extends Error {
   }
 }
 
-/** A refusal by the API server. */
+/** A request that the API server rejected. */
 export class NotDone extends Error {
   readonly problem: Problem;
   constructor(problem: Problem) {
@@ -45,7 +45,7 @@ export interface Requests {
   table(at: number): Promise<Frame>;
   object(key: Key, at?: number): Promise<unknown>;
   trace(request: string): Promise<Trace>;
-  /** Undefined if the server has no logs of this part. */
+  /** Undefined if the server has no logs for this key. */
   logs(key: Key): Promise<string | undefined>;
   /** The last lines of a log at a moment, or as it is now. Empty if there are none. */
   lines(key: Key, until?: number): Promise<LogLine[]>;
@@ -54,10 +54,10 @@ export interface Requests {
   list(type: string, namespace?: string): Promise<ObjectList>;
   /** An object as YAML. @param values whether to show the values of a Secret */
   yaml(object: ObjectRef, values: boolean): Promise<string>;
-  /** Explains an object, or tells what is wrong in the cluster. */
+  /** Explains an object, or lists the cluster's problems. */
   why(object?: ObjectRef): Promise<Explanation[]>;
   edit(request: EditRequest): Promise<ActionReply>;
-  /** Makes or changes the objects of one or more YAML documents. */
+  /** Creates or updates the objects in one or more YAML documents. */
   apply(text: string): Promise<ActionReply>;
   experiments(): Promise<ExperimentFile[]>;
   /** The newest experiment. */
@@ -67,7 +67,7 @@ export interface Requests {
   reports(): Promise<ExperimentReport[]>;
   act(request: ActionRequest): Promise<ActionReply>;
   inject(request: FaultRequest): Promise<ActionReply>;
-  /** Ends one fault, or all. */
+  /** Removes one fault, or all. */
   heal(fault?: Key<"fault">): Promise<ActionReply>;
 }
 
@@ -80,7 +80,7 @@ export function createRequests({ fetch }: Pick<Ports, "fetch">): Requests {
     try {
       message = (JSON.parse(text) as { message?: string }).message ?? text;
     } catch {
-      // The answer is not from flotillad but, for example, from a proxy in between. Its text is all there is.
+      // Not JSON, so the response is probably from a proxy. Use its text as is.
     }
     throw new Refused(response.status, message || response.statusText);
   };

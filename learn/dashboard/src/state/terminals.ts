@@ -1,11 +1,11 @@
 import { type Signal, signal } from "@preact/signals";
 
-/** Where a terminal's shell runs: on the host, in a machine or in a pod. */
+/** Where a terminal's shell runs: on the host, on a node or in a pod. */
 export interface TerminalPlace {
   id: number;
   machine?: string;
   pod?: string;
-  /** Whether the keyboard stays where it is when the terminal opens. */
+  /** Whether to open the terminal without focusing it. */
   isQuiet?: boolean;
 }
 

@@ -2,7 +2,7 @@ import { type ClusterEvent, entriesOf, type Key, type Table, type Trace, type Tr
 import { effect, type ReadonlySignal, signal } from "@preact/signals";
 import type { Requests } from "./requests.ts";
 
-/** Follows the picked event: what it caused, if it is a request. */
+/** Returns a signal with the selected event's trace, if it is a request. */
 export function followTrace(
   event: ReadonlySignal<ClusterEvent | undefined>,
   requests: Pick<Requests, "trace">,
@@ -15,13 +15,13 @@ export function followTrace(
     const show = (found: Trace) => {
       if (event.peek() === picked) trace.value = found;
     };
-    // The recording may have dropped a request's causes already. What is known is then the request itself.
+    // The recording may have dropped the request's effects already. Then show only the request.
     requests.trace(picked.id).then(show, () => show({ request: picked, steps: [] }));
   });
   return trace;
 }
 
-/** The part of the cluster that does a step of a request's way. */
+/** Returns the component that performs a step of a trace. */
 export function partOf({ what, machine, subject }: TraceStep, table: Table): Key | undefined {
   const leader = (component: string) => {
     const entry = [...entriesOf(table, "leader")].find(([key]) => key === `leader/${component}`)?.[1];

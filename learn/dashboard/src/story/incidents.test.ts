@@ -17,23 +17,23 @@ const failover: ClusterEvent[] = [
 ];
 const told = (events: ClusterEvent[], texts = en) => findIncidents(events).map((incident) => incidentSentences(incident, texts).join(" "));
 
-test("a killed leader of the store: who led next, and how long writes stood still", () => {
+test("a killed etcd leader: the new leader and the duration of the write outage", () => {
   assert.deepEqual(told(failover), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms."]);
   assert.deepEqual(told(failover, es), [
     "Se mató: etcd en cp2. cp3 fue elegido líder tras 183 ms. Las escrituras no estuvieron disponibles durante 240 ms.",
   ]);
 });
 
-test("the first write in vain begins before the kill that stops it", () => {
+test("the first failed write starts before the kill that fails it", () => {
   const events = failover.map((event) => (event.type === "probe" && !event.ok ? { ...event, at: 970 } : event)).sort((a, b) => a.at - b.at);
   assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 272 ms."]);
 });
 
-test("before the election has ended, the story says so", () => {
+test("an election in progress is reported", () => {
   assert.deepEqual(told(failover.slice(0, 4)), ["etcd on cp2 was killed. No leader has been elected yet. Writes are unavailable."]);
 });
 
-test("an election belongs to the kill of the leader, also if controllers have ended while it lasted", () => {
+test("an election is attributed to the leader's kill, even if controllers exited during it", () => {
   const events: ClusterEvent[] = [
     ...failover.slice(0, 2),
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
@@ -42,7 +42,7 @@ test("an election belongs to the kill of the leader, also if controllers have en
   assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 5.0 s.", "The controllers on cp1 exited."]);
 });
 
-test("a killed machine: its processes end because of that, and others take over", () => {
+test("a killed node: its process exits and the takeovers are attributed to it", () => {
   const events: ClusterEvent[] = [
     { at: 0, type: "acted", action: "kill", targets: ["machine/cp1"] },
     { at: 5, type: "process-exited", process: "process/cp1/kube-scheduler", pid: 7 },
@@ -51,7 +51,7 @@ test("a killed machine: its processes end because of that, and others take over"
   assert.deepEqual(told(events), ["cp1 was killed. cp2 became the scheduler leader after 9.0 s."]);
 });
 
-test("another leader follows from what hit the last one, and not from what happened meanwhile", () => {
+test("a new leader is attributed to what hit the previous one, not to later incidents", () => {
   const events: ClusterEvent[] = [
     { at: 0, type: "acted", action: "pause", targets: ["process/cp1/kube-scheduler"] },
     { at: 500, type: "fault-started", fault: "fault/1", action: "cut", targets: ["machine/cp2", "machine/cp3"] },
@@ -63,7 +63,7 @@ test("another leader follows from what hit the last one, and not from what happe
   ]);
 });
 
-test("a process that ends without anybody's doing", () => {
+test("a process that exits by itself", () => {
   const events: ClusterEvent[] = [
     { at: 0, type: "process-exited", process: "process/cp1/kube-apiserver", pid: 7 },
     { at: 812, type: "process-started", process: "process/cp1/kube-apiserver", pid: 8 },
@@ -71,7 +71,7 @@ test("a process that ends without anybody's doing", () => {
   assert.deepEqual(told(events), ["The API server on cp1 exited. It recovered after 812 ms."]);
 });
 
-test("a fault, and what is far later than it", () => {
+test("a fault, and unrelated events much later", () => {
   const events: ClusterEvent[] = [
     { at: 0, type: "fault-started", fault: "fault/1", action: "cut", targets: ["machine/cp1", "machine/cp2"] },
     { at: 90_000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
@@ -79,7 +79,7 @@ test("a fault, and what is far later than it", () => {
   assert.deepEqual(told(events), ["cp1 was partitioned from cp2."]);
 });
 
-test("a machine that is cut off from two others is one incident, which ends with the last cut", () => {
+test("a node partitioned from two others is one incident, which ends with the last cut", () => {
   const cut = (at: number, id: number, other: string): ClusterEvent => ({
     ...{ at, type: "fault-started", fault: `fault/${id}`, action: "cut", targets: ["machine/cp1", `machine/${other}`] },
   });
@@ -97,7 +97,7 @@ test("a machine that is cut off from two others is one incident, which ends with
   ]);
 });
 
-test("a machine that was switched off is one incident, and not one for each of its processes", () => {
+test("a stopped node is one incident, not one per process", () => {
   const exited = (component: string): ClusterEvent => ({ at: 1000, type: "process-exited", process: `process/cp2/${component}`, pid: 7 });
   const events: ClusterEvent[] = [
     ...failover.slice(0, 1),
@@ -109,7 +109,7 @@ test("a machine that was switched off is one incident, and not one for each of i
   assert.deepEqual(told([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was stopped. cp1 was elected after 900 ms."]);
 });
 
-test("an election follows from the kill of a member, also if nobody knew that it led and controllers ended meanwhile", () => {
+test("an election is attributed to a member's kill, even if the previous leader is unknown and controllers exited meanwhile", () => {
   const events: ClusterEvent[] = [
     { at: 1000, type: "acted", action: "kill", targets: ["process/cp2/etcd"] },
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
@@ -118,7 +118,7 @@ test("an election follows from the kill of a member, also if nobody knew that it
   assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 4.0 s.", "The controllers on cp1 exited."]);
 });
 
-test("the last story begins with what somebody did, although a process ended some seconds later", () => {
+test("the last story starts with the user's action, even if a process exited seconds later", () => {
   const ended: ClusterEvent[] = [
     { at: 5000, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 9300, type: "leader-changed", component: "kube-controller-manager", machine: "cp3" },

@@ -1,4 +1,4 @@
-// Finds what followed from each kill, pause and fault: who led next, and how long writes stood still.
+// Correlates each kill, pause and fault with its effects: the next leader and the duration of the write outage.
 import type { ClusterEvent, FaultStarted, Key, MachineChanged } from "@flotilla/recording";
 
 export interface Incident {
@@ -7,35 +7,35 @@ export interface Incident {
   targets: readonly Key[];
   /** What a fault does: "cut", "delay 100ms". */
   action?: string;
-  /** The machine that was cut off from all others of the targets. */
+  /** The node that was partitioned from all other targets. */
   alone?: Key;
-  /** The faults that still last. */
+  /** The faults that are still active. */
   faults?: Key[];
   /** How long the fault lasted. */
   lasted_ms?: number;
-  /** Whether it hit the store's leader, as far as the events say who that was. */
+  /** Whether it hit the etcd leader, as far as the events identify it. */
   hitLeader: boolean;
-  /** The store's next leader. */
+  /** The next etcd leader. */
   election?: { machine: string; after_ms: number; same: boolean };
   /** Schedulers and controller managers that took over. */
   takeovers: { component: string; machine: string; after_ms: number }[];
-  /** When the part ran again. */
+  /** Time until the process restarted. */
   back_ms?: number;
-  /** When the first write in vain began, and when the next one succeeded. */
+  /** The start of the first failed write, and the time of the next successful one. */
   writes?: { from: number; until?: number };
 }
 
-/** The check by which flotillad measures how long writes stand still. */
+/** The probe with which flotillad measures write availability. */
 const WRITES = "writes";
 /** Events that come longer than this after an action aren't counted as its consequences. */
 const CONSEQUENCES_MS = 60_000;
-/** The first write in vain may begin so long before the action that stops it. */
+/** The first failed write may start this long before the action that fails it. */
 const BEFORE_MS = 1000;
-/** A process that ends this shortly after an action ended because of it. */
+/** A process exit this soon after an action is attributed to it. */
 const SAME_CAUSE_MS = 3000;
 
 const machineOf = (key: Key) => key.split("/")[1]!;
-/** Whether an action on `target` ends the process: on the process itself, on its machine, or on its member of the store. */
+/** Whether an action on `target` affects the process: directly, through its node, or through its etcd member. */
 const covers = (target: Key, process: Key) =>
   target === process ||
   (target.startsWith("machine/") && machineOf(target) === machineOf(process)) ||
@@ -46,7 +46,7 @@ const hitsStore = ({ targets }: Incident) => targets.some((target) => target.end
 export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
   const incidents: Incident[] = [];
   let leader: string | undefined;
-  /** Since when writes stand still. The first write in vain often begins a moment before the action that stops it. */
+  /** Start of the current write outage. The first failed write often starts just before the action that fails it. */
   let standing: number | undefined;
   const begin = (at: number, cause: Incident["cause"], targets: readonly Key[], action?: string) => {
     const hitLeader = leader !== undefined && targets.some((target) => covers(target, `process/${leader}/etcd`));
@@ -92,9 +92,9 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       case "role-changed": {
         if (event.role !== "leader") break;
         const machine = machineOf(event.member);
-        // Something else may have happened since the leader was hit. For example, controllers end if the election takes long.
+        // Other incidents may have followed the one that hit the leader. For example, controllers exit if the election takes long.
         const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
-        // The events may not say who led before. Then it was probably the member that was hit last.
+        // If the previous leader is unknown, assume it was the member that was hit last.
         const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsStore) ?? open;
         if (cause) cause.election ??= { machine, after_ms: event.at - cause.at, same: machine === leader };
         leader = machine;
@@ -118,25 +118,27 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
   return incidents;
 }
 
-/** Whoever cuts a machine off from several others does one thing, although each link has a fault of its own. */
+/** Merges the per-link faults that partition one node from several others into one incident. */
 function joinCut(last: Incident | undefined, { at, action, targets, fault }: FaultStarted): boolean {
   if (last?.cause !== "fault" || last.action !== "cut" || action !== "cut" || at - last.at > SAME_CAUSE_MS) return false;
   const shared = targets.filter((target) => (last.alone ? target === last.alone : last.targets.includes(target)));
   if (shared.length !== 1) return false;
-  last.alone = shared[0]!;
+  last.alone = shared[0];
   last.targets = [...new Set([...last.targets, ...targets])];
   last.faults?.push(fault);
   return true;
 }
 
 /**
- * If a machine went off, its processes didn't end one by one. So this makes one incident of theirs.
- * @returns whether there was one, or somebody's action that explains it
+ * Merges the process exits of a stopped node into one incident.
+ * @returns whether there were any, or a user action that explains the stop
  */
 function nameMachine(incidents: Incident[], { at, machine }: MachineChanged): boolean {
   const recent = incidents.filter((one) => at - one.at <= SAME_CAUSE_MS);
   if (recent.some(({ cause, targets }) => cause !== "exit" && targets.includes(machine))) return true;
-  const [first, ...others] = recent.filter(({ cause, targets }) => cause === "exit" && machineOf(targets[0]!) === machineOf(machine));
+  const [first, ...others] = recent.filter(
+    ({ cause, targets }) => cause === "exit" && targets.some((target) => machineOf(target) === machineOf(machine)),
+  );
   if (!first) return false;
   for (const other of others) {
     first.hitLeader ||= other.hitLeader;
@@ -150,9 +152,8 @@ function nameMachine(incidents: Incident[], { at, machine }: MachineChanged): bo
 }
 
 /**
- * Returns the last incident after `since`. If that is a process that ended by itself, the action or fault shortly before it comes first:
- * it is what the reader did, and may be the cause. Controllers, for example, end when the store has no leader for so long that they
- * can't renew their lease.
+ * Returns the last incident after `since`. If that is a spontaneous process exit, it is preceded by the user's recent action or fault,
+ * which may be the cause. For example, controllers exit when etcd has no leader for so long that they can't renew their lease.
  */
 export function lastStory(incidents: readonly Incident[], since: number): Incident[] {
   const last = incidents.at(-1);

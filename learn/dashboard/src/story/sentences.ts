@@ -3,7 +3,7 @@ import type { Texts } from "../text/en.ts";
 import { componentName, innerNameOf, nameOf } from "../text/names.ts";
 import type { Incident } from "./incidents.ts";
 
-/** Says in sentences what somebody did and what followed: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
+/** Describes an incident and its effects: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
 export function incidentSentences(incident: Incident, texts: Texts): string[] {
   const { story, duration } = texts;
   const { cause, election, writes, targets, takeovers, back_ms, lasted_ms } = incident;
@@ -26,7 +26,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
 function faultSentence({ action = "", alone, targets }: Incident, texts: Texts): string {
   const { story } = texts;
   const names = (keys: readonly Key[]) => texts.list(keys.map((key) => innerNameOf(key, texts)));
-  if (action !== "cut" || targets.length < 2) return story.fault(action, names(targets));
-  const one = alone ?? targets[0]!;
+  const one = alone ?? targets[0];
+  if (action !== "cut" || targets.length < 2 || !one) return story.fault(action, names(targets));
   return story.cutOff(names([one]), names(targets.filter((key) => key !== one)));
 }

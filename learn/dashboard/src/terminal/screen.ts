@@ -5,7 +5,7 @@ import { Terminal } from "@xterm/xterm";
 import type { OpenScreen } from "../state/ports.ts";
 import { allowStyles } from "./style-sheets.ts";
 
-/** On a phone, the letters are so small that the table of `kubectl get nodes` fits. */
+/** Below this width, the font shrinks so that the output of `kubectl get nodes` fits. */
 const NARROW_PX = 500;
 
 export const openScreen: OpenScreen = (element, connect, words) => {
@@ -20,7 +20,7 @@ export const openScreen: OpenScreen = (element, connect, words) => {
   });
   const fit = new FitAddon();
   terminal.loadAddon(fit);
-  // Tab completes names. So that a keyboard gets out of the terminal again, Shift+Tab leaves it.
+  // Tab is used for completion, so Shift+Tab moves focus out of the terminal.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   terminal.open(element);
   fit.fit();

@@ -15,14 +15,14 @@ export function Shell({ place, visible }: { place: TerminalPlace; visible: boole
     let wanted = true;
     void page.ports.loadScreen?.().then(({ openScreen }) => {
       setLoading(false);
-      if (!wanted) return;
+      if (!wanted || !element.current) return;
       const path = (columns: number, rows: number) => {
         const query = new URLSearchParams({ columns: `${columns}`, rows: `${rows}` });
         if (place.machine) query.set("machine", place.machine);
         if (place.pod) query.set("pod", place.pod);
         return `terminal?${query}`;
       };
-      screen.current = openScreen(element.current!, (columns, rows) => page.ports.socket(path(columns, rows)), texts.terminal);
+      screen.current = openScreen(element.current, (columns, rows) => page.ports.socket(path(columns, rows)), texts.terminal);
       if (!place.isQuiet) screen.current.show();
     });
     return () => {

@@ -1,8 +1,7 @@
 /**
- * Lets xterm.js have its styles under a strict Content-Security-Policy. It writes <style> elements, and the attribute `style` of <span>
- * elements, both of which such a policy refuses. The policy allows constructed style sheets and styles that are set by script, so
- * that these take their place. xterm.js creates its elements by the global document, so that must be changed. The page itself
- * creates no <style> elements.
+ * Makes xterm.js work under a strict Content-Security-Policy, which blocks the <style> elements and `style` attributes that it writes. They
+ * are replaced with constructed style sheets and CSSOM assignments, which the policy allows. xterm.js creates its elements through the
+ * global document, so that is patched. The dashboard itself creates no <style> elements.
  */
 export function allowStyles(document: Document): void {
   document.createElement = (name: string, options?: ElementCreationOptions) =>

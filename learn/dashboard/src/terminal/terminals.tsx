@@ -14,14 +14,14 @@ const KEYS = [
 
 const placeOf = ({ machine, pod }: TerminalPlace, texts: Texts) => machine ?? pod ?? texts.terminal.host;
 
-/** Several terminals at the same place have numbers. */
+/** Numbers terminals that have the same target. */
 function titleOf(terminal: TerminalPlace, all: readonly TerminalPlace[], texts: Texts): string {
   const place = placeOf(terminal, texts);
   const number = all.filter((other) => placeOf(other, texts) === place).indexOf(terminal);
   return number === 0 ? place : `${place} ${number + 1}`;
 }
 
-/** The open terminals, of which one is visible. The others go on running. */
+/** The open terminals, one of which is visible. The others keep running. */
 export function Terminals() {
   const page = usePage();
   const texts = useTexts();

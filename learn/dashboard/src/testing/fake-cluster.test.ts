@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { applyFrame, type ClusterEvent, entriesOf, type Table } from "@flotilla/recording";
 import { FakeCluster } from "./fake-cluster.ts";
 
-test("frames describe the whole table, and a killed leader is followed by another one", () => {
+test("frames describe the whole table, and a killed leader is replaced", () => {
   const cluster = new FakeCluster(0, { controlPlanes: 3, workers: 3, podsPerWorker: 5 });
   const events: ClusterEvent[] = [];
   let table: Table = new Map();

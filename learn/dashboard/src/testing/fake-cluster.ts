@@ -1,5 +1,5 @@
-// A pretended cluster for tests of the page and for work on it: it writes, deploys, fails over and recovers like a real one, but
-// needs no process. The same seed gives the same cluster.
+// A fake cluster for dashboard tests and development. It writes, deploys, fails over and recovers like a real one, but runs no processes.
+// Deterministic for a given seed.
 import type { ActionRequest, FaultRequest, Frame, Key, MachineEntry, Table, Trace } from "@flotilla/recording";
 import { FakePods } from "./fake-pods.ts";
 import { FakeWorld } from "./fake-world.ts";
@@ -53,14 +53,14 @@ export class FakeCluster {
     return this.pods.traces;
   }
 
-  /** Lets time pass until `now`, and returns what changed. */
+  /** Advances time to `now` and returns the changes. */
   step(now: number): Frame {
     this.world.passUntil(now);
     this.write();
     return this.world.frame();
   }
 
-  /** Does what somebody asks for, and returns whether there is such a part. */
+  /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
     const [part = "", machine = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
     const key: Key = target.startsWith("pod/") ? (target as Key) : machine ? `process/${machine}/${part}` : `machine/${part}`;
@@ -92,7 +92,7 @@ export class FakeCluster {
     this.world.later(durationMs, () => this.heal(fault));
   }
 
-  /** Ends one fault, or all. */
+  /** Removes one fault, or all. */
   heal(fault?: string): void {
     for (const [key] of this.world.all("fault")) {
       if (fault !== undefined && key !== fault) continue;
@@ -121,7 +121,7 @@ export class FakeCluster {
     return [component, this.world.get<"leader">(`leader/${component}`)?.machine ?? ""];
   }
 
-  /** The store gets a few entries. Followers have the newest ones a moment later than the leader. */
+  /** Appends a few Raft entries. Followers lag slightly behind the leader. */
   private write(): void {
     const world = this.world;
     const leader = this.storeLeader();
@@ -191,7 +191,7 @@ export class FakeCluster {
       });
     });
   }
-  /** Another scheduler or controller manager takes over when the lease of the lost one has ended. */
+  /** Another scheduler or controller manager takes over when the lease expires. */
   private handOver(component: string, from: string): void {
     const entry = this.world.get<"leader">(`leader/${component}`);
     const next = this.world

@@ -7,7 +7,7 @@ const FILES: ExperimentFile[] = [
 const LINES = ["     4.367 s  killed etcd-cp3 (pid 23801), the leader", "     4.734 s  etcd is led by cp2"];
 const END = "PASSED\n                       LIMIT   MEDIAN   RUNS\n  leader elected       2s      231 ms   231 ms, 246 ms";
 
-/** Pretended experiments: they say a line each time that somebody looks, and end when `finish` is called or somebody stops them. */
+/** Fake experiments. They print one line per poll, and run until `finish` is called. */
 export class FakeExperiments {
   private readonly now: () => number;
   private running: ExperimentRun["running"];

@@ -19,10 +19,10 @@ import type { WebSocket } from "ws";
 
 const FOLDER = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-who-leads");
 const LAB = readLab(readFileSync(join(FOLDER, "lab.yaml"), "utf8"), "lab.yaml");
-/** Each look at the pretended cluster is so much later than the one before. */
+/** Simulated time between two observations. */
 const STEP_MS = 2000;
 
-/** The labs of a pretended cluster. The lab is a real one, and only what happens in the cluster is pretended, by `see`. */
+/** The labs of a fake cluster. The lab is real; only its observations are faked, with `see`. */
 export class FakeLabs {
   private readonly viewers = new Map<WebSocket, Language>();
   private student = "ana";
@@ -37,7 +37,7 @@ export class FakeLabs {
     this.show();
   }
 
-  /** Begins or ends the lab, as a command in another terminal does. */
+  /** Starts or stops the lab, like a CLI command in another terminal. */
   start(): void {
     const { name, spec } = LAB;
     this.at_ms = 0;
@@ -49,7 +49,7 @@ export class FakeLabs {
     this.show();
   }
 
-  /** Shows the lab another state of the cluster. */
+  /** Feeds the lab a new observation. */
   see(seen: Partial<Observation>): void {
     this.seen = { ...this.seen, ...seen };
     this.look();
@@ -71,7 +71,7 @@ export class FakeLabs {
   }
 
   private look(): void {
-    // Each look finds at most one fact, if the next one depends on the time.
+    // Each observation records at most one fact if the next one depends on time.
     while (this.entries.length > 0) {
       this.at_ms += STEP_MS;
       const found = advance(LAB, replay(LAB, this.entries), { at_ms: this.at_ms, ...this.seen });

@@ -13,7 +13,7 @@ const CONFLICT = "Operation cannot be fulfilled on deployments.apps: the object 
 const yamlOf = (type: string, name: string, version: number, fields: string) =>
   `apiVersion: ${type.slice(0, type.lastIndexOf("/"))}\nkind: ${KINDS.find((kind) => kind.type === type)!.kind}\nmetadata:\n  name: ${name}\n  namespace: default\n  resourceVersion: "${version}"\n${fields}`;
 
-/** The objects of a pretended cluster. Like a real one, it refuses changes of an old version and negative replicas. */
+/** The objects of a fake cluster. Like a real API server, it rejects stale updates and negative replicas. */
 export class FakeObjects {
   private version = 100;
   private replicas = 2;
@@ -32,7 +32,7 @@ export class FakeObjects {
     return yamlOf(type, name, this.version, `spec:\n  replicas: ${this.replicas}\n  paused: ${this.paused}\n`);
   }
 
-  /** What another user does. */
+  /** Simulates a concurrent update by another user. */
   pause(): void {
     this.version++;
     this.paused = true;

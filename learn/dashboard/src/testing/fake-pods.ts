@@ -6,7 +6,7 @@ const APPS = ["web", "rng", "hasher", "worker", "redis"];
 const DEPLOY_EVERY_MS = 6000;
 const appOf = (pod: Key<"pod">) => pod.split("/")[2]!.split("-")[0]!;
 
-/** The pods of a pretended cluster. Somebody scales their Deployments up and down. */
+/** The pods of a fake cluster, whose Deployments are scaled up and down periodically. */
 export class FakePods {
   readonly traces = new Map<string, Trace>();
   private readonly world: FakeWorld;
@@ -37,7 +37,7 @@ export class FakePods {
     this.world.later(800, () => this.world.change(pod, { status: "Running", ready: true, restarts }));
   }
 
-  /** Other machines get new pods in place of those of a lost machine. */
+  /** Replaces a lost node's pods on other nodes. */
   replaceOn(machine: string): void {
     for (const [key, pod] of this.world.all("pod")) {
       if (pod.machine !== machine) continue;
@@ -60,7 +60,7 @@ export class FakePods {
     this.world.later(1200, () => this.world.set(pod, null));
   }
 
-  /** Takes a new pod to its first request, and returns when each step happens. */
+  /** Schedules and starts a new pod, and returns the steps of its trace. */
   private start(pod: Key<"pod">): Trace["steps"] {
     const world = this.world;
     const workers = world.all("machine").filter(([, { role, state }]) => role === "worker" && state === "running");

@@ -1,5 +1,5 @@
-// Serves the built page with a pretended cluster, in the way in which flotillad does it. To work on the page, run this file and open
-// the address that it prints. Arguments are the numbers of control planes, workers, and pods on each worker.
+// Serves the built dashboard with a fake cluster, as flotillad would. For development, run this file and open the URL that it prints.
+// Arguments: the numbers of control plane nodes, workers, and pods per worker.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -30,7 +30,7 @@ const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 const FRAME_MS = 200;
-/** So many tables of the past are kept. */
+/** Number of past tables to keep. */
 const TABLES = 3000;
 
 export interface FakeServer {
@@ -41,14 +41,14 @@ export interface FakeServer {
   labs: FakeLabs;
   /** Unix milliseconds. */
   now(): number;
-  /** Lets time pass, if the server has a time of its own. */
+  /** Advances the fake clock. Requires `start`. */
   pass(ms: number): void;
-  /** Ends all connections, as a restart of flotillad does. */
+  /** Closes all connections, like a restart of flotillad. */
   disconnect(): void;
   close(): void;
 }
 
-/** @param start if given, the cluster begins at this time, which stands still until somebody calls `pass` */
+/** @param start if given, the server uses a fake clock that starts at this time and advances only with `pass` */
 export async function serveFake(folder: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
   const world = new World(size, start);
   const { cluster, objects, labs, experiments } = world;
@@ -85,7 +85,7 @@ export async function serveFake(folder: string, size: FakeSize, port = 0, start?
   };
 }
 
-/** The pretended cluster, what happened in it, and who looks at it. */
+/** The fake cluster, its history, and its subscribers. */
 class World {
   readonly cluster: FakeCluster;
   readonly objects = new FakeObjects();
@@ -112,7 +112,7 @@ class World {
   }
 
   pass(ms: number): void {
-    if (this.ownTime === undefined) throw new Error("this server has the time of the machine");
+    if (this.ownTime === undefined) throw new Error("this server uses the real clock");
     for (const end = this.ownTime + ms; this.ownTime < end; ) {
       this.ownTime = Math.min(end, this.ownTime + FRAME_MS);
       this.step();
@@ -145,7 +145,7 @@ class World {
 
 const full = (at: number, table: Table): Frame => ({ at, full: true, entries: Object.fromEntries(table), events: [] });
 
-/** Answers a request as flotillad does. Returns undefined if there is no such thing. */
+/** Handles a request as flotillad does. Returns undefined for 404. */
 async function answer(world: World, request: IncomingMessage, url: URL): Promise<unknown> {
   const route = `${request.method} ${url.pathname.split("/")[1]}`;
   const value = (name: string) => url.searchParams.get(name) ?? "";
@@ -251,7 +251,7 @@ function sendFile(folder: string, path: string, response: ServerResponse): void 
 /** A real shell, but without a terminal device, so that it only echoes what the browser sends. */
 function runShell(client: WebSocket): void {
   const shell = spawn("cat", { stdio: "pipe" });
-  // Colours with 24 bits are styles of single elements, which a strict Content-Security-Policy refuses as attributes.
+  // 24-bit colors become inline style attributes, which a strict Content-Security-Policy blocks.
   client.send(Buffer.from("\x1b[38;2;20;160;90m$ \x1b[0m"));
   client.on("message", (data: Buffer, binary: boolean) => binary && shell.stdin.write(data));
   shell.stdout.on("data", (data: Buffer) => client.send(data));

@@ -10,10 +10,10 @@ import {
   type Table,
 } from "@flotilla/recording";
 
-/** Omit for each member of a union by itself. */
+/** Omit, distributed over a union. */
 type EachWithout<T, K extends string> = T extends unknown ? Omit<T, K> : never;
 
-/** What the parts of a pretended cluster share: the table, what changed, what happened, and what will happen. */
+/** The shared state of a fake cluster: the table, pending changes and events, and timers. */
 export class FakeWorld {
   now: number;
   /** The table as it was in the last frame. */
@@ -29,7 +29,7 @@ export class FakeWorld {
     this.now = now;
     this.random = seededRandom(seed);
   }
-  /** Lets time pass, and does what was planned for it. */
+  /** Advances time and runs the timers that are due. */
   passUntil(now: number): void {
     for (let next = this.plans[0]; next && next.at <= now; next = this.plans[0]) {
       this.plans.shift();

@@ -1,4 +1,4 @@
-/** Making a format takes a hundred times as long as using it, and the time axis writes many times for each picture. */
+/** Creating a formatter takes a hundred times as long as using it, and the timeline formats many times per frame. */
 function kept<T>(make: (locale: string) => T): (locale: string) => T {
   const formats = new Map<string, T>();
   return (locale) => {

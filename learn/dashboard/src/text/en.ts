@@ -1,4 +1,4 @@
-// All texts of the page in English. es.ts has the same in Spanish; the compiler checks that nothing is missing there.
+// The dashboard's English strings. es.ts has the Spanish ones; the compiler checks that none is missing.
 import type { EventRow } from "@flotilla/recording";
 import { guideEn } from "./guide-en.ts";
 import { labsEn } from "./labs-en.ts";

@@ -4,7 +4,7 @@ import { componentName, innerNameOf, nameOf, partsOf } from "./names.ts";
 
 const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1));
 
-/** Says in a few words what an event was. */
+/** Describes an event in a few words. */
 export function eventSentence(event: ClusterEvent, texts: Texts): string {
   const say = texts.events;
   const name = (key: string) => nameOf(key, texts);
@@ -21,7 +21,7 @@ export function eventSentence(event: ClusterEvent, texts: Texts): string {
     case "machine-changed":
       return say[event.type](name(event.machine), texts.states[event.state] ?? event.state);
     case "role-changed":
-      return say[event.type](partsOf(event.member)[0]!, texts.states[event.role] ?? event.role, event.term);
+      return say[event.type](event.member.slice("member/".length), texts.states[event.role] ?? event.role, event.term);
     case "leader-changed":
       return say[event.type](event.machine, componentName(event.component, texts));
     case "request":

@@ -1,14 +1,14 @@
-/** The machines that a step is about. */
+/** The roles of the nodes in a step. */
 export interface Cast {
-  /** The one whose member of the store leads. */
+  /** The etcd leader. */
   leader: string;
-  /** Another one that runs. */
+  /** Another running node. */
   other: string;
-  /** The one that is left alone, or cut off from the others. */
+  /** The last running node, which is later partitioned. */
   alone: string;
 }
 
-/** The texts of the guide for newcomers, with simple Markdown. guide-es.ts has the same in Spanish. */
+/** The guided tour's strings, in simple Markdown. guide-es.ts has the Spanish ones. */
 export const guideEn = {
   title: "Why does etcd need a quorum?",
   progress: (step: number, steps: number) => `${step} of ${steps}`,

@@ -1,14 +1,14 @@
-// How the page calls the parts of the cluster.
+// Display names of nodes, components and objects.
 import type { Key } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
 
 /** Returns the parts of a key after its type: "process/cp1/etcd" has ["cp1", "etcd"]. */
 export const partsOf = (key: string): string[] => key.split("/").slice(1);
 
-/** "scheduler" for "kube-scheduler"; components without a name in the catalogue keep theirs. */
+/** "scheduler" for "kube-scheduler". Components without a translation keep their name. */
 export const componentName = (component: string, texts: Texts): string => texts.parts[component] ?? component;
 
-/** The name of a part where a sentence begins: "cp1", "The scheduler on cp2", "web-1". */
+/** The display name at the start of a sentence: "cp1", "The scheduler on cp2", "web-1". */
 export function nameOf(key: Key | string, texts: Texts): string {
   const [type] = key.split("/");
   const parts = partsOf(key);

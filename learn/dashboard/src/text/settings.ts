@@ -1,4 +1,4 @@
-// The language and colours that somebody chose. They are kept in the browser.
+// The user's language and theme, persisted in localStorage.
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { en, type Texts } from "./en.ts";
 import { es } from "./es.ts";

@@ -1,4 +1,4 @@
-/** The texts that only a cluster in the browser needs. site-es.ts has the same in Spanish. */
+/** The playground's strings. site-es.ts has the Spanish ones. */
 export const siteEn = {
   title: "About Flotilla",
   about: "A real Kubernetes control plane runs in this tab. Kill a component and watch the cluster recover.",

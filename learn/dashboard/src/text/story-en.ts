@@ -1,4 +1,4 @@
-/** What somebody did to the cluster, and what followed. */
+/** Strings that describe incidents. */
 export const storyEn = {
   kill: (what: string) => `${what} was killed.`,
   pause: (what: string) => `${what} was paused.`,

@@ -10,11 +10,11 @@ import { type Mark, markNear, marksOf, ROWS } from "./marks.ts";
 import { timeOf, type View, zoomed } from "./scale.ts";
 
 const FIRST_SPAN_MS = 60_000;
-/** How far from a mark a click still means it. */
+/** Hit radius of a mark. */
 const REACH_PX = 7;
-/** A pointer that moved less than this clicked. */
+/** Pointer movement below this is a click, not a drag. */
 const CLICK_PX = 4;
-/** Time between two pictures of the moving axis, and the same for people who prefer less motion. */
+/** Redraw interval of the live timeline, and the same with prefers-reduced-motion. */
 const SMOOTH_MS = 60;
 const CALM_MS = 1000;
 
@@ -23,13 +23,13 @@ interface Size {
   row_px: number;
 }
 
-/** A part of the cluster's time, as it lies on the axis now. */
+/** The visible time range. */
 interface Tape extends Size {
   span_ms: number;
   now(): number;
   view(): View;
   marks(): Mark[];
-  /** Moves the whole page to a moment. */
+  /** Sets the dashboard's displayed time. */
   goTo(at: number): void;
 }
 
@@ -48,7 +48,7 @@ function tapeOf(page: Page, span_ms: number, size: Size): Tape {
   };
 }
 
-/** The time axis. Dragging it moves the whole page to another moment. */
+/** The timeline. Dragging it changes the displayed time. */
 export function Axis() {
   const page = usePage();
   const texts = useTexts();
@@ -80,17 +80,18 @@ function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
   const [size, setSize] = useState<Size>({ width_px: 800, row_px: 16 });
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => {
-      const width_px = entry!.contentRect.width;
-      if (width_px === 0) return; // on a phone, the axis is only shown while the page is in the past
+      const width_px = entry?.contentRect.width;
+      if (!width_px) return; // on a phone, the timeline is hidden in the live view
       setSize({ width_px, row_px: innerHeight < 700 || width_px < 500 ? 12 : 16 });
     });
-    observer.observe(canvas.current!.parentElement!);
+    const parent = canvas.current?.parentElement;
+    if (parent) observer.observe(parent);
     return () => observer.disconnect();
   }, []);
   return size;
 }
 
-/** Draws the axis whenever something on it has changed. @param size stays the same object until the size changes */
+/** Redraws the timeline on every change. @param size keeps its identity until the size changes */
 function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now, marks }: Tape, size: Size): void {
   const page = usePage();
   const texts = useTexts();
@@ -98,8 +99,9 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
   useEffect(() => {
     const draw = () => {
       const [picked, trace, compared] = [page.event.value, page.trace.value, page.comparedMoment.value];
-      void page.eventsVersion.value; // read, so that this runs again after each new event
-      drawAxis(canvas.current!, {
+      void page.eventsVersion.value; // subscribe to new events
+      if (!canvas.current) return;
+      drawAxis(canvas.current, {
         view: { at: page.moment.value ?? now(), span_ms, width_px: size.width_px },
         row_px: size.row_px,
         marks: marks(),
@@ -111,7 +113,7 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
       });
     };
     const stop = effect(draw);
-    // While the page is live, the axis moves on its own, too: by a pixel each time, but not more often than is seen.
+    // The live timeline also scrolls by itself: one pixel at a time, with a capped frame rate.
     const pause_ms = matchMedia("(prefers-reduced-motion: reduce)").matches ? CALM_MS : Math.max(SMOOTH_MS, span_ms / size.width_px);
     let cancel = () => {};
     const move = () => {
@@ -132,7 +134,7 @@ interface CanvasGiven {
   zoom(factor: number): void;
 }
 
-/** The canvas with what a pointer does on it. */
+/** The canvas and its pointer handlers. */
 function Canvas({ canvas, tape, zoom }: CanvasGiven) {
   const { span_ms, width_px, row_px, view, marks, goTo } = tape;
   const page = usePage();
@@ -190,7 +192,7 @@ interface TipGiven {
   text: string;
 }
 
-/** Says what is under the pointer, on the side with more room. */
+/** A tooltip, on the side with more space. */
 function Tip({ x, y, width_px, text }: TipGiven) {
   const side = x > width_px / 2 ? { right: `${width_px - x + 10}px` } : { left: `${x + 10}px` };
   return (

@@ -16,7 +16,7 @@ interface ControlsGiven {
   shown(): [number, number];
 }
 
-/** The buttons of the time axis, which do with a keyboard all that can be done by dragging. */
+/** The timeline's buttons, which provide keyboard access to everything that dragging does. */
 export function Controls({ goTo, zoom, shown }: ControlsGiven) {
   const page = usePage();
   const { axis, site, locale } = useTexts();
@@ -25,7 +25,7 @@ export function Controls({ goTo, zoom, shown }: ControlsGiven) {
   const now = page.ports.now();
   const at = moment ?? now;
   const compared = page.comparedMoment.value;
-  // Until the history is known, and in its first moments, the slider has no room for steps. It would show the present at its left end.
+  // With an empty or very short history, the slider would have no steps and show the present at its left end.
   const start = Math.min(page.start.value || now, now - SHORTEST_MS);
   const step = (next: ClusterEvent | undefined) => {
     if (!next) return;

@@ -21,7 +21,7 @@ export interface Picture {
 }
 type Colors = Record<"ink" | "soft" | "line" | "faint" | "fault" | "flag" | "blue" | "surface", string>;
 
-/** Draws the time axis. All positions follow from the view, so that it can be drawn again at any time. */
+/** Draws the timeline. Stateless: all positions are derived from the view. */
 export function drawAxis(canvas: HTMLCanvasElement, picture: Picture): void {
   const { view, row_px, marks, now, compared } = picture;
   const context = canvas.getContext("2d");
@@ -89,7 +89,7 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, picture: Pictur
   words.set(mark.row, start + mark.label.length * WORD_PX + 6);
 }
 
-/** Connects the steps of a request's way, which go down from row to row. */
+/** Connects the steps of a trace across rows. */
 function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, row_px, texts }: Picture, colors: Colors): void {
   const points = steps.map((step) => ({
     x: xOf(view, step.at),
@@ -106,7 +106,8 @@ function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, 
     context.beginPath();
     context.arc(x, y, 3.5, 0, 7);
     context.fill();
-    const label = index > 0 ? `+${texts.duration(at - points[index - 1]!.at)}` : "";
+    const previous = points[index - 1];
+    const label = previous ? `+${texts.duration(at - previous.at)}` : "";
     if (label && x > free) {
       context.fillText(label, x + 6, y);
       free = x + label.length * WORD_PX + 10;

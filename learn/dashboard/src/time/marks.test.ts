@@ -12,7 +12,7 @@ const events: ClusterEvent[] = [
   { at: 50, type: "fault-started", fault: "fault/2", action: "delay 100ms", targets: [] },
 ];
 
-test("a fault and a failing check are bars from their begin to their end", () => {
+test("a fault and a failing probe are drawn as bars from start to end", () => {
   assert.deepEqual(
     marksOf(events).map(({ row, at, until }) => [row, at, until]),
     [

@@ -1,4 +1,4 @@
-// What the time axis draws for each event.
+// The timeline's marks for events.
 import { type ClusterEvent, type EventRow, ROW_OF, type TraceStep } from "@flotilla/recording";
 
 export const ROWS: readonly EventRow[] = ["faults", "processes", "elections", "requests", "pods", "endpoints", "probes", "reports"];
@@ -6,7 +6,7 @@ export const ROWS: readonly EventRow[] = ["faults", "processes", "elections", "r
 export interface Mark {
   row: EventRow;
   at: number;
-  /** Marks with an end are bars. Infinity: it lasts still. */
+  /** Marks with an end are bars. Infinity: still ongoing. */
   until?: number;
   tone: "plain" | "strong" | "lead" | "bad";
   /** A word next to the mark, if there is room. */
@@ -21,7 +21,7 @@ export const rowOf = (event: ClusterEvent): EventRow => ROW_OF[event.type];
 /** Returns the marks of these events, which must be in order of time. */
 export function marksOf(events: readonly ClusterEvent[]): Mark[] {
   const marks: Mark[] = [];
-  /** Bars that have no end yet, by fault or check. */
+  /** Open bars, by fault or probe. */
   const open = new Map<string, Mark>();
   const end = (name: string, at: number) => {
     const mark = open.get(name);
@@ -72,7 +72,7 @@ function lookOf(event: ClusterEvent): Partial<Mark> {
   }
 }
 
-/** The row of a step on a request's way. */
+/** The row of a trace step. */
 export const rowOfStep = ({ what }: TraceStep): EventRow =>
   what === "received" || what === "written" ? "requests" : what === "endpoint" ? "endpoints" : "pods";
 

@@ -4,7 +4,7 @@ import { headOf, ticksOf, timeOf, type View, xOf, zoomed } from "./scale.ts";
 
 const view: View = { at: 100_000, span_ms: 60_000, width_px: 1000 };
 
-test("the shown moment is under the head, and places and times belong together", () => {
+test("the displayed time is at the playhead, and xOf and timeOf are inverses", () => {
   assert.equal(xOf(view, 100_000), headOf(view));
   for (const x of [0, 123, 1000]) assert.equal(Math.round(xOf(view, timeOf(view, x))), x);
 });
@@ -14,7 +14,7 @@ test("ticks are at round times and don't overlap", () => {
   assert.ok(ticksOf({ ...view, span_ms: 86_400_000 }).length <= 12);
 });
 
-test("zooming has an end on both sides", () => {
+test("zoom is clamped in both directions", () => {
   assert.equal(zoomed(1000, 0.01), 500);
   assert.equal(zoomed(80_000_000, 10), 86_400_000);
 });

@@ -1,8 +1,7 @@
-// The time axis is like a tape under a reading head: the head stays, and the tape moves. What is under the head is the moment that
-// the page shows. To the right of it is what came later.
+// The timeline scrolls under a fixed playhead, which marks the displayed time. Later times are to its right.
 
 export interface View {
-  /** The moment under the head. */
+  /** The time at the playhead. */
   at: number;
   /** Time from the left to the right end. */
   span_ms: number;

@@ -4,11 +4,11 @@ import { usePage, useTexts } from "../state/context.ts";
 import { Commands } from "../terminal/commands.tsx";
 import { clockTime } from "../text/clock-time.ts";
 
-/** Explains an object in sentences, as `flotilla why` does. Without an object, it tells what is wrong in the cluster. */
+/** Explains an object, like `flotilla why`. Without an object, lists the cluster's problems. */
 export function Why({ of }: { of?: ObjectRef }) {
   const page = usePage();
   const { why } = useTexts();
-  // Only the present can be explained, and a saved file has no cluster that could be asked.
+  // Explanations need a live cluster.
   if (page.moment.value !== undefined || page.end !== undefined) return null;
   return (
     <Loaded
@@ -36,7 +36,7 @@ function EvidenceList({ of }: { of: Evidence }) {
   );
 }
 
-/** Who has written which fields. These lists are long and rarely wanted. */
+/** The field managers, collapsed because the lists are long and rarely needed. */
 function Owners({ of }: { of: Evidence }) {
   const { why } = useTexts();
   if (of.length === 0) return null;

@@ -13,7 +13,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   const evidence = [fieldOf(object, "metadata.finalizers", object.metadata.finalizers)];
   const users = finalizer === CLAIM_FINALIZER ? usersOf(object, snapshot) : [];
   if (users.length > 0) {
-    const list = names(users.map(({ metadata }) => metadata.name!));
+    const list = names(users.flatMap(({ metadata }) => metadata.name ?? []));
     return {
       weight: "waiting",
       text: {

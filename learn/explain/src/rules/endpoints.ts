@@ -22,6 +22,7 @@ export const endpoints: Rule<Service> = {
     const chosen = pods.filter((pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels));
     if (chosen.length === 0) return [nobody(service, selector, pods, snapshot), ...address(service)];
     const ready = chosen.filter(isPodReady);
+    const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
     const evidence = [fieldOf(service, "spec.selector", selector)];
     const finding: Finding =
       ready.length === 0
@@ -37,8 +38,8 @@ export const endpoints: Rule<Service> = {
         : {
             weight: "fact",
             text: {
-              en: `Its requests go to ${ready.length} of ${chosen.length} selected pods: ${names(ready.map(({ metadata }) => metadata.name!))}.`,
-              es: `Sus peticiones van a ${ready.length} de ${chosen.length} pods seleccionados: ${names(ready.map(({ metadata }) => metadata.name!))}.`,
+              en: `Its requests go to ${ready.length} of ${chosen.length} selected pods: ${names(readyNames)}.`,
+              es: `Sus peticiones van a ${ready.length} de ${chosen.length} pods seleccionados: ${names(readyNames)}.`,
             },
             evidence,
           };

@@ -23,7 +23,8 @@ function missingOf(pod: Pod, snapshot: ClusterSnapshot): Missing[] {
   const mounts = starting ? snapshot.events(pod).filter(({ reason }) => reason === "FailedMount") : [];
   const found = [...waiting, ...mounts.map(eventOf)].flatMap((evidence): Missing[] => {
     const [, kind = "", name = ""] = /\b(configmap|secret) "([^"]+)" not found/.exec(evidence.text) ?? [];
-    return kind ? [{ type: KINDS[kind]!, name, evidence }] : [];
+    const type = KINDS[kind];
+    return type ? [{ type, name, evidence }] : [];
   });
   return [...new Map(found.toReversed().map((one) => [`${one.type.kind} ${one.name}`, one])).values()];
 }

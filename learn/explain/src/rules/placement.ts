@@ -28,7 +28,7 @@ export const placement: Rule<Pod> = {
     };
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
     const obstacles = others.map((node) => obstacleOf(pod, node, snapshot));
-    const open = others.filter((_, i) => !obstacles[i]).map(({ metadata }) => metadata.name!);
+    const open = others.filter((_, i) => !obstacles[i]).flatMap(({ metadata }) => metadata.name ?? []);
     const rest: Finding = {
       weight: "fact",
       text: {

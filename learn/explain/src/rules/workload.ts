@@ -35,6 +35,7 @@ export const workload: Rule<Workload> = {
     const daemons = object.kind === "DaemonSet";
     const wanted = daemons ? (status?.desiredNumberScheduled ?? 0) : (spec?.replicas ?? 1);
     const ready = (daemons ? status?.numberReady : status?.readyReplicas) ?? 0;
+    const updated = status?.updatedReplicas ?? wanted;
     const findings: Finding[] = [];
     if (spec?.paused) {
       const text = {
@@ -48,8 +49,7 @@ export const workload: Rule<Workload> = {
     if (ready < wanted) {
       const text = { en: `${ready} of ${wanted} pods are ready.`, es: `Hay ${ready} de ${wanted} pods listos.` };
       findings.push({ weight: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
-    } else if (object.kind === "Deployment" && (status?.updatedReplicas ?? wanted) < wanted) {
-      const updated = status!.updatedReplicas!;
+    } else if (object.kind === "Deployment" && updated < wanted) {
       const text = {
         en: `Its rollout isn't finished: ${updated} of ${wanted} pods have been replaced. The old pods keep running.`,
         es: `Su despliegue no ha terminado: se han sustituido ${updated} de ${wanted} pods. Los pods anteriores siguen funcionando.`,

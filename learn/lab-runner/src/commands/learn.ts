@@ -50,7 +50,7 @@ export const check: Command = async ({ desk, screen, input, signal }) => {
     screen.say(`▸ ${text}`);
   }
   if (load.isBusy) screen.say(screen.words.busy(load));
-  if (found.lab.spec.steps[run.step]!.probes.length > 0) screen.say(screen.words.measured);
+  if (found.lab.spec.steps[run.step]?.probes.length) screen.say(screen.words.measured);
   return 1;
 };
 

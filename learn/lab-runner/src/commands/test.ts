@@ -18,7 +18,7 @@ export const test: Command = async ({ desk, screen, signal }) => {
     const load = new HostLoad(clock);
     const problem = await play(desk, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
     load.stop();
-    const busy = problem && load.summary().isBusy ? `inconclusive, since this machine was busy (${loadText(load.summary())}): ` : "";
+    const busy = problem && load.summary().isBusy ? `inconclusive, since the host was busy (${loadText(load.summary())}): ` : "";
     const seconds = ((clock.monotonic() - began_ms) / 1000).toFixed(1);
     screen.raw(`${problem ? "✗" : "✓"} ${found.lab.name} (${seconds} s)${problem ? `: ${busy}${problem}` : ""}\n`);
     if (problem) failed++;

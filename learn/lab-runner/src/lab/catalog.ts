@@ -32,7 +32,8 @@ function checked(guide: Guide, { spec }: Lab): Guide {
   if (guide.sections.length !== spec.steps.length)
     throw new Error(`it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`);
   for (const [i, { title, questions }] of guide.sections.entries()) {
-    const asked = [...spec.steps[i]!.predict, ...spec.steps[i]!.ask].map(({ name }) => name);
+    const { predict = [], ask = [] } = spec.steps[i] ?? {};
+    const asked = [...predict, ...ask].map(({ name }) => name);
     const told = Object.keys(questions);
     const odd = [...asked.filter((name) => !told.includes(name)), ...told.filter((name) => !asked.includes(name))][0];
     if (odd !== undefined) throw new Error(`"${title}": the question "${odd}" must be both here (- \`${odd}\`: …) and in lab.yaml`);
@@ -46,6 +47,6 @@ export const inOrder = (folders: readonly string[]): string[] =>
 /** Finds a lab by number, name or directory name. */
 export const findFolder = (folders: readonly string[], word: string): string | undefined =>
   folders.find((folder) => {
-    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(folder))!;
+    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(folder)) ?? [];
     return word.replace(/^0+(?=\d)/, "") === number || word === name || word === nameOf(folder);
   });

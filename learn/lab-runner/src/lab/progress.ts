@@ -11,9 +11,9 @@ export function progressOf(desk: Desk): LabRow[] {
   const found = desk.folders.map((folder) => desk.load(folder));
   const byName = new Map(found.map(({ lab }) => [lab.name, lab]));
   const runs = bestRuns(journalsOf(desk.archive, desk.student), byName).map((lines) => lines.map(entryIn));
-  const steps = (name: string) => {
-    const entries = runs.find(([first]) => first?.type === "started" && first.lab === name);
-    return entries ? replay(byName.get(name)!, entries).step : 0;
+  const steps = (lab: Lab) => {
+    const entries = runs.find(([first]) => first?.type === "started" && first.lab === lab.name);
+    return entries ? replay(lab, entries).step : 0;
   };
   return found.map(({ number, lab, guide }) => ({
     number,
@@ -21,7 +21,7 @@ export function progressOf(desk: Desk): LabRow[] {
     title: guide.title,
     minutes: lab.spec.minutes,
     needs: lab.spec.needs,
-    done: steps(lab.name),
+    done: steps(lab),
     steps: lab.spec.steps.length,
   }));
 }

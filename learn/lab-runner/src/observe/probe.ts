@@ -57,14 +57,15 @@ export class ProbeRun {
 
   get result(): ProbeResult {
     const silence_ms = this.lastOk_ms === undefined ? 0 : this.clock.monotonic() - this.lastOk_ms;
-    const seconds = this.first ? (this.last!.at_ms - this.first.at_ms) / 1000 : 0;
+    const { first, last } = this;
+    const seconds = first && last ? (last.at_ms - first.at_ms) / 1000 : 0;
     return {
       ok: this.ok,
       failed: this.failed,
       gap: Math.max(this.gap_ms, silence_ms) / 1000,
       silence: silence_ms / 1000,
       answers: Object.fromEntries(this.answers),
-      rates: seconds > 0 ? rates(this.first!.text, this.last!.text, seconds) : {},
+      rates: first && last && seconds > 0 ? rates(first.text, last.text, seconds) : {},
       seconds,
     };
   }

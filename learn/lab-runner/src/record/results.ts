@@ -87,4 +87,4 @@ function figures(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hi
 /** Concurrent writers may append slightly out of order. */
 const SWAP_MS = 2_000;
 const isInOrder = (entries: readonly Entry[]): boolean =>
-  entries.every(({ at_ms }, i) => i === 0 || at_ms >= entries[i - 1]!.at_ms - SWAP_MS);
+  entries.every(({ at_ms }, i) => at_ms >= (entries[i - 1]?.at_ms ?? at_ms) - SWAP_MS);

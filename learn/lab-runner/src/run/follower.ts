@@ -56,10 +56,11 @@ export class Follower {
     while (!signal.aborted) {
       const current = this.desk.ongoing();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
-      const run = this.open && runOf(this.open);
+      const { open } = this;
+      const run = open && runOf(open);
       this.show(current);
-      const isReady = run && !this.working && !current?.preparing && !isDone(this.open!, run);
-      if (isReady) await this.conduct(this.open!, signal);
+      const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
+      if (isReady) await this.conduct(open, signal);
       else await sleep(this.clock, PAUSE_MS, signal);
     }
     this.load.stop();

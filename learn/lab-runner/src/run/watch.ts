@@ -44,7 +44,7 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
-      if (summary.isBusy && lab.spec.steps[step]!.probes.length > 0) screen.say(screen.words.busy(summary));
+      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.say(screen.words.busy(summary));
       load.stop();
       load = new HostLoad(desk.ports.clock);
     }

@@ -71,7 +71,8 @@ export class Screen {
     if (count > hints.length) this.say(this.words.noHints);
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
-      if (number > 0) this.tell(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hints[number - 1]!, run)}`);
+      const hint = hints[number - 1];
+      if (hint !== undefined) this.tell(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
     }
   }
 

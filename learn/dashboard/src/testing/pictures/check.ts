@@ -9,17 +9,17 @@ import { writeSmall } from "./small-png.ts";
 
 const ROOM = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 const ROOT = dirname(dirname(ROOM));
-/** The pictures as they should be. */
+/** The golden screenshots. */
 const FOLDER = join(ROOM, "pictures");
-/** Pictures that differ are written here. */
+/** Mismatching screenshots are written here. */
 const DIFFERENT = join(ROOT, "dist/pictures");
 const RENEW = "UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts";
 const WAIT_MS = 180_000;
 const PAUSE_MS = 100;
 
 /**
- * Checks that the page looks as in the picture with this name. With UPDATE_TESTDATA=1, writes that picture.
- * @param take makes a picture of the page, which may still be loading
+ * Compares the page with the golden screenshot of this name. With UPDATE_TESTDATA=1, writes it instead.
+ * @param take takes a screenshot of the page, which may still be loading
  */
 export async function checkPicture(name: string, take: () => Promise<Buffer>): Promise<void> {
   const file = join(FOLDER, `${name}.png`);
@@ -39,7 +39,7 @@ export async function checkPicture(name: string, take: () => Promise<Buffer>): P
       for (const old of [seen, difference]) rmSync(old, { force: true });
       return;
     }
-    await delay(PAUSE_MS); // the page needs the processor to finish
+    await delay(PAUSE_MS); // leave CPU time for the page to finish
   } while (performance.now() < end);
   mkdirSync(DIFFERENT, { recursive: true });
   writeFileSync(seen, taken);
@@ -48,10 +48,10 @@ export async function checkPicture(name: string, take: () => Promise<Buffer>): P
   throw new Error(`the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${RENEW}`);
 }
 
-/** The time axis is drawn once a second. */
+/** The timeline is redrawn once a second. */
 const REST_MS = 1200;
 
-/** Repeats until two pictures are the same. */
+/** Repeats until two consecutive screenshots are identical. */
 async function settled(take: () => Promise<Buffer>): Promise<PNG> {
   let last = await take();
   for (;;) {

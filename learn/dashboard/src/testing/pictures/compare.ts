@@ -1,9 +1,9 @@
 import pixelmatch from "pixelmatch";
 import { PNG } from "pngjs";
 
-/** Pictures are compared at a sixth of their size, at which it doesn't matter how exactly a browser draws letters and edges. */
+/** Screenshots are compared at a sixth of their size, which hides differences in antialiasing. */
 const SHRINK = 6;
-/** The least difference of colours that counts. 1 is that between black and white. */
+/** The smallest color difference that counts. 1 is black against white. */
 const THRESHOLD = 0.15;
 /** Different pixels are counted in squares with this side, so that small defects aren't outweighed by the size of the picture. */
 const WINDOW = 8;
@@ -35,7 +35,7 @@ function shrink({ width, height, data }: PNG): PNG {
   return small;
 }
 
-/** Returns the average of one colour channel in a rectangle. `first` is the index of its first byte. */
+/** Returns the average of one color channel in a rectangle. `first` is the index of its first byte. */
 function average(data: Buffer, first: number, width: number, columns: number, rows: number): number {
   let sum = 0;
   for (let y = 0; y < rows; y++) for (let x = 0; x < columns; x++) sum += data[first + (y * width + x) * 4]!;

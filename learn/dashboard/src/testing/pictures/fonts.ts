@@ -1,10 +1,10 @@
 import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 
-/** Of the common fonts, these have the widest letters. A text that has room in them has room everywhere. */
+/** The widest of the common fonts: text that fits in these fits everywhere. */
 const FONTS = ["dejavu-sans-latin-400", "dejavu-sans-latin-700", "dejavu-mono-latin-400"];
 
-/** Lets a page use fonts from npm instead of those of the machine, so that its texts have the same size everywhere. */
+/** Makes a page use fonts from npm instead of the host's, so that text has the same size everywhere. */
 export async function useOwnFonts(page: Page): Promise<void> {
   for (const font of FONTS) {
     const [, family] = /^(dejavu-\w+)-/.exec(font)!;

@@ -1,17 +1,17 @@
-// What the pictures of the page show. To add a view, add it here and write its pictures:
-// UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts
+// The views that are screenshot-tested. To add one, list it here and write its screenshots: UPDATE_TESTDATA=1 node --test
+// learn/dashboard/src/pictures.test.ts
 import type { Page } from "playwright-core";
 import type { FakeSize } from "../fake-cluster.ts";
 import type { FakeServer } from "../fake-server.ts";
 
 export interface Scene {
   name: string;
-  /** Main views are also pictured on a phone and in Spanish. */
+  /** Main views are also captured on a phone and in Spanish. */
   isMain?: true;
   size?: FakeSize;
   /** What happens in the cluster before the page is opened. Time only passes here. */
   prepare?(server: FakeServer): void;
-  /** Leads the page to this view. */
+  /** Navigates to this view. */
   show?(page: Page, server: FakeServer): Promise<void>;
 }
 
@@ -32,7 +32,7 @@ export const SCENES: Scene[] = [
       server.cluster.act({ action: "pause", target: "scheduler-leader" });
       server.cluster.inject({ action: "cut", targets: ["cp1", "cp3"], durationMs: 60_000 });
       server.cluster.inject({ action: "delay", targets: ["cp2", "worker1"], delayMs: 100, durationMs: 60_000 });
-      server.pass(3200); // the pods of the killed machine are being replaced
+      server.pass(3200); // the killed node's pods are being replaced
     },
   },
   {
@@ -115,7 +115,7 @@ export const SCENES: Scene[] = [
     name: "outage",
     prepare(server) {
       server.cluster.act({ action: "kill", target: "etcd-leader" });
-      server.pass(150); // the others are voting then
+      server.pass(150); // the election is in progress
     },
     async show(page, server) {
       server.close();

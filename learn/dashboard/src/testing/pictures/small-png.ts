@@ -4,7 +4,7 @@ import type { PNG } from "pngjs";
 const COLORS = 16;
 const SIGNATURE = Buffer.from("89504e470d0a1a0a", "hex");
 
-/** Writes a picture with only 16 colours, which takes a fourth of the room. pngjs can read such files, but not write them. */
+/** Encodes a PNG with a 16-color palette, at a quarter of the size. pngjs can read this format but not write it. */
 export function writeSmall({ width, height, data }: PNG): Buffer {
   const pixels = Array.from({ length: width * height }, (_, at) => data.readUIntBE(at * 4, 3));
   const counts = new Map<number, number>();
@@ -43,7 +43,7 @@ function nearest(color: number, palette: readonly number[]): number {
   return distances.indexOf(Math.min(...distances));
 }
 
-/** Takes frequent colours and those that differ much from the others. A few red pixels may be what a picture is about. */
+/** Picks frequent colors and very distinct ones, since a few red pixels may be the point of a screenshot. */
 function choose(counts: ReadonlyMap<number, number>): number[] {
   const chosen: number[] = [];
   const worth = new Map([...counts].map(([color, count]) => [color, Math.sqrt(count)]));
