@@ -48,14 +48,14 @@ test("only one of two managers is active, and the other takes over when it stops
   const times = { leaseDuration_ms: 15_000, renewDeadline_ms: 10_000, retryPeriod_ms: 2_000 };
   const start = (identity: string) => {
     const stop = new AbortController();
-    const ports = {
+    const deps = {
       clock,
       random: seededRandom(identity.length),
       log: silentLogger,
       client: api,
       readPath: () => Promise.reject(new Error("no metrics")),
     };
-    const { manager } = createControllerManager(ports, defaultConfig);
+    const { manager } = createControllerManager(deps, defaultConfig);
     const done = manager.run(stop.signal, {
       namespace: "kube-system",
       name: "kcm",

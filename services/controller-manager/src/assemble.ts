@@ -5,7 +5,7 @@ import type { ManagerConfig } from "./config.ts";
 import { selectControllers } from "./controllers.ts";
 import { createMetrics } from "./metrics.ts";
 
-export interface ManagerPorts extends ApiAccess {
+export interface ControllerManagerDeps extends ApiAccess {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -23,13 +23,13 @@ export interface ControllerManager {
 }
 
 /** Creates the manager with the selected controllers. @throws Error if `controllers` contains an unknown name */
-export function createControllerManager(ports: ManagerPorts, config: ManagerConfig): ControllerManager {
+export function createControllerManager(deps: ControllerManagerDeps, config: ManagerConfig): ControllerManager {
   const metrics = createMetrics();
-  const manager = new Manager(ports, { onStartedLeading: () => metrics.leader(true), onStoppedLeading: () => metrics.leader(false) });
-  const shared = { ...ports, informers: manager.informers, config, metrics: metrics.reconcilers };
+  const manager = new Manager(deps, { onStartedLeading: () => metrics.leader(true), onStoppedLeading: () => metrics.leader(false) });
+  const shared = { ...deps, informers: manager.informers, config, metrics: metrics.reconcilers };
   for (const { name, account, start } of selectControllers(config.controllers)) {
     manager.add(name, (signal) => {
-      const access = account === undefined ? undefined : ports.accessOf?.(account);
+      const access = account === undefined ? undefined : deps.accessOf?.(account);
       const recorder = (component: string) => manager.eventRecorder({ component }, access?.client);
       const reconcilers: Reconciler[] = [];
       start({ ...shared, ...access, signal, recorder, started: (reconciler) => reconcilers.push(reconciler) });

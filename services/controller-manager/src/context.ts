@@ -3,7 +3,7 @@ import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotil
 import type { ManagerConfig } from "./config.ts";
 
 /** The dependencies of every controller's reconcile loop. */
-export interface LoopPorts extends ReconcilerDeps {
+export interface LoopDeps extends ReconcilerDeps {
   /** Aborts when the manager stops or loses its lease. */
   signal: AbortSignal;
   /** Called with every new reconciler, to include it in the controller's health check. */
@@ -11,7 +11,7 @@ export interface LoopPorts extends ReconcilerDeps {
 }
 
 /** Everything that the manager can give to a controller. */
-export interface ControllerContext extends LoopPorts {
+export interface ControllerContext extends LoopDeps {
   client: ApiClient;
   readPath: PathReader;
   informers: InformerFactory;
@@ -25,9 +25,9 @@ export interface ControllerContext extends LoopPorts {
  *   startDeploymentController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">)
  */
 export type Needs<
-  Port extends Exclude<keyof ControllerContext, keyof LoopPorts | "config">,
+  Port extends Exclude<keyof ControllerContext, keyof LoopDeps | "config">,
   Setting extends keyof ManagerConfig = never,
-> = LoopPorts & Pick<ControllerContext, Port> & { config: Pick<ManagerConfig, Setting> };
+> = LoopDeps & Pick<ControllerContext, Port> & { config: Pick<ManagerConfig, Setting> };
 
 export interface ControllerDefinition {
   /** Upstream's name, which `--controllers` accepts. */
@@ -43,7 +43,7 @@ export interface ControllerDefinition {
 }
 
 /** Starts a reconciler that works until the manager stops and is included in the controller's health check. */
-export function startReconciler(context: LoopPorts, reads: InformerSync[], options: ReconcilerOptions): Reconciler {
+export function startReconciler(context: LoopDeps, reads: InformerSync[], options: ReconcilerOptions): Reconciler {
   const reconciler = new Reconciler(context, { ...options, reads });
   context.started?.(reconciler);
   reconciler.start(context.signal);

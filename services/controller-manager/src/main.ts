@@ -20,33 +20,33 @@ await runMain(
   "kube-controller-manager",
   "Runs the controllers that reconcile the cluster's actual state with its desired state.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
-    const client = createClient({ ...ports, readFile }, access);
-    const reader = createPathReader({ ...ports, readFile }, access);
+    const client = createClient({ ...deps, readFile }, access);
+    const reader = createPathReader({ ...deps, readFile }, access);
     const separate = flags["use-service-account-credentials"];
-    const accounts = separate ? createAccountClients({ ...ports, readFile }, access, "kube-system", client) : undefined;
+    const accounts = separate ? createAccountClients({ ...deps, readFile }, access, "kube-system", client) : undefined;
     const { manager, metrics } = createControllerManager(
-      { ...ports, client, readPath: reader.read, accessOf: accounts?.of },
+      { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
       configOf(flags, readFile),
     );
     const port = flags["secure-port"];
-    const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], ports);
-    const eventLoop = eventLoopCheck(ports.clock);
+    const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
+    const eventLoop = eventLoopCheck(deps.clock);
     const checks = () => [eventLoop, ...manager.checks()];
-    const auth = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-controller-manager");
+    const auth = connectDelegatedAuth({ ...deps, readFile }, flags, "kube-controller-manager");
     const server =
       pair &&
       (await serveSecure({
         ...pair,
         ...auth,
-        zPages: ports.zPages,
+        zPages: deps.zPages,
         address: flags["bind-address"],
         port,
         metrics,
         checks,
       }));
-    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(ports.random)}`));
+    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
     return {
       async stop() {
         server?.close();

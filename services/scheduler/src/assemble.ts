@@ -3,18 +3,18 @@ import { type ApiClient, CacheSyncWaiter, type EventRecorder, type InformerFacto
 import type { Registry } from "prom-client";
 import { Cache } from "./cache.ts";
 import type { Profile } from "./configuration/profile.ts";
+import { watchCluster } from "./event-handlers.ts";
 import type { Extender } from "./extenders/extender.ts";
 import { createMetrics } from "./metrics.ts";
-import { Nominations } from "./nominations.ts";
+import { PodNominator } from "./nominations.ts";
 import { reportGated } from "./outcome.ts";
 import type { ClusterEvent } from "./plugin.ts";
-import { Queue, type QueueBackoff } from "./queue.ts";
 import { Scheduler } from "./scheduler.ts";
 import { schedulerOf } from "./scheduler-name.ts";
+import { type QueueBackoff, SchedulingQueue } from "./scheduling-queue.ts";
 import { createSources } from "./sources.ts";
-import { watchCluster } from "./watch-events.ts";
 
-export interface SchedulerPorts {
+export interface SchedulerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -36,17 +36,17 @@ const BACKOFF = { initial_ms: 1_000, max_ms: 10_000 };
 export interface RunningScheduler {
   /** Schedules pods until the signal aborts, because the lease is lost or the process stops. The informers must be running. */
   lead(signal: AbortSignal): void;
-  /** Returns what prevents the scheduling of pods, or undefined if nothing does. */
+  /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined;
   registry: Registry;
 }
 
-export function createScheduler(ports: SchedulerPorts, config: SchedulerConfig): RunningScheduler {
+export function createScheduler(ports: SchedulerDeps, config: SchedulerConfig): RunningScheduler {
   const sources = createSources(ports);
   const { profiles, extenders = [], backoff = BACKOFF } = config;
   const cache = new Cache();
-  const nominations = new Nominations();
-  const queue = new Queue(ports, retriesOf(profiles), backoff);
+  const nominations = new PodNominator();
+  const queue = new SchedulingQueue(ports, retriesOf(profiles), backoff);
   const metrics = createMetrics(() => queue.sizes());
   const running = new Map(
     profiles.map(({ schedulerName, preempts, ...framework }) => [
@@ -71,7 +71,7 @@ export function createScheduler(ports: SchedulerPorts, config: SchedulerConfig):
     registry: metrics.registry,
     fault: () => lists.fault() ?? scheduler.fault(),
     lead(signal) {
-      // All caches must be filled first. Otherwise pods would be placed on nodes that only seem to have room.
+      // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have free capacity.
       void lists.wait(signal).then(() => {
         if (signal.aborted) return;
         scheduler.start();
@@ -81,7 +81,7 @@ export function createScheduler(ports: SchedulerPorts, config: SchedulerConfig):
   };
 }
 
-/** Returns a function that says whether a pod that a plug-in has refused may fit after an event. */
+/** Returns a function that says whether a cluster event may make a pod schedulable that a plugin has rejected. */
 function retriesOf(profiles: readonly Profile[]): (plugin: string, event: ClusterEvent) => boolean {
   const plugins = profiles.flatMap((profile) => profile.plugins);
   const cares = new Map(plugins.map(({ plugin }) => [plugin.name, new Set<ClusterEvent>(plugin.retryOn)]));

@@ -6,19 +6,22 @@ import { alternatingZones, zoneOf } from "./zones.ts";
 /**
  * Owns the scheduler's view of the nodes and their pods. Invariants:
  * 1. A pod is on at most one node.
- * 2. An assumed pod (decided, but its bind has not ended) counts like a running one until the API server confirms it or the
- *    bind fails.
- * 3. Pods whose node is unknown are kept in `homeless` and count as soon as the node appears.
+ * 2. An assumed pod (its node is chosen, but its binding is still in flight) counts like a running one until the API server confirms it
+ *    or the binding fails.
+ * 3. Pods whose node is unknown are kept in `onUnknownNodes` and count as soon as the node appears.
  */
 export class Cache {
   private readonly byName = new Map<string, NodeInfo>();
   private readonly placed = new Map<string, string>();
   private readonly assumed = new Set<string>();
-  private readonly homeless = new Map<string, Pod>();
+  private readonly onUnknownNodes = new Map<string, Pod>();
   /** The result of `nodes`, until a node is added, removed or moved to another zone. */
   private ordered: readonly NodeInfo[] | undefined;
 
-  /** In a large cluster, each decision only looks at a part of this list. The zones alternate, so that every part has nodes of all. */
+  /**
+   * In a large cluster, each scheduling cycle only evaluates a window of this list. Zones are interleaved, so that every window covers all
+   * zones.
+   */
   nodes(): readonly NodeInfo[] {
     this.ordered ??= alternatingZones(this.byName.values());
     return this.ordered;
@@ -28,8 +31,8 @@ export class Cache {
     return this.byName.get(name);
   }
 
-  setNode(node: Node): void {
-    const name = node.metadata.name!;
+  setNode(node: Stored<Node>): void {
+    const { name } = node.metadata;
     const info = this.byName.get(name);
     if (!info || zoneOf(info.node) !== zoneOf(node)) this.ordered = undefined;
     if (info) {
@@ -37,9 +40,9 @@ export class Cache {
       return;
     }
     this.byName.set(name, new NodeInfo(node));
-    for (const [key, pod] of this.homeless) {
+    for (const [key, pod] of this.onUnknownNodes) {
       if (pod.spec.nodeName !== name) continue;
-      this.homeless.delete(key);
+      this.onUnknownNodes.delete(key);
       this.put(pod);
     }
   }
@@ -51,7 +54,7 @@ export class Cache {
     this.ordered = undefined;
     for (const [key, { pod }] of info.pods) {
       this.placed.delete(key);
-      this.homeless.set(key, pod);
+      this.onUnknownNodes.set(key, pod);
     }
   }
 
@@ -64,7 +67,7 @@ export class Cache {
   removePod(pod: Pod): void {
     const key = podKey(pod);
     this.assumed.delete(key);
-    this.homeless.delete(key);
+    this.onUnknownNodes.delete(key);
     const name = this.placed.get(key);
     if (name === undefined) return;
     this.byName.get(name)?.remove(key);
@@ -76,7 +79,7 @@ export class Cache {
     this.put({ ...pod, spec: { ...pod.spec, nodeName } });
   }
 
-  /** Returns what the pod is counted with on its node. */
+  /** Returns the resource requests that are accounted for the pod on its node. */
   requestsOf(pod: Pod): Amounts | undefined {
     return this.byName.get(pod.spec.nodeName ?? "")?.pods.get(podKey(pod))?.amounts.requested;
   }
@@ -92,14 +95,15 @@ export class Cache {
 
   private put(pod: Pod): void {
     const key = podKey(pod);
-    const name = pod.spec.nodeName!;
+    const name = pod.spec.nodeName;
+    assert(name, "only pods with a node are cached");
     const before = this.placed.get(key);
     if (before !== undefined && before !== name) this.byName.get(before)?.remove(key);
-    this.homeless.delete(key);
+    this.onUnknownNodes.delete(key);
     const info = this.byName.get(name);
     if (!info) {
       this.placed.delete(key);
-      this.homeless.set(key, pod);
+      this.onUnknownNodes.set(key, pod);
       return;
     }
     info.add(pod);

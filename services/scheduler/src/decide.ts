@@ -12,10 +12,7 @@ export type ReservedBy = Reservation & { plugin: string };
 export interface Framework {
   plugins: readonly { plugin: Plugin; weight: number }[];
   random: Random;
-  /**
-   * The search for a node ends once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's
-   * size.
-   */
+  /** Filtering stops once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's size. */
   nodesToScore_percent: number;
 }
 
@@ -25,22 +22,22 @@ interface Running {
   instance: Instance;
 }
 
-/** With at most this many nodes, all are examined. With more, the search ends once enough feasible nodes have been found. */
-const ALL_NODES = 100;
+/** With at most this many nodes, all are evaluated. With more, filtering stops once enough feasible nodes have been found. */
+const MIN_FEASIBLE_NODES = 100;
 const MIN_PERCENT = 5;
 
 /**
- * Chooses a node for the pod, or tells why no node is possible. This function is pure, except that it breaks ties at random. The
- * search begins at the node with index `start`.
+ * Filters and scores the nodes for a pod (upstream's schedulePod), and returns the best one or why none is feasible. This function is pure,
+ * except that it breaks ties at random. Filtering begins at the node with index `start`.
  */
 export function decide(cycle: Cycle, framework: Framework, start = 0): Decision {
-  const { running, nodes, verdictOn, postFilter } = examine(cycle, framework);
-  const refused = refusalOf(running, cycle);
+  const { running, nodes, verdictOn, postFilter } = startCycle(cycle, framework);
+  const refused = preFilterResult(running, cycle);
   if (refused) return refused;
-  // Room was made for the pod on its nominated node, so it goes there even if another node has more points.
+  // Victims were preempted for the pod on its nominated node, so it goes there even if another node scores higher.
   const nominated = nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
   if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
-  const wanted = enough(nodes.length, framework.nodesToScore_percent);
+  const wanted = numFeasibleNodesToFind(nodes.length, framework.nodesToScore_percent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
   const plugins = new Set<string>();
@@ -56,11 +53,11 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
     }
   }
   if (feasible.length === 0) return { kind: "none", rejections, plugins, postFilter };
-  return chosen(running, best(running, feasible, framework.random), feasible, evaluated);
+  return chosen(running, selectHost(running, feasible, framework.random), feasible, evaluated);
 }
 
-/** The plug-ins at work on one pod. `running` and `nodes` don't know of nominated pods, so these don't change any scores. */
-interface Examination {
+/** The plugin instances of one scheduling cycle. `running` and `nodes` exclude nominated pods, so these don't change any scores. */
+interface CycleState {
   running: Running[];
   nodes: readonly NodeInfo[];
   verdictOn(node: NodeInfo): Verdict;
@@ -68,7 +65,7 @@ interface Examination {
 }
 
 /** A nominated pod may arrive or not. So if there are any, a node must pass the filters twice: with these pods, and without them. */
-function examine(cycle: Cycle, { plugins }: Framework): Examination {
+function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const begin = (view: Cycle) => plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(view) }));
   const first = begin(cycle);
   const postFilter = () => first.flatMap(({ instance }) => instance.postFilter?.() ?? []);
@@ -93,8 +90,8 @@ function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[
   return { kind: "node", node, evaluated, feasible, reserve };
 }
 
-/** Returns a decision without a node if a plug-in refuses the pod as such, which then holds for every node. */
-function refusalOf(running: Running[], { nodes }: Cycle): Decision | undefined {
+/** Returns a decision without a node if a plugin rejects the pod in PreFilter, which applies to every node. */
+function preFilterResult(running: Running[], { nodes }: Cycle): Decision | undefined {
   const found = running.find(({ instance }) => instance.preFilterRejection !== undefined);
   const refusal = found?.instance.preFilterRejection;
   if (!found || refusal === undefined) return undefined;
@@ -125,11 +122,11 @@ function filterOne(running: Running[], node: NodeInfo): Verdict {
  * their pods.
  */
 export function rejectionOn(cycle: Cycle, framework: Framework, node: NodeInfo): Rejection | undefined {
-  const verdict = examine(cycle, framework).verdictOn(node);
+  const verdict = startCycle(cycle, framework).verdictOn(node);
   return verdict && "why" in verdict ? reject(verdict.why, true) : verdict?.rejection;
 }
 
-function best(running: Running[], feasible: NodeInfo[], random: Random): NodeInfo {
+function selectHost(running: Running[], feasible: NodeInfo[], random: Random): NodeInfo {
   if (hasLength(feasible, 1)) return feasible[0];
   const totals = new Map<NodeInfo, number>(feasible.map((n) => [n, 0]));
   for (const { instance, weight } of running) {
@@ -146,11 +143,11 @@ function best(running: Running[], feasible: NodeInfo[], random: Random): NodeInf
 }
 
 /**
- * Returns how many feasible nodes end the search, like upstream's percentageOfNodesToScore. If no percentage is given, it falls
- * as the cluster grows.
+ * Returns how many feasible nodes to find before filtering stops, like upstream's percentageOfNodesToScore. If no percentage is given, it
+ * falls as the cluster grows.
  */
-function enough(nodes: number, given_percent: number): number {
-  if (nodes <= ALL_NODES) return nodes;
+function numFeasibleNodesToFind(nodes: number, given_percent: number): number {
+  if (nodes <= MIN_FEASIBLE_NODES) return nodes;
   const percent = given_percent || Math.max(MIN_PERCENT, 50 - Math.floor(nodes / 125));
-  return Math.max(ALL_NODES, Math.floor((nodes * percent) / 100));
+  return Math.max(MIN_FEASIBLE_NODES, Math.floor((nodes * percent) / 100));
 }

@@ -6,29 +6,34 @@ export const NO_NODES = "no nodes available to schedule pods";
 
 /**
  * Builds the message of a pod's FailedScheduling event and PodScheduled condition, with the same text as upstream.
- * @param remedies tells why nothing could be done to make room
+ * @param postFilterMessages why PostFilter could not make the pod schedulable
  */
-export function fitError(nodes: number, rejections: ReadonlyMap<string, Rejection>, remedies: readonly string[], refusal?: string): string {
-  const reasons = refusal ?? histogram([...rejections.values()].flatMap((r) => r.reasons));
+export function fitError(
+  nodes: number,
+  rejections: ReadonlyMap<string, Rejection>,
+  postFilterMessages: readonly string[],
+  preFilterMessage?: string,
+): string {
+  const reasons = preFilterMessage ?? histogram([...rejections.values()].flatMap((r) => r.reasons));
   const body = `0/${nodes} nodes are available${reasons ? `: ${reasons}.` : ""}`;
-  return remedies.length > 0 ? `${body} ${remedies.join(", ")}` : body;
+  return postFilterMessages.length > 0 ? `${body} ${postFilterMessages.join(", ")}` : body;
 }
 
 /**
- * Returns what was tried to make room for the pod, or nothing if preemption succeeds.
- * @param done what the plug-ins have done in `postFilter`
- * @param refusal is set if a plug-in has refused the pod before any node was looked at
+ * Returns the PostFilter messages for the pod, or nothing if preemption succeeds.
+ * @param done what the plugins have done in `postFilter`
+ * @param preFilterMessage set if a plugin has rejected the pod before any node was evaluated
  */
-export function remedies(
+export function postFilterMessages(
   cycle: Cycle,
   framework: Framework,
   result: PreemptionResult | undefined,
   rejections: ReadonlyMap<string, Rejection>,
   done: string[],
-  refusal: string | undefined,
+  preFilterMessage: string | undefined,
 ): string[] {
   const hasDevices = framework.plugins.some(({ plugin }) => plugin.name === "DynamicResources");
-  const claims = done.length === 0 && hasDevices ? [claimsError(cycle, refusal)] : done;
+  const claims = done.length === 0 && hasDevices ? [claimsError(cycle, preFilterMessage)] : done;
   switch (result?.kind) {
     case undefined:
       return claims;
@@ -41,13 +46,13 @@ export function remedies(
   }
 }
 
-/** Tells that no devices can be taken from other claims, as upstream's plug-in DynamicResources does it for every pod. */
-function claimsError({ pod, amounts, listers }: Cycle, refusal: string | undefined): string {
+/** Reports that no claims can be deallocated, as upstream's DynamicResources plugin does for every pod. */
+function claimsError({ pod, amounts, listers }: Cycle, preFilterMessage: string | undefined): string {
   const needsDevices = (pod.spec.resourceClaims ?? []).length > 0 || listers.devices.offered(amounts.requested).size > 0;
-  return needsDevices && refusal === undefined ? "still not schedulable" : "no new claims to deallocate";
+  return needsDevices && preFilterMessage === undefined ? "still not schedulable" : "no new claims to deallocate";
 }
 
-/** Builds the message that tells why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */
+/** Builds the message for why preemption was not possible: on some nodes it cannot help, on others it finds no victims. */
 function preemptionError(nodes: number, rejections: ReadonlyMap<string, Rejection>, tried: ReadonlyMap<string, string[]>): string {
   const reasons = [...rejections].flatMap(([name, r]) => tried.get(name) ?? (r.unresolvable ? NOT_HELPFUL : NO_VICTIMS));
   return `0/${nodes} nodes are available: ${histogram(reasons)}.`;

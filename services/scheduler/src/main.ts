@@ -23,24 +23,24 @@ import { DEFAULT_PLUGINS } from "./plugins/index.ts";
 import { loadPlugin } from "./plugins/load.ts";
 
 const FLAGS = {
-  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig with which to reach the API server" },
+  kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
   config: { type: "string", default: "", isFile: true, help: "path to a KubeSchedulerConfiguration" },
   "scheduler-name": {
     type: "string",
     default: "default-scheduler",
-    help: "pods whose spec.schedulerName is this are ours; with --config its profiles name them",
+    help: "schedule pods with this spec.schedulerName; with --config, the profiles set the names",
   },
   "plugin-files": {
     type: "list",
     default: [],
     isFile: true,
-    help: "plug-ins of your own: TypeScript or JavaScript files that export one by default",
+    help: "out-of-tree plugins: TypeScript or JavaScript files whose default export is a plugin",
   },
-  "bind-address": { type: "string", default: "0.0.0.0", help: "where to serve https" },
-  "secure-port": { type: "int", default: 10259, help: "port of /healthz and /metrics over https; 0: none" },
-  "tls-cert-file": { type: "string", default: "", help: "certificate for https; default: one made at start" },
-  "tls-private-key-file": { type: "string", default: "", help: "its key" },
+  "bind-address": { type: "string", default: "0.0.0.0", help: "IP address on which to serve HTTPS" },
+  "secure-port": { type: "int", default: 10259, help: "HTTPS port for /healthz and /metrics; 0 disables it" },
+  "tls-cert-file": { type: "string", default: "", help: "serving certificate; if empty, one is generated at startup" },
+  "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
   ...leaderElectionFlags("kube-scheduler"),
 } satisfies FlagSpecs;
 
@@ -55,9 +55,9 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   const informers = createInformerFactory({ ...ports, client });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
-    const made = createEventRecorder({ ...ports, client }, { component, instance: `${component}-${os.hostname()}` });
-    recorders.push(made);
-    return made;
+    const created = createEventRecorder({ ...ports, client }, { component, instance: `${component}-${os.hostname()}` });
+    recorders.push(created);
+    return created;
   };
   const scheduler = createScheduler(
     { ...ports, client, informers, recorder },
@@ -76,20 +76,20 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   const eventLoop = eventLoopCheck(ports.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
   const checks = () => [eventLoop, ...leaderElection, { name: "scheduling", check: () => scheduler.fault() }];
-  const readers = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-scheduler");
+  const auth = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
     port === 0
       ? undefined
-      : await serveSecure({ ...pair, ...readers, zPages: ports.zPages, address: flags["bind-address"], port, metrics, checks });
+      : await serveSecure({ ...pair, ...auth, zPages: ports.zPages, address: flags["bind-address"], port, metrics, checks });
   informers.start(stopped.signal);
-  const elected = elector && contend(elector, stopped.signal, (term) => scheduler.lead(term));
+  const elected = elector && campaign(elector, stopped.signal, (term) => scheduler.lead(term));
   if (!elector) scheduler.lead(stopped.signal);
   return {
     async stop() {
       stopped.abort();
       server?.close();
-      readers.close();
+      auth.close();
       await elected;
       await Promise.all(recorders.map((each) => each.flush()));
       client.close();
@@ -101,7 +101,7 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
  * Schedules pods whenever this process holds the lease. Upstream's process exits if it loses the lease. We stop scheduling and
  * wait for the lease again, since a restart would only add a delay.
  */
-async function contend(elector: LeaderElector, signal: AbortSignal, lead: (term: AbortSignal) => void): Promise<void> {
+async function campaign(elector: LeaderElector, signal: AbortSignal, lead: (term: AbortSignal) => void): Promise<void> {
   while ((await elector.run(signal, lead)) === "lost");
 }
 

@@ -17,7 +17,7 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
   const registers = [registry];
   new Gauge({
     name: "scheduler_pending_pods",
-    help: "pods that wait, by queue",
+    help: "number of pending pods, by queue",
     labelNames: ["queue"],
     registers,
     collect() {
@@ -26,16 +26,21 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
   });
   return {
     registry,
-    attempts: new Counter({ name: "scheduler_schedule_attempts_total", help: "tries to place a pod", labelNames: ["result"], registers }),
+    attempts: new Counter({
+      name: "scheduler_schedule_attempts_total",
+      help: "number of scheduling attempts, by result",
+      labelNames: ["result"],
+      registers,
+    }),
     algorithm: new Histogram({
       name: "scheduler_scheduling_algorithm_duration_seconds",
-      help: "time to decide",
+      help: "scheduling algorithm latency",
       buckets: SECONDS,
       registers,
     }),
     attemptDuration: new Histogram({
       name: "scheduler_scheduling_attempt_duration_seconds",
-      help: "time to decide and bind",
+      help: "scheduling attempt latency (algorithm and binding)",
       buckets: SECONDS,
       registers,
     }),

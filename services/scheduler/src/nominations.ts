@@ -2,10 +2,10 @@ import type { Pod } from "@flotilla/api";
 import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
 
 /**
- * Owns the nominations of preemption. Until a nominated pod is bound or deleted, pods of the same or lower priority must leave
- * its room on the node free.
+ * Tracks the nominated pods (upstream's PodNominator). Until a nominated pod is bound or deleted, its resources on the node are reserved
+ * against pods of the same or lower priority.
  */
-export class Nominations {
+export class PodNominator {
   private readonly byPod = new Map<string, { pod: Pod; nodeName: string }>();
 
   set(pod: Pod, nodeName: string): void {
@@ -26,18 +26,18 @@ export class Nominations {
     return lower.map((n) => n.pod);
   }
 
-  /** Returns the nodes as they look for `pod`: including the nominated pods whose room it must leave free. */
+  /** Returns the nodes as `pod` must see them: including the nominated pods of the same or higher priority. */
   apply(nodes: readonly NodeInfo[], pod: Pod): readonly NodeInfo[] {
     if (this.byPod.size === 0) return nodes;
     const own = podKey(pod);
     const counted = [...this.byPod].filter(([key, n]) => key !== own && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
     if (counted.length === 0) return nodes;
     return nodes.map((node) => {
-      const guests = counted.filter(([, n]) => n.nodeName === node.name);
-      if (guests.length === 0) return node;
+      const nominatedPods = counted.filter(([, n]) => n.nodeName === node.name);
+      if (nominatedPods.length === 0) return node;
       const copy = node.without([]);
-      for (const [key, guest] of guests) {
-        copy.add(guest.pod);
+      for (const [key, nominee] of nominatedPods) {
+        copy.add(nominee.pod);
         copy.nominated.add(key);
       }
       return copy;

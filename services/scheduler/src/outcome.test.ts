@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Events, Pods } from "@flotilla/api";
-import { asks, setUp } from "./testing/rig.ts";
+import { requesting, setUp } from "./testing/harness.ts";
 
-test("events tell the scheduler's action, and that of a victim names the preemptor", async (t) => {
+test("events have the scheduler's action, and that of a victim names the preemptor", async (t) => {
   const s = setUp(t);
   s.node("w1");
   await s.start();
-  await s.pod("low", asks("4"));
+  await s.pod("low", requesting("4"));
   await s.pass();
-  await s.pod("high", { priority: 9, ...asks("4") });
+  await s.pod("high", { priority: 9, ...requesting("4") });
   await s.pass();
   await s.api.delete(Pods, "low", { namespace: "default", gracePeriodSeconds: 0 }); // as its kubelet would
   await s.pass(2_000);
-  const told = s.api.all(Events).map(({ involvedObject, action, related }) => [involvedObject.name, action, related?.name]);
-  assert.deepEqual(told.sort(), [
+  const reported = s.api.all(Events).map(({ involvedObject, action, related }) => [involvedObject.name, action, related?.name]);
+  assert.deepEqual(reported.sort(), [
     ["high", "Binding", undefined],
     ["high", "Scheduling", undefined],
     ["low", "Binding", undefined],

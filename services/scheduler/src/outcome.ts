@@ -4,7 +4,7 @@ import type { ApiClient, EventRecorder } from "@flotilla/client";
 import type { Extender } from "./extenders/extender.ts";
 import { schedulerOf } from "./scheduler-name.ts";
 
-export interface OutcomePorts {
+export interface OutcomeDeps {
   client: ApiClient;
   recorder: EventRecorder;
   clock: Clock;
@@ -12,7 +12,7 @@ export interface OutcomePorts {
 }
 
 /** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender refuses. */
-export async function bind(ports: OutcomePorts, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
+export async function bind(ports: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
   if (binders.length === 0 || !(await bindByExtender(ports, pod, nodeName, binders))) {
     const target = { apiVersion: "v1", kind: "Node", name: nodeName };
@@ -28,14 +28,14 @@ export async function bind(ports: OutcomePorts, pod: Pod, nodeName: string, bind
 }
 
 /** Resolves to false if all extenders have failed and are ignorable, so that the scheduler must bind the pod itself. */
-async function bindByExtender({ log }: OutcomePorts, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<boolean> {
+async function bindByExtender({ log }: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<boolean> {
   for (const binder of binders) {
     try {
       await binder.bind!(pod, nodeName);
       return true;
     } catch (error) {
       if (!binder.ignorable) throw error;
-      log.warn("extender is left out", { url: binder.url, why: (error as Error).message });
+      log.warn("skipping ignorable extender", { url: binder.url, why: (error as Error).message });
     }
   }
   return false;
@@ -43,7 +43,7 @@ async function bindByExtender({ log }: OutcomePorts, pod: Pod, nodeName: string,
 
 /** Records why a pod has no node, as an event and in its condition PodScheduled. */
 export async function reportUnscheduled(
-  ports: OutcomePorts,
+  ports: OutcomeDeps,
   pod: Pod,
   reason: "Unschedulable" | "SchedulerError",
   message: string,
@@ -53,18 +53,18 @@ export async function reportUnscheduled(
 }
 
 /** Records that a pod gets no node because it is being deleted. */
-export function reportSkipped({ recorder }: OutcomePorts, pod: Pod): void {
+export function reportSkipped({ recorder }: OutcomeDeps, pod: Pod): void {
   const message = `skip schedule deleting pod: ${pod.metadata.namespace}/${pod.metadata.name}`;
   recorder.event(reference(pod), "Warning", "FailedScheduling", message, { action: "Scheduling" });
 }
 
-/** Marks and deletes the victims. If one can't be deleted, the rest would leave in vain, so it spares them and resolves to false. */
-export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
+/** Marks and deletes the victims. If one can't be deleted, deleting the rest would be pointless, so it stops and resolves to false. */
+export async function evict(ports: OutcomeDeps, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
   const message = `${schedulerOf(preemptor)}: preempting to accommodate a higher priority pod`;
   const now = rfc3339(ports.clock.now());
   const why = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler", message, lastTransitionTime: now };
   for (const victim of victims) {
-    if (isPodTerminating(victim)) continue; // it leaves anyway, and for another reason
+    if (isPodTerminating(victim)) continue; // already terminating for another reason
     const { name, namespace, uid, generation: observedGeneration } = victim.metadata;
     try {
       await patchStatus(ports, victim, { conditions: [{ ...why, observedGeneration }] });
@@ -79,18 +79,18 @@ export async function evict(ports: OutcomePorts, preemptor: Pod, nodeName: strin
   return true;
 }
 
-/** Records that a victim has lost its room before it was bound. */
-export function reportPreemptedInMemory(ports: OutcomePorts, preemptor: Pod, nodeName: string, victim: Pod): void {
+/** Records that a victim was preempted before it was bound. */
+export function reportPreemptedInMemory(ports: OutcomeDeps, preemptor: Pod, nodeName: string, victim: Pod): void {
   reportPreempted(ports, preemptor, nodeName, victim, " (in kube-scheduler memory).");
 }
 
-function reportPreempted({ recorder }: OutcomePorts, preemptor: Pod, nodeName: string, victim: Pod, ending = ""): void {
+function reportPreempted({ recorder }: OutcomeDeps, preemptor: Pod, nodeName: string, victim: Pod, ending = ""): void {
   const message = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}${ending}`;
   recorder.event(reference(victim), "Normal", "Preempted", message, { action: "Preempting", related: reference(preemptor) });
 }
 
 /** Writes nominatedNodeName into the pod's status. The value null removes the nomination. */
-export async function nominate(ports: OutcomePorts, pod: Pod, nodeName: string | null): Promise<void> {
+export async function nominate(ports: OutcomeDeps, pod: Pod, nodeName: string | null): Promise<void> {
   try {
     await patchStatus(ports, pod, { nominatedNodeName: nodeName });
   } catch (error) {
@@ -98,16 +98,16 @@ export async function nominate(ports: OutcomePorts, pod: Pod, nodeName: string |
   }
 }
 
-async function patchStatus({ client }: OutcomePorts, pod: Pod, status: object): Promise<void> {
+async function patchStatus({ client }: OutcomeDeps, pod: Pod, status: object): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
   await client.patch(Pods, name!, { type: "strategic", body: { metadata: { uid }, status } }, { namespace, subresource: "status" });
 }
 
-export async function reportGated(ports: OutcomePorts, pod: Pod): Promise<void> {
+export async function reportGated(ports: OutcomeDeps, pod: Pod): Promise<void> {
   await setPodScheduled(ports, pod, "SchedulingGated", "Scheduling is blocked due to non-empty scheduling gates");
 }
 
-async function setPodScheduled(ports: OutcomePorts, pod: Pod, reason: string, message: string): Promise<void> {
+async function setPodScheduled(ports: OutcomeDeps, pod: Pod, reason: string, message: string): Promise<void> {
   const current = findCondition(pod.status?.conditions, "PodScheduled");
   if (current?.status === "False" && current.reason === reason && current.message === message) return;
   const lastTransitionTime = transitionTime(current, "False", ports.clock.now());

@@ -1,8 +1,8 @@
 // The plugin interface as the scheduler uses it: with devices, disruption budgets, and volumes that can be reserved.
 import type { PodDisruptionBudget } from "@flotilla/api";
 import type * as scheduling from "@flotilla/api/scheduling/index.ts";
-import type { DeviceBook } from "./devices/device-book.ts";
-import type { VolumeBook } from "./volumes/volume-book.ts";
+import type { DeviceBook } from "./devices/dra-manager.ts";
+import type { VolumeBinder } from "./volumes/volume-binder.ts";
 
 export {
   type ClusterEvent,
@@ -16,7 +16,7 @@ export {
 
 export interface Listers extends scheduling.Listers {
   budgets(namespace: string): PodDisruptionBudget[];
-  volumes: VolumeBook;
+  volumes: VolumeBinder;
   devices: DeviceBook;
 }
 

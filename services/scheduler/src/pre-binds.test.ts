@@ -2,20 +2,20 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PersistentVolumeClaims, type Pod, Pods, StorageClasses, type Stored } from "@flotilla/api";
 import { PreBinds } from "./pre-binds.ts";
-import { asks, setUp } from "./testing/rig.ts";
+import { requesting, setUp } from "./testing/harness.ts";
 
 const pod = { metadata: { uid: "a" } } as Stored<Pod>;
 
-test("a victim that waits for its volume loses its room, but isn't deleted", async (t) => {
+test("a victim that waits for its volume loses its reservation, but isn't deleted", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
   s.api.seed(StorageClasses, { metadata: { name: "made" }, provisioner: "disks.example.com", volumeBindingMode: "WaitForFirstConsumer" });
   const spec = { storageClassName: "made", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   s.api.seed(PersistentVolumeClaims, { metadata: { namespace: "default", name: "data" }, spec });
   await s.start();
-  await s.pod("low", { ...asks("1"), volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] });
+  await s.pod("low", { ...requesting("1"), volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] });
   await s.pass();
-  const boss = await s.pod("boss", { priority: 9, ...asks("1") });
+  const boss = await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.pass(3_000);
   assert.deepEqual(s.where(), { low: "", boss: "w1" });
   const { status } = await s.api.get(Pods, "low", { namespace: "default" });
@@ -29,7 +29,7 @@ test("a victim that waits for its volume loses its room, but isn't deleted", asy
   );
 });
 
-test("a preempted pod isn't bound even if its plug-in ignores the signal, and later reservations are released", async () => {
+test("a preempted pod isn't bound even if its plugin ignores the signal, and later reservations are released", async () => {
   for (const plugins of [["first"], ["first", "second"]]) {
     const preBinds = new PreBinds();
     const released: string[] = [];

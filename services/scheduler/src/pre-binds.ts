@@ -3,8 +3,8 @@ import { allOf, podKey, type Reservation } from "@flotilla/api/scheduling/index.
 import type { ReservedBy } from "./decide.ts";
 
 /**
- * Owns the pods whose reservations are being completed, which upstream calls PreBind. Such a pod has its room only in the scheduler's
- * memory, so preemption can take the room back without deleting the pod.
+ * Tracks the pods in the PreBind phase, whose reservations are being committed. Such a pod is only assumed in the scheduler's cache, so it
+ * can be preempted without being deleted.
  */
 export class PreBinds {
   private readonly running = new Map<string, AbortController>();
@@ -33,7 +33,7 @@ export class PreBinds {
   }
 }
 
-/** Returns the reservation with errors that tell which plug-in has failed. */
+/** Wraps a reservation so that its errors name the plugin that failed. */
 function namingPlugin(reservation: ReservedBy): Reservation {
   return {
     release: () => reservation.release(),

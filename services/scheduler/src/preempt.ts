@@ -19,8 +19,8 @@ export type PreemptionResult =
   | { kind: "ineligible"; why: string };
 
 /**
- * The search ends with this many candidates, unless all of them violate a PodDisruptionBudget. Upstream's limit is 10 % of the nodes, but
- * at least 100.
+ * The search stops at this many candidates, unless all of them violate a PodDisruptionBudget. Upstream's limit is 10 % of the nodes, but at
+ * least 100.
  */
 const NODES_LIMIT = 100;
 
@@ -34,7 +34,7 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
   const found: Preemption[] = [];
   for (const node of cycle.nodes) {
     if (rejections.get(node.name)?.unresolvable !== false) continue;
-    const outcome = victimsOn(cycle, framework, node);
+    const outcome = selectVictimsOnNode(cycle, framework, node);
     if (!outcome) continue;
     if ("victims" in outcome) found.push(outcome);
     else tried.set(node.name, outcome.reasons);
@@ -44,7 +44,7 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
   return { kind: "found", candidates: found };
 }
 
-/** Returns the preemption that does the least harm. */
+/** Returns the candidate with the lowest cost (upstream's pickOneNodeForPreemption). */
 export const cheapest = (candidates: readonly Preemption[]): Preemption => candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
 
 function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
@@ -52,8 +52,8 @@ function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejec
   const nominated = nodes.find((n) => n.name === pod.status?.nominatedNodeName);
   // Waiting for the victims is of no use if the node would refuse the pod without them, too.
   if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;
-  const leaving = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
-  return leaving ? "not eligible due to a terminating pod on the nominated node." : undefined;
+  const hasTerminatingVictim = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
+  return hasTerminatingVictim ? "not eligible due to a terminating pod on the nominated node." : undefined;
 }
 
 function isPreempted(pod: Pod): boolean {
@@ -65,24 +65,24 @@ function isPreempted(pod: Pod): boolean {
  * Finds as few victims on one node as possible. Returns the rejection if removing all pods of lower priority is not enough, or
  * undefined if there are none.
  */
-function victimsOn(cycle: Cycle, framework: Framework, node: NodeInfo): Preemption | Rejection | undefined {
+function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo): Preemption | Rejection | undefined {
   const lower = [...node.pods.values()].map((placed) => placed.pod).filter((pod) => priority(pod) < priority(cycle.pod));
   if (lower.length === 0) return undefined;
-  const gone = new Set(lower.map(podKey));
+  const removed = new Set(lower.map(podKey));
   const rejected = () => {
-    const copy = node.without(gone);
+    const copy = node.without(removed);
     return rejectionOn({ ...cycle, nodes: cycle.nodes.map((n) => (n === node ? copy : n)) }, framework, copy);
   };
   const rejection = rejected();
   if (rejection) return rejection;
-  // Put back as many pods as possible. Those that a PodDisruptionBudget protects come first, then the most important ones.
+  // Reprieve as many pods as possible. Those that a PodDisruptionBudget protects come first, then the most important ones.
   const ranked = lower.toSorted(byImportance);
-  const guarded = beyondBudgets(ranked, cycle.listers);
+  const guarded = podsViolatingBudgets(ranked, cycle.listers);
   for (const pod of [...ranked.filter((p) => guarded.has(p)), ...ranked.filter((p) => !guarded.has(p))]) {
-    gone.delete(podKey(pod));
-    if (rejected()) gone.add(podKey(pod));
+    removed.delete(podKey(pod));
+    if (rejected()) removed.add(podKey(pod));
   }
-  const victims = ranked.filter((pod) => gone.has(podKey(pod)));
+  const victims = ranked.filter((pod) => removed.has(podKey(pod)));
   return { node, victims, violations: victims.filter((pod) => guarded.has(pod)).length };
 }
 
@@ -95,7 +95,7 @@ const byImportance = (a: Pod, b: Pod) => priority(b) - priority(a) || startedAt_
  * Returns the pods whose eviction would violate a PodDisruptionBudget. The pods earlier in the list use up the allowed
  * disruptions.
  */
-function beyondBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> {
+function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> {
   const allowed = new Map<PodDisruptionBudget, number>();
   const beyond = new Set<Pod>();
   for (const pod of pods) {
@@ -111,8 +111,8 @@ function beyondBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> {
   return beyond;
 }
 
-/** Returns the harm done by a preemption as a list of numbers, most important first. Lists are compared element by element. */
-function harm({ victims, violations }: Preemption): number[] {
+/** Returns the cost of a preemption as a list of numbers, most important first. Lists are compared lexicographically. */
+function cost({ victims, violations }: Preemption): number[] {
   const highest = Math.max(...victims.map(priority));
   const sum = victims.reduce((total, victim) => total + priority(victim) + 2 ** 31, 0);
   const oldest_ms = Math.min(...victims.filter((victim) => priority(victim) === highest).map(startedAt_ms));
@@ -120,7 +120,6 @@ function harm({ victims, violations }: Preemption): number[] {
 }
 
 function cheaper(a: Preemption, b: Preemption): boolean {
-  const [one, other] = [harm(a), harm(b)];
-  const at = one.findIndex((value, i) => value !== other[i]);
-  return at >= 0 && one[at]! < other[at]!;
+  const difference = zip(cost(a), cost(b)).find(([one, other]) => one !== other);
+  return difference !== undefined && difference[0] < difference[1];
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, Nodes, PodDisruptionBudgets, Pods, ReplicaSets, Services } from "@flotilla/api";
-import { asks, setUp } from "./testing/rig.ts";
+import { requesting, setUp } from "./testing/harness.ts";
 
 test("a pod is bound, and an event says so", async (t) => {
   const s = setUp(t);
@@ -13,15 +13,15 @@ test("a pod is bound, and an event says so", async (t) => {
   assert.deepEqual(s.events(), ["Normal Scheduled Successfully assigned default/a to w1"]);
 });
 
-test("the event has upstream's text, and the pod is placed once there is room", async (t) => {
+test("the event has upstream's text, and the pod is scheduled once there is capacity", async (t) => {
   const s = setUp(t);
   for (const name of ["cp1", "cp2", "cp3"])
     s.node(name, { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] });
   for (const name of ["w1", "w2", "w3"]) s.node(name, { cpu: "2" });
   await s.start();
-  for (const name of ["x", "y", "z"]) await s.pod(name, asks("1500m"));
+  for (const name of ["x", "y", "z"]) await s.pod(name, requesting("1500m"));
   await s.pass();
-  await s.pod("big", asks("1"));
+  await s.pod("big", requesting("1"));
   await s.pass();
   const message =
     "0/6 nodes are available: 3 Insufficient cpu, 3 node(s) had untolerated taint(s). " +
@@ -37,7 +37,7 @@ test("the event has upstream's text, and the pod is placed once there is room", 
   assert.notEqual(s.where()["big"], "");
 });
 
-test("the event tells that there are no nodes", async (t) => {
+test("the event reports that there are no nodes", async (t) => {
   const s = setUp(t);
   await s.start();
   await s.pod("a");
@@ -122,7 +122,7 @@ test("required topology constraints and anti-affinity are respected", async (t) 
   assert.deepEqual(places.toSorted(), ["", "w1", "w2", "w3"]);
 });
 
-test("a failed bind is tried again, and its reserved room is released", async (t) => {
+test("a failed bind is retried, and its assumed resources are released", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
   await s.start();
@@ -130,7 +130,7 @@ test("a failed bind is tried again, and its reserved room is released", async (t
     if (action.subresource === "binding") throw apiError("InternalError", "store is down");
     return undefined;
   });
-  await s.pod("a", asks("1"));
+  await s.pod("a", requesting("1"));
   await s.pass();
   assert.deepEqual(s.where(), { a: "" });
   restore();
@@ -141,8 +141,8 @@ test("a failed bind is tried again, and its reserved room is released", async (t
 test("pods with higher priority come first; pods of other schedulers, gated and deleted pods are ignored", async (t) => {
   const s = setUp(t);
   await s.start();
-  await s.pod("low", { priority: 1, ...asks("1") });
-  await s.pod("high", { priority: 10, ...asks("1") });
+  await s.pod("low", { priority: 1, ...requesting("1") });
+  await s.pod("high", { priority: 10, ...requesting("1") });
   await s.pod("foreign", { schedulerName: "other" });
   await s.pod("gated", { schedulingGates: [{ name: "wait" }] });
   await s.pass(1_100);
@@ -156,15 +156,15 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
   s.node("w1", { cpu: "2" });
   s.node("w2", { cpu: "2", taints: [{ key: "no", effect: "NoSchedule" }] });
   await s.start();
-  await s.pod("a", { priority: 5, ...asks("1") });
-  await s.pod("b", { priority: 1, ...asks("500m") });
-  await s.pod("c", { priority: 2, ...asks("500m") });
+  await s.pod("a", { priority: 5, ...requesting("1") });
+  await s.pod("b", { priority: 1, ...requesting("500m") });
+  await s.pod("c", { priority: 2, ...requesting("500m") });
   await s.pass();
-  await s.pod("never", { priority: 100, preemptionPolicy: "Never", ...asks("500m") });
+  await s.pod("never", { priority: 100, preemptionPolicy: "Never", ...requesting("500m") });
   await s.pass();
   assert.match(s.events().at(-1)!, /preemption: not eligible due to preemptionPolicy=Never\.$/);
   await s.api.delete(Pods, "never", { namespace: "default" });
-  await s.pod("boss", { priority: 100, ...asks("500m") });
+  await s.pod("boss", { priority: 100, ...requesting("500m") });
   await s.pass();
   const [boss, b] = await Promise.all(["boss", "b"].map((name) => s.api.get(Pods, name, { namespace: "default" })));
   assert.equal(boss!.status!.nominatedNodeName, "w1");
@@ -173,7 +173,7 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
   const why = s.events().find((e) => e.includes("FailedScheduling") && e.endsWith("taint(s)."));
   assert.equal(why, "Warning FailedScheduling 0/2 nodes are available: 1 Insufficient cpu, 1 node(s) had untolerated taint(s).");
   assert.ok(s.events().some((e) => e === `Normal Preempted Preempted by pod ${boss!.metadata.uid} on node w1`));
-  await s.pod("thief", { priority: 50, ...asks("500m") });
+  await s.pod("thief", { priority: 50, ...requesting("500m") });
   await s.api.delete(Pods, "b", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(3_000);
   assert.deepEqual([s.where()["boss"], s.where()["a"]], ["w1", "w1"]);
@@ -184,13 +184,13 @@ test("a pod that gets a node cancels the nominations of pods with lower priority
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
   await s.start();
-  await s.pod("a", { priority: 1, ...asks("1") });
+  await s.pod("a", { priority: 1, ...requesting("1") });
   await s.pass();
   const nominated = async (name: string) => (await s.api.get(Pods, name, { namespace: "default" })).status?.nominatedNodeName;
-  await s.pod("middle", { priority: 5, ...asks("1") });
+  await s.pod("middle", { priority: 5, ...requesting("1") });
   await s.pass();
   assert.equal(await nominated("middle"), "w1");
-  await s.pod("boss", { priority: 9, ...asks("1") });
+  await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.pass();
   assert.deepEqual([await nominated("boss"), await nominated("middle")], ["w1", undefined]);
 });
@@ -205,14 +205,14 @@ test("preemption avoids pods whose disruption budget is used up, if it can", asy
     status: { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 },
   });
   await s.start();
-  await s.pod("guarded", { priority: 1, ...asks("1") }, { app: "guarded" });
-  await s.pod("free", { priority: 5, ...asks("1") });
+  await s.pod("guarded", { priority: 1, ...requesting("1") }, { app: "guarded" });
+  await s.pod("free", { priority: 5, ...requesting("1") });
   await s.pass();
-  await s.pod("boss", { priority: 100, ...asks("1") });
+  await s.pod("boss", { priority: 100, ...requesting("1") });
   await s.pass();
   const leaving = () => s.api.all(Pods).flatMap((pod) => (pod.metadata.deletionTimestamp ? [pod.metadata.name] : []));
   assert.deepEqual(leaving(), ["free"], "although its priority is higher");
-  await s.pod("second", { priority: 100, ...asks("1") });
+  await s.pod("second", { priority: 100, ...requesting("1") });
   await s.pass();
   assert.deepEqual(leaving(), ["guarded", "free"], "a budget cannot hold off a pod that has no other place");
 });
@@ -238,11 +238,11 @@ test("a node without a required feature is skipped, and resources held during a 
   s.node("old", { cpu: "2" });
   const rule = { action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } };
   await s.pod("restarts", { containers: [{ name: "c", image: "i", restartPolicy: "Never", restartPolicyRules: [rule] }] });
-  await s.pod("shrinks", { ...asks("500m"), nodeName: "old" });
-  const told = [{ name: "c", allocatedResources: { cpu: "500m" }, resources: { requests: { cpu: "1500m" } } }];
-  const body = { status: { containerStatuses: told } };
+  await s.pod("shrinks", { ...requesting("500m"), nodeName: "old" });
+  const reported = [{ name: "c", allocatedResources: { cpu: "500m" }, resources: { requests: { cpu: "1500m" } } }];
+  const body = { status: { containerStatuses: reported } };
   await s.api.patch(Pods, "shrinks", { type: "merge", body }, { namespace: "default", subresource: "status" });
-  await s.pod("next", asks("1"));
+  await s.pod("next", requesting("1"));
   await s.start();
   assert.deepEqual(s.where(), { restarts: "", shrinks: "old", next: "" });
   assert.ok(s.events().some((event) => event.includes("1 node(s) didn't match Pod's required features")));
@@ -266,14 +266,14 @@ test("binds and lists that never finish are reported as faults", async (t) => {
   assert.match(s.fault()!, /^the bind of \S+ has had no answer for 30\d s$/);
 });
 
-test("an idle scheduler doesn't wait for a pod's back-off, but for the condition of the last attempt to be written", async (t) => {
+test("an idle scheduler doesn't wait for a pod's backoff, but for the condition of the last attempt to be written", async (t) => {
   const s = setUp(t);
   s.node("small", { cpu: "1" });
   await s.start();
   const patch = s.api.patch.bind(s.api);
   const slow = Promise.withResolvers<void>();
   s.api.patch = (...args) => slow.promise.then(() => patch(...args));
-  await s.pod("a", asks("2"));
+  await s.pod("a", requesting("2"));
   await s.pass();
   s.node("big");
   await s.pass();
@@ -283,14 +283,14 @@ test("an idle scheduler doesn't wait for a pod's back-off, but for the condition
   assert.deepEqual(s.where(), { a: "big" });
 });
 
-test("a pod that has just chosen victims waits out its back-off, so that it doesn't choose again", async (t) => {
+test("a pod that has just chosen victims waits out its backoff, so that it doesn't choose again", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
-  await s.pod("low", { nodeName: "w1", ...asks("1") });
+  await s.pod("low", { nodeName: "w1", ...requesting("1") });
   await s.start();
   let deletions = 0;
   s.api.delete = () => new Promise(() => deletions++);
-  await s.pod("boss", { priority: 9, ...asks("1") });
+  await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.pass();
   s.node("tiny", { cpu: "100m" });
   await s.pass(500);
@@ -301,7 +301,7 @@ test("many early attempts with the same result don't hide the event of a later o
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
   await s.start();
-  await s.pod("a", asks("2"));
+  await s.pod("a", requesting("2"));
   for (let i = 0; i < 30; i++) {
     await s.api.patch(Nodes, "w1", { type: "merge", body: { metadata: { labels: { round: `${i}` } } } });
     await s.pass(200);

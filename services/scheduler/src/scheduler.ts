@@ -3,18 +3,18 @@ import { type NodeInfo, podAmounts, podKey } from "@flotilla/api/scheduling/inde
 import type { Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";
-import { agreedPreemptions } from "./extenders/agree-preemption.ts";
-import { consult } from "./extenders/consult.ts";
 import type { Extender } from "./extenders/extender.ts";
-import { fitError, NO_NODES, remedies } from "./fit-error.ts";
+import { processPreemptionWithExtenders } from "./extenders/preemption.ts";
+import { filterAndScoreWithExtenders } from "./extenders/run-extenders.ts";
+import { fitError, NO_NODES, postFilterMessages } from "./fit-error.ts";
 import type { SchedulerMetrics } from "./metrics.ts";
-import type { Nominations } from "./nominations.ts";
-import { bind, evict, nominate, type OutcomePorts, reportPreemptedInMemory, reportSkipped, reportUnscheduled } from "./outcome.ts";
+import type { PodNominator } from "./nominations.ts";
+import { bind, evict, nominate, type OutcomeDeps, reportPreemptedInMemory, reportSkipped, reportUnscheduled } from "./outcome.ts";
 import type { Cycle, Listers, Plugin } from "./plugin.ts";
 import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
-import type { Queue } from "./queue.ts";
 import { schedulerOf } from "./scheduler-name.ts";
+import type { SchedulingQueue } from "./scheduling-queue.ts";
 
 /** Maximum number of concurrent binds. */
 const BINDS_LIMIT = 100;
@@ -27,13 +27,13 @@ const BURST = 16;
 export interface RunningProfile {
   framework: Framework;
   preempts: boolean;
-  ports: OutcomePorts;
+  ports: OutcomeDeps;
 }
 
-export interface SchedulerParts {
-  queue: Queue;
+export interface SchedulerComponents {
+  queue: SchedulingQueue;
   cache: Cache;
-  nominations: Nominations;
+  nominations: PodNominator;
   /** Profiles by the name that pods have in `spec.schedulerName`. */
   profiles: ReadonlyMap<string, RunningProfile>;
   extenders: readonly Extender[];
@@ -42,27 +42,27 @@ export interface SchedulerParts {
 }
 
 /**
- * Takes pods from the queue, chooses nodes and binds the pods. Invariants:
+ * Pops pods from the SchedulingQueue, chooses nodes and binds the pods. Invariants:
  * 1. Nothing is awaited between a decision and the moment when the cache assumes the pod, so each decision sees one state.
  * 2. Pods are only scheduled between `start` and `stop`.
- * 3. While extenders are asked about one pod, no other pod is scheduled, as upstream.
+ * 3. While an extender call for one pod is in flight, no other pod is scheduled, as upstream.
  */
 export class Scheduler {
   private running = false;
   private wake: Timer | undefined;
   /** True if `wake` will fire in this turn of the event loop or in the next one. */
   private soon = false;
-  /** Binds that have not ended, with their start time. */
+  /** In-flight binds, with their start time. */
   private readonly binds = new Map<string, number>();
   private readonly preBinds = new PreBinds();
   private rotation = 0;
-  /** Time since which extenders are being asked about a pod, or undefined if they are not. */
-  private asking_ms: number | undefined;
-  private readonly parts: SchedulerParts;
-  private readonly ports: Omit<OutcomePorts, "recorder">;
+  /** Start time of the in-flight extender call, or undefined if there is none. */
+  private extenderCallSince_ms: number | undefined;
+  private readonly components: SchedulerComponents;
+  private readonly ports: Omit<OutcomeDeps, "recorder">;
 
-  constructor(parts: SchedulerParts, ports: Omit<OutcomePorts, "recorder">) {
-    this.parts = parts;
+  constructor(components: SchedulerComponents, ports: Omit<OutcomeDeps, "recorder">) {
+    this.components = components;
     this.ports = ports;
   }
 
@@ -82,14 +82,14 @@ export class Scheduler {
     return this.running;
   }
 
-  /** Returns what prevents the scheduling of pods, or undefined if nothing does. */
+  /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined {
     const now_ms = this.ports.clock.monotonic();
     for (const [pod, begun_ms] of this.binds) {
-      if (now_ms - begun_ms > STUCK_MS) return `the bind of ${pod} has had no answer for ${Math.round((now_ms - begun_ms) / 1000)} s`;
+      if (now_ms - begun_ms > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((now_ms - begun_ms) / 1000)} s`;
     }
-    if (this.asking_ms !== undefined && now_ms - this.asking_ms > STUCK_MS)
-      return `the extenders have been asked about a pod for ${Math.round((now_ms - this.asking_ms) / 1000)} s`;
+    if (this.extenderCallSince_ms !== undefined && now_ms - this.extenderCallSince_ms > STUCK_MS)
+      return `an extender call has been in flight for ${Math.round((now_ms - this.extenderCallSince_ms) / 1000)} s`;
     return undefined;
   }
 
@@ -104,33 +104,35 @@ export class Scheduler {
   private run(): void {
     this.wake = undefined;
     this.soon = false;
-    for (let i = 0; i < BURST && this.running && this.asking_ms === undefined && this.binds.size < BINDS_LIMIT; i++) {
-      const pod = this.parts.queue.pop();
+    for (let i = 0; i < BURST && this.running && this.extenderCallSince_ms === undefined && this.binds.size < BINDS_LIMIT; i++) {
+      const pod = this.components.queue.pop();
       if (!pod) break;
       if (isPodTerminating(pod)) this.skip(pod);
       else this.scheduleOne(pod);
     }
-    // poke() is called when a bind or an answer arrives
-    if (!this.running || this.asking_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
-    const next_ms = this.parts.queue.nextWake_ms();
+    // poke() is called when a bind or an extender call completes
+    if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
+    const next_ms = this.components.queue.nextWake_ms();
     if (next_ms === 0) this.poke();
     else if (next_ms !== undefined && !this.wake) this.wake = this.ports.clock.setTimeout(() => this.run(), next_ms);
   }
 
   private skip(pod: Pod): void {
-    this.parts.queue.remove(pod);
+    this.components.queue.remove(pod);
     reportSkipped(this.profileOf(pod).ports, pod);
   }
 
-  /** @param advice the extenders' answers about this pod, if they have been asked */
-  private scheduleOne(pod: Pod, advice?: Plugin): void {
-    const { cache, extenders, listers, metrics } = this.parts;
+  /** @param extenderPlugin the extenders' responses for this pod, if they have been called */
+  private scheduleOne(pod: Pod, extenderPlugin?: Plugin): void {
+    const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
     const begun_ms = this.ports.clock.monotonic();
-    const nodes = this.parts.nominations.apply(cache.nodes(), pod);
+    const nodes = this.components.nominations.apply(cache.nodes(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), nodes, listers };
     const { plugins } = profile.framework;
-    const framework = advice ? { ...profile.framework, plugins: [...plugins, { plugin: advice, weight: 1 }] } : profile.framework;
+    const framework = extenderPlugin
+      ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
+      : profile.framework;
     const decision = decide(cycle, framework, this.rotation);
     metrics.algorithm.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
     if (decision.kind === "failed") {
@@ -142,38 +144,40 @@ export class Scheduler {
       return;
     }
     const concerned = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
-    if (concerned.length > 0 && !advice) {
-      void this.ask(concerned, cycle, decision.feasible);
+    if (concerned.length > 0 && !extenderPlugin) {
+      void this.runExtenders(concerned, cycle, decision.feasible);
       return;
     }
     this.rotation = cycle.nodes.length > 0 ? (this.rotation + decision.evaluated) % cycle.nodes.length : 0;
     const reservations = decision.reserve();
     cache.assume(pod, decision.node.name);
-    this.parts.nominations.remove(pod);
-    // If room was kept for the pod on another node, it is free for others now.
+    this.components.nominations.remove(pod);
+    // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
-    if (nominated && nominated !== decision.node.name) this.parts.queue.moved("pod-removed");
+    if (nominated && nominated !== decision.node.name) this.components.queue.moved("pod-removed");
     if (reservations.length === 0) void this.bind(pod, decision.node.name, begun_ms);
     else void this.commit(pod, decision.node.name, reservations, begun_ms);
   }
 
   private profileOf(pod: Pod): RunningProfile {
-    return this.parts.profiles.get(schedulerOf(pod))!;
+    const profile = this.components.profiles.get(schedulerOf(pod));
+    assert(profile, "only pods with a profile are queued");
+    return profile;
   }
 
-  private async ask(extenders: readonly Extender[], cycle: Cycle, feasible: readonly NodeInfo[]): Promise<void> {
-    const { queue } = this.parts;
+  private async runExtenders(extenders: readonly Extender[], cycle: Cycle, feasible: readonly NodeInfo[]): Promise<void> {
+    const { queue } = this.components;
     const { pod } = cycle;
-    this.asking_ms = this.ports.clock.monotonic();
+    this.extenderCallSince_ms = this.ports.clock.monotonic();
     try {
-      const advice = await consult(extenders, cycle, feasible, this.ports.log);
+      const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.ports.log);
       if (!this.running) queue.retry(pod);
-      else if (queue.wantsNode(pod)) this.scheduleOne(pod, advice);
+      else if (queue.wantsNode(pod)) this.scheduleOne(pod, extenderPlugin);
       else queue.retry(pod);
     } catch (error) {
       await this.failed(pod, (error as Error).message);
     } finally {
-      this.asking_ms = undefined;
+      this.extenderCallSince_ms = undefined;
       this.poke();
     }
   }
@@ -183,7 +187,7 @@ export class Scheduler {
     profile: RunningProfile,
     { rejections, plugins, refusal, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
-    const { queue, metrics } = this.parts;
+    const { queue, metrics } = this.components;
     const { framework, preempts, ports } = profile;
     const { pod } = cycle;
     metrics.attempts.inc({ result: "unschedulable" });
@@ -191,55 +195,55 @@ export class Scheduler {
     queue.failed(pod, plugins);
     const count = cycle.nodes.length;
     if (count === 0) {
-      void this.withdrawNomination(pod);
+      void this.clearNomination(pod);
       void reportUnscheduled(ports, pod, "Unschedulable", NO_NODES);
       return;
     }
     const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
-    if (result?.kind === "found") this.makeRoom(cycle, ports, result.candidates);
-    const withdrawn = !result || result.kind === "none" ? this.withdrawNomination(pod) : undefined;
+    if (result?.kind === "found") this.startPreemption(cycle, ports, result.candidates);
+    const withdrawn = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
     const report = async (done: string[]) => {
-      const message = fitError(count, rejections, remedies(cycle, framework, result, rejections, done, refusal), refusal);
-      // The recorder drops a pod's warnings if there are too many. Early attempts without news must not use them up.
+      const message = fitError(count, rejections, postFilterMessages(cycle, framework, result, rejections, done, refusal), refusal);
+      // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not use up that budget.
       if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
       await reportUnscheduled(ports, pod, "Unschedulable", message);
     };
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
-    // A pod that is making room waits out its back-off. Before the cache shows what it has done, it would do the same again.
+    // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt again.
     if (result?.kind !== "found" && attempts.length === 0) void this.allowEarlyAfter(pod, [withdrawn, reported]);
   }
 
-  /** The writes of the failed attempt must end first, or they could overwrite what the next attempt writes. */
+  /** The writes of the failed attempt must complete first, or they could overwrite what the next attempt writes. */
   private async allowEarlyAfter(pod: Pod, writes: (Promise<void> | undefined)[]): Promise<void> {
     await Promise.all(writes);
-    if (this.parts.queue.allowEarly(pod)) this.poke();
+    if (this.components.queue.allowEarly(pod)) this.poke();
   }
 
-  /** Frees the room that was kept for a pod which can't use it. */
-  private async withdrawNomination(pod: Pod): Promise<void> {
+  /** Clears the nomination of a pod that can't use it. */
+  private async clearNomination(pod: Pod): Promise<void> {
     if (!pod.status?.nominatedNodeName) return;
-    this.parts.nominations.remove(pod);
+    this.components.nominations.remove(pod);
     await nominate(this.profileOf(pod).ports, pod, null);
   }
 
-  private makeRoom({ pod, amounts }: Cycle, ports: OutcomePorts, candidates: readonly Preemption[]): void {
-    const concerned = this.parts.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
+  private startPreemption({ pod, amounts }: Cycle, ports: OutcomeDeps, candidates: readonly Preemption[]): void {
+    const concerned = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
     if (concerned.length === 0) return this.preempt(pod, ports, cheapest(candidates));
-    this.asking_ms = this.ports.clock.monotonic();
-    void agreedPreemptions(concerned, pod, candidates, ports.log)
+    this.extenderCallSince_ms = this.ports.clock.monotonic();
+    void processPreemptionWithExtenders(concerned, pod, candidates, ports.log)
       .then((agreed) => {
-        if (agreed.length > 0 && this.running && this.parts.queue.wantsNode(pod)) this.preempt(pod, ports, cheapest(agreed));
+        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, ports, cheapest(agreed));
       })
       .catch((error) => ports.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
       .finally(() => {
-        this.asking_ms = undefined;
+        this.extenderCallSince_ms = undefined;
         this.poke();
       });
   }
 
-  private preempt(pod: Pod, ports: OutcomePorts, { node, victims }: Preemption): void {
-    const { nominations } = this.parts;
+  private preempt(pod: Pod, ports: OutcomeDeps, { node, victims }: Preemption): void {
+    const { nominations } = this.components;
     const outranked = nominations.outrank(pod, node.name);
     nominations.set(pod, node.name);
     const bound: Pod[] = [];
@@ -251,17 +255,17 @@ export class Scheduler {
     for (const other of outranked) void nominate(ports, other, null);
   }
 
-  private async evict(preemptor: Pod, ports: OutcomePorts, nodeName: string, victims: readonly Pod[]): Promise<void> {
+  private async evict(preemptor: Pod, ports: OutcomeDeps, nodeName: string, victims: readonly Pod[]): Promise<void> {
     await nominate(ports, preemptor, nodeName);
     if (await evict(ports, preemptor, nodeName, victims)) return;
-    // The victim stays, so there will be no event that revives the preemptor.
-    this.parts.queue.tryAgain(preemptor);
+    // The victim stays, so there will be no event that requeues the preemptor.
+    this.components.queue.tryAgain(preemptor);
     this.poke();
   }
 
   /**
-   * Completes the reservations. This may take minutes if a disk must be created, so it doesn't count towards the limit of
-   * concurrent binds. Meanwhile the nomination tells others, such as an autoscaler, that the node is going to be used (KEP-5278).
+   * Commits the reservations (PreBind). This may take minutes if a disk must be provisioned, so it doesn't count towards the limit of
+   * concurrent binds. Meanwhile the nomination signals to others, such as an autoscaler, that the node is going to be used (KEP-5278).
    */
   private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
@@ -278,11 +282,11 @@ export class Scheduler {
   }
 
   private async bind(pod: Pod, nodeName: string, begun_ms: number): Promise<void> {
-    const { queue, metrics } = this.parts;
+    const { queue, metrics } = this.components;
     this.binds.set(podKey(pod), this.ports.clock.monotonic());
     try {
       const resources = podAmounts(pod).requested;
-      const binders = this.parts.extenders.filter((extender) => extender.bind && extender.concerns(resources));
+      const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(resources));
       await bind(this.profileOf(pod).ports, pod, nodeName, binders);
       metrics.attempts.inc({ result: "scheduled" });
       metrics.attemptDuration.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
@@ -297,18 +301,18 @@ export class Scheduler {
     }
   }
 
-  /** Frees the room of a pod that could not be bound. Other pods may have been refused because of it. */
+  /** Forgets an assumed pod that could not be bound. Other pods may have been rejected because of it. */
   private forget(pod: Pod): void {
-    this.parts.cache.forget(pod);
-    this.parts.queue.moved("pod-removed");
+    this.components.cache.forget(pod);
+    this.components.queue.moved("pod-removed");
   }
 
-  /** Tries the pod again later, because something went wrong that isn't about the nodes. */
+  /** Requeues the pod with backoff after an error that is unrelated to the nodes. */
   private async failed(pod: Pod, why: string): Promise<void> {
-    this.parts.metrics.attempts.inc({ result: "error" });
+    this.components.metrics.attempts.inc({ result: "error" });
     this.ports.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
-    this.parts.queue.retry(pod);
-    void this.withdrawNomination(pod);
+    this.components.queue.retry(pod);
+    void this.clearNomination(pod);
     await reportUnscheduled(this.profileOf(pod).ports, pod, "SchedulerError", why);
   }
 }

@@ -20,11 +20,11 @@ import {
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client";
-import { DeviceBook } from "./devices/device-book.ts";
+import { DeviceBook } from "./devices/dra-manager.ts";
 import type { Listers } from "./plugin.ts";
-import { VolumeBook } from "./volumes/volume-book.ts";
+import { VolumeBinder } from "./volumes/volume-binder.ts";
 
-interface Ports {
+interface Deps {
   client: ApiClient;
   clock: Clock;
   random: Random;
@@ -32,18 +32,22 @@ interface Ports {
   recorder(schedulerName: string): EventRecorder;
 }
 
-/** What the scheduler reads: copies of all objects that decide about the nodes of pods. */
+/** The scheduler's informers and listers. */
 export type SchedulerSources = ReturnType<typeof createSources>;
 
-export function createSources(ports: Ports) {
+export function createSources(ports: Deps) {
   const { informers } = ports;
-  const [pods, nodes, services] = [informers.informer(Pods), informers.informer(Nodes), informers.informer(Services)];
-  const [replicaSets, namespaces] = [informers.informer(ReplicaSets), informers.informer(Namespaces)];
-  const [statefulSets, controllers] = [informers.informer(StatefulSets), informers.informer(ReplicationControllers)];
+  const pods = informers.informer(Pods);
+  const nodes = informers.informer(Nodes);
+  const services = informers.informer(Services);
+  const replicaSets = informers.informer(ReplicaSets);
+  const namespaces = informers.informer(Namespaces);
+  const statefulSets = informers.informer(StatefulSets);
+  const controllers = informers.informer(ReplicationControllers);
   const owners = [replicaSets, statefulSets, controllers];
   const budgets = informers.informer(PodDisruptionBudgets);
-  const volumes = createVolumeBook(ports);
-  const devices = createDeviceBook(ports);
+  const volumes = createVolumeBinder(ports);
+  const devices = createDraManager(ports);
   const listers: Listers = {
     services: (namespace) => services.lister.list({ namespace }),
     replicaSet: (namespace, name) => replicaSets.lister.get(name, namespace),
@@ -51,8 +55,8 @@ export function createSources(ports: Ports) {
     replicationController: (namespace, name) => controllers.lister.get(name, namespace),
     namespace: (name) => namespaces.lister.get(name),
     budgets: (namespace) => budgets.lister.list({ namespace }),
-    volumes: volumes.book,
-    devices: devices.book,
+    volumes: volumes.binder,
+    devices: devices.manager,
   };
   return {
     pods,
@@ -61,19 +65,16 @@ export function createSources(ports: Ports) {
     owners,
     budgets,
     listers,
-    volumeBook: volumes.book,
+    volumeBinder: volumes.binder,
     storage: volumes.informers,
     devices: devices.informers,
     deviceClasses: devices.classes,
-    /**
-     * The informers whose caches must be filled first. Those for devices aren't among them, because API servers before 1.34 don't have
-     * these kinds.
-     */
+    /** The informers that must sync first. Those for devices aren't among them, because API servers before 1.34 don't have these kinds. */
     required: [pods, nodes, services, ...owners, namespaces, budgets, ...volumes.informers],
   };
 }
 
-function createVolumeBook(ports: Ports) {
+function createVolumeBinder(ports: Deps) {
   const { informers } = ports;
   const claims = informers.informer(PersistentVolumeClaims);
   const volumes = informers.informer(PersistentVolumes);
@@ -82,7 +83,7 @@ function createVolumeBook(ports: Ports) {
   const csiDrivers = informers.informer(CSIDrivers);
   const capacities = informers.informer(CSIStorageCapacities);
   const attachments = informers.informer(VolumeAttachments);
-  const book = new VolumeBook(ports, {
+  const binder = new VolumeBinder(ports, {
     pods: informers.informer(Pods).lister,
     nodes: informers.informer(Nodes).lister,
     claims: claims.lister,
@@ -93,14 +94,14 @@ function createVolumeBook(ports: Ports) {
     capacities: capacities.lister,
     attachments: attachments.lister,
   });
-  return { book, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] };
+  return { binder, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] };
 }
 
-function createDeviceBook(ports: Ports) {
+function createDraManager(ports: Deps) {
   const { informers } = ports;
   const claims = informers.informer(ResourceClaims);
   const classes = informers.informer(DeviceClasses);
   const slices = informers.informer(ResourceSlices);
-  const book = new DeviceBook(ports, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
-  return { book, classes, informers: [claims, classes, slices] };
+  const manager = new DeviceBook(ports, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
+  return { manager, classes, informers: [claims, classes, slices] };
 }

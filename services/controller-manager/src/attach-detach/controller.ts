@@ -1,8 +1,8 @@
 import { ignoreNotFound, isAlreadyExists, Nodes, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
-import { type Note, normal, record, warning } from "../shared/notes.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { OverdueAttachments } from "./overdue.ts";
 import {
   type AttachAction,
@@ -28,7 +28,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
   const overdue = new OverdueAttachments(context.clock);
-  const recordOnPods = ({ pods }: VolumeToAttach, note: Note) => {
+  const recordOnPods = ({ pods }: VolumeToAttach, note: PendingEvent) => {
     for (const pod of pods) record(recorder, pod, [note]);
   };
 
@@ -42,7 +42,9 @@ export function startAttachDetachController(context: Needs<"client" | "informers
       const actions = planAttachments(view, needed, (name) => sources.unneededFor_ms(name));
       for (const [node, names] of planNodeStatuses(view, actions)) {
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
-        await tolerateGone(client.patch(Nodes, node, { type: "merge", body: { status: { volumesAttached } } }, { subresource: "status" }));
+        await tolerateNotFound(
+          client.patch(Nodes, node, { type: "merge", body: { status: { volumesAttached } } }, { subresource: "status" }),
+        );
       }
       for (const action of actions) await execute(action, view);
       for (const wanted of overdue.find(view, needed)) {
@@ -87,14 +89,14 @@ async function detach(
   const name = attachment.metadata.name;
   const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
   if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededFor_ms(name))) return;
-  await tolerateGone(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
+  await tolerateNotFound(client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }));
 }
 
-const failed = (volume: string, why: string): Note =>
+const failed = (volume: string, why: string): PendingEvent =>
   warning("FailedAttachVolume", `AttachVolume.Attach failed for volume "${volume}" : ${why}`);
 
 /** If the attachment's status has changed, returns the event for the waiting pods as a function of the volume's name. */
-function changeOf({ status }: VolumeAttachment, old: VolumeAttachment): ((volume: string) => Note) | undefined {
+function changeOf({ status }: VolumeAttachment, old: VolumeAttachment): ((volume: string) => PendingEvent) | undefined {
   const failure = status?.attachError?.message;
   if (status?.attached && !old.status?.attached) {
     return (volume) => normal("SuccessfulAttachVolume", `AttachVolume.Attach succeeded for volume "${volume}" `);

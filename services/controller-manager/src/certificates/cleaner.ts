@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
-import { unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 
 const HOUR_MS = 3600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -15,7 +15,9 @@ export function startCsrCleaner(context: Needs<"client" | "informers">): void {
     name: "certificatesigningrequest_cleaner",
     reconcile: async () => {
       for (const { metadata } of requests.lister.list().filter((request) => isObsolete(request, clock.now()))) {
-        await unlessChanged(client.delete(CertificateSigningRequests, metadata.name, { preconditions: { uid: metadata.uid } }));
+        await tolerateNotFoundOrConflict(
+          client.delete(CertificateSigningRequests, metadata.name, { preconditions: { uid: metadata.uid } }),
+        );
       }
       return { requeueAfter_ms: HOUR_MS };
     },

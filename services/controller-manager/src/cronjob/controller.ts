@@ -2,7 +2,7 @@ import { CronJobs } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { controllerKey, MutationCache, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { record } from "../shared/notes.ts";
+import { record } from "../shared/events.ts";
 import { CronJobActions } from "./actions.ts";
 import { jobOf, planCleanup, planStart, reviewJobs } from "./plan.ts";
 import { scheduleOf } from "./schedule.ts";

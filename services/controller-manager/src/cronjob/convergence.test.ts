@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { apiError, type CronJob, CronJobs, isApiError, Jobs } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
-import { endedStatus } from "../testing/jobs.ts";
+import { finishedStatus } from "../testing/jobs.ts";
 import { startCronJobController } from "./controller.ts";
 
 const MINUTE_MS = 60_000;
@@ -29,7 +29,7 @@ function world(random: Random) {
   const refusals: (() => void)[] = [];
   const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
-    if (job) await c.api.updateStatus(Jobs, { ...job, status: endedStatus(type, c.clock.now()) });
+    if (job) await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
   };
   const steps: Record<string, () => unknown> = {
     complete: () => condition("Complete"),
@@ -68,8 +68,8 @@ function world(random: Random) {
     });
     await c.run(pick(1_000, 20_000));
   };
-  const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, calm };
+  const stopFaults = () => refusals.forEach((stop) => void stop());
+  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, calm: stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {

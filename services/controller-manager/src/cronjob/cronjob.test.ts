@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, type CronJob, CronJobs, Events, type Job, Jobs } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
-import { endedStatus } from "../testing/jobs.ts";
+import { finishedStatus } from "../testing/jobs.ts";
 import { startCronJobController } from "./controller.ts";
 
 const MINUTE_MS = 60_000;
@@ -26,7 +26,7 @@ async function world(spec: object) {
   const tick = () => c.api.all(CronJobs)[0]!;
   const running = () => c.api.all(Jobs).filter((job) => !job.status?.conditions);
   const finish = async (job: Job, type: "Complete" | "Failed" = "Complete") => {
-    await c.api.updateStatus(Jobs, { ...job, status: endedStatus(type, c.clock.now()) });
+    await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
     await c.run(1_000);
   };
   const reasons = () => c.api.all(Events).map(({ reason }) => reason);

@@ -2,7 +2,7 @@ import { type CronJob, CronJobs, findCondition, type Job, type Stored } from "@f
 import type { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import { rfc3339 } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
-import type { Note } from "../shared/notes.ts";
+import type { PendingEvent } from "../shared/events.ts";
 
 export type CronJobStatus = NonNullable<CronJob["status"]>;
 
@@ -15,8 +15,12 @@ export const finishedCondition = ({ status }: Job): "Complete" | "Failed" | unde
  * Updates the status according to the Jobs: which are running, which have finished, and which no longer exist.
  * @param missing uids of Jobs that the server doesn't know
  */
-export function reviewJobs(cronJob: CronJob, jobs: Stored<Job>[], missing: ReadonlySet<string>): { status: CronJobStatus; notes: Note[] } {
-  const notes: Note[] = [];
+export function reviewJobs(
+  cronJob: CronJob,
+  jobs: Stored<Job>[],
+  missing: ReadonlySet<string>,
+): { status: CronJobStatus; notes: PendingEvent[] } {
+  const notes: PendingEvent[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
   const finished = new Map<string, "Complete" | "Failed">();
@@ -48,7 +52,7 @@ export interface StartPlan {
   due_ms?: number;
   /** Whether running Jobs must be deleted first (concurrency policy Replace). */
   replace: boolean;
-  notes: Note[];
+  notes: PendingEvent[];
   next_ms?: number;
 }
 
@@ -69,7 +73,7 @@ export function planStart(
   const { due_ms, tooMany } = schedule.latest(opened_ms, now_ms);
   const next_ms = schedule.next_ms(due_ms ?? last_ms);
   const later = next_ms === undefined || next_ms > now_ms ? next_ms : schedule.next_ms(now_ms);
-  const plan = { replace: false, notes: [] as Note[], ...(later === undefined ? {} : { next_ms: later }) };
+  const plan = { replace: false, notes: [] as PendingEvent[], ...(later === undefined ? {} : { next_ms: later }) };
   if (due_ms === undefined) return plan;
   const warn = (reason: string, message: string) => plan.notes.push({ type: "Warning", reason, message });
   if (tooMany) warn("TooManyMissedTimes", "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");

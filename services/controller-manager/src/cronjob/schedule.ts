@@ -1,11 +1,11 @@
 import type { CronJob } from "@flotilla/api";
 import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
-import { type Note, warning } from "../shared/notes.ts";
+import { type PendingEvent, warning } from "../shared/events.ts";
 
 /** Parses the schedule of a CronJob. If it is invalid, there is no schedule, and the returned events say why. */
-export function scheduleOf(cronJob: CronJob): { schedule?: Schedule; notes: Note[] } {
+export function scheduleOf(cronJob: CronJob): { schedule?: Schedule; notes: PendingEvent[] } {
   const { schedule, timeZone } = cronJob.spec;
-  const notes: Note[] = [];
+  const notes: PendingEvent[] = [];
   if (schedule.includes("TZ")) {
     const message = `CRON_TZ or TZ used in schedule ${JSON.stringify(schedule)} is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details`;
     notes.push(warning("UnsupportedSchedule", message));

@@ -4,8 +4,8 @@ import { claimantKeys, controllerKey, ownKey, semanticEqual } from "@flotilla/co
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
+import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
-import { type Note, normal, record, warning } from "../shared/notes.ts";
 import { PodControl } from "../shared/pod-control.ts";
 import { FailedPodsBackoff } from "./failed-pods-backoff.ts";
 import { createHistoryControl } from "./history-control.ts";
@@ -71,8 +71,8 @@ function schedulingFields(node: Node): string {
   return JSON.stringify([node.metadata.labels, node.spec?.taints, node.spec?.unschedulable]);
 }
 
-const successNote = (pod: Pod): Note =>
+const successNote = (pod: Pod): PendingEvent =>
   normal("SucceededDaemonPod", `Found succeeded daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to delete it`);
 
-const replacementNote = (pod: Pod): Note =>
+const replacementNote = (pod: Pod): PendingEvent =>
   warning("FailedDaemonPod", `Found failed daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to kill it`);

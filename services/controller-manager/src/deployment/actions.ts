@@ -14,37 +14,37 @@ interface Deps {
 }
 
 /** Executes a plan from `planDeployment`: first the writes to ReplicaSets, then the Deployment's status. */
-export async function executePlan(ports: Deps, deployment: Deployment, plan: DeploymentPlan): Promise<void> {
+export async function executePlan(deps: Deps, deployment: Deployment, plan: DeploymentPlan): Promise<void> {
   for (const write of plan.writes) {
-    await writeReplicaSet(ports, deployment, write);
+    await writeReplicaSet(deps, deployment, write);
     const message = eventOf(write);
-    if (message) ports.recorder.event(deployment, "Normal", "ScalingReplicaSet", message);
+    if (message) deps.recorder.event(deployment, "Normal", "ScalingReplicaSet", message);
   }
   if (!plan.revision && semanticEqual(plan.status, deployment.status)) return;
   // As upstream, the revision annotation is written together with the status. An update of the Deployment itself would raise
   // its generation.
   const annotations = { ...deployment.metadata.annotations, ...(plan.revision ? { [REVISION]: plan.revision } : {}) };
-  await ports.client.updateStatus(Deployments, {
+  await deps.client.updateStatus(Deployments, {
     ...deployment,
     metadata: { ...deployment.metadata, annotations },
     status: plan.status,
   });
 }
 
-async function writeReplicaSet(ports: Deps, deployment: Deployment, write: Write): Promise<void> {
+async function writeReplicaSet(deps: Deps, deployment: Deployment, write: Write): Promise<void> {
   const { set } = write;
   const { name, namespace, uid } = set.metadata;
-  if (write.kind === "create") return create(ports, deployment, set);
-  if (write.kind === "update") await ports.client.update(ReplicaSets, set);
-  else await ports.client.delete(ReplicaSets, name!, { namespace, preconditions: { uid } });
+  if (write.kind === "create") return create(deps, deployment, set);
+  if (write.kind === "update") await deps.client.update(ReplicaSets, set);
+  else await deps.client.delete(ReplicaSets, name!, { namespace, preconditions: { uid } });
 }
 
-async function create(ports: Deps, deployment: Deployment, set: ReplicaSet): Promise<void> {
+async function create(deps: Deps, deployment: Deployment, set: ReplicaSet): Promise<void> {
   try {
-    await ports.client.create(ReplicaSets, set);
+    await deps.client.create(ReplicaSets, set);
   } catch (error) {
-    if (isAlreadyExists(error)) return resolveCollision(ports, deployment, set, error);
-    if (isApiError(error)) await reportFailure(ports, deployment, set, error.message);
+    if (isAlreadyExists(error)) return resolveCollision(deps, deployment, set, error);
+    if (isApiError(error)) await reportFailure(deps, deployment, set, error.message);
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { releasePatch, semanticEqual } from "@flotilla/controller";
 import { ALL_TYPES } from "../shared/resource-types.ts";
-import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { type Item, itemOf } from "./graph.ts";
 import type { CollectorAction } from "./plan.ts";
 
@@ -28,19 +28,19 @@ export async function executeAction(
       return remove({ client, log }, item, action.policy);
     case "removeOwners":
       if (!(await unchanged(client, item))) return;
-      for (const owner of action.uids) await unlessChanged(release(client, item, owner));
+      for (const owner of action.uids) await tolerateNotFoundOrConflict(release(client, item, owner));
       return;
     case "unblockOwners": {
       log.info("ownership cycle detected, unblocking this object's owner references", { kind: type.kind, name, namespace });
       const unblocked = writeOwners(client, item, (ref) => (action.uids.includes(ref.uid) ? { ...ref, blockOwnerDeletion: false } : ref));
-      return unlessChanged(unblocked);
+      return tolerateNotFoundOrConflict(unblocked);
     }
     case "orphanDependents":
       // The owner must stay until all of them are released, because they would be deleted after it. So a conflict is an error here.
-      for (const dependent of action.dependents) await tolerateGone(release(client, dependent, uid));
-      return unlessChanged(removeFinalizer(client, item, "orphan"));
+      for (const dependent of action.dependents) await tolerateNotFound(release(client, dependent, uid));
+      return tolerateNotFoundOrConflict(removeFinalizer(client, item, "orphan"));
     case "removeFinalizer":
-      return unlessChanged(removeFinalizer(client, item, action.finalizer));
+      return tolerateNotFoundOrConflict(removeFinalizer(client, item, action.finalizer));
   }
 }
 
@@ -55,7 +55,7 @@ async function remove({ client, log }: Deps, item: Item, propagationPolicy: "For
   const { type, name, namespace, uid } = item;
   log.debug("collecting", { kind: type.kind, name, namespace, policy: propagationPolicy });
   const preconditions = { uid, resourceVersion: live.metadata.resourceVersion };
-  await unlessChanged(client.delete(type, name, { namespace, propagationPolicy, preconditions }));
+  await tolerateNotFoundOrConflict(client.delete(type, name, { namespace, propagationPolicy, preconditions }));
 }
 
 /** Returns the object's current state from the server, or undefined if it is gone or another object has its name. */

@@ -52,7 +52,7 @@ function world(random: Random) {
   const faults: string[] = [];
   /** The dependents that each owner had when it was deleted with the policy "Orphan". */
   const orphans = new Map<string, Set<string>>();
-  let byHand = false;
+  let byUser = false;
   // The real server has no such path either.
   c.api.react("get", "*", ({ resource, namespace }) => {
     if (namespace === undefined && TYPES.find((type) => type.resource === resource)?.namespaced) throw apiError("NotFound", "no such path");
@@ -60,7 +60,7 @@ function world(random: Random) {
   c.api.react("delete", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
     // The server refuses this deletion itself, since it is based on an older version.
-    if (byHand || !found || found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion) return undefined;
+    if (byUser || !found || found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion) return undefined;
     const owners = found.object.metadata.ownerReferences ?? [];
     if (owners.length === 0) faults.push(`deleted ${name}, which nobody owned`);
     for (const ref of owners) {
@@ -74,7 +74,7 @@ function world(random: Random) {
   c.api.react("patch", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
     const next = body.metadata?.finalizers as string[] | undefined;
-    if (byHand || !found || !next || found.object.metadata.resourceVersion !== body.metadata.resourceVersion) return undefined;
+    if (byUser || !found || !next || found.object.metadata.resourceVersion !== body.metadata.resourceVersion) return undefined;
     const drops = (finalizer: string) => found.object.metadata.finalizers?.includes(finalizer) && !next.includes(finalizer);
     const dependents = all().filter(refersTo(found.uid));
     if (drops(ORPHAN) && dependents.length > 0) faults.push(`${name} went before its dependents were let go`);
@@ -89,9 +89,9 @@ function world(random: Random) {
 
   /** Makes a call as a user. Injected errors may affect it, too. */
   const asUser = async (call: () => Promise<unknown>) => {
-    byHand = true;
+    byUser = true;
     const called = call();
-    byHand = false;
+    byUser = false;
     await called.catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -196,14 +196,14 @@ function world(random: Random) {
     await steps[pick(...Object.keys(steps))]!();
     await c.run(2_000);
   };
-  const calm = () => refusals.forEach((stop) => void stop());
+  const stopFaults = () => refusals.forEach((stop) => void stop());
   /** Returns the references that should have been removed together with their object, or without it. */
   const dangling = ({ object }: Found) =>
     (object.metadata.ownerReferences ?? []).filter((ref) => {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
       return !isUnclear(object, ref) && !isRight(object, ref, owner);
     });
-  return { ...c, all, faults, step, letGo, calm, dangling };
+  return { ...c, all, faults, step, letGo, calm: stopFaults, dangling };
 }
 
 for (let seed = 1; seed <= 12; seed++) {

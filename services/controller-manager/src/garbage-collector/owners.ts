@@ -26,8 +26,8 @@ export class OwnerClassifier {
    */
   private readonly deleted = new Set<string>();
 
-  constructor(ports: OwnerClassifierDeps) {
-    this.deps = ports;
+  constructor(deps: OwnerClassifierDeps) {
+    this.deps = deps;
   }
 
   /** Must be called when a watch has reported the deletion of an owner. */

@@ -2,8 +2,8 @@ import { Events, type KubeObject, type ResourceType, type Stored } from "@flotil
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
+import { type DynamicInformer, startDynamicInformer } from "../shared/dynamic-informer.ts";
 import { ExtensionKinds } from "../shared/extension-kinds.ts";
-import { type PassingInformer, startPassingInformer } from "../shared/passing-informer.ts";
 import { ALL_TYPES, typeOf } from "../shared/resource-types.ts";
 import { CacheSyncGate } from "./cache-sync-gate.ts";
 
@@ -25,7 +25,7 @@ export class Monitors {
   private readonly extensions: ExtensionKinds;
   private readonly gate: CacheSyncGate;
   /** Kinds that are added at runtime have their own informers, which stop when the kind is removed. */
-  private readonly running = new Map<ResourceType<KubeObject>, PassingInformer>();
+  private readonly running = new Map<ResourceType<KubeObject>, DynamicInformer>();
 
   constructor(context: Needs<"client" | "informers" | "readPath">) {
     this.context = context;
@@ -58,7 +58,7 @@ export class Monitors {
   }
 
   private added(type: ResourceType<KubeObject>, handler: ObjectHandler): void {
-    const started = startPassingInformer(this.context, type);
+    const started = startDynamicInformer(this.context, type);
     this.running.set(type, started);
     this.monitor(type, started.informer, started.signal, handler);
     handler.typeAdded();

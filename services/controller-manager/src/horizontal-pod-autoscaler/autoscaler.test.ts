@@ -223,11 +223,11 @@ test("a single container's usage as an absolute amount, with its own tolerance",
   const metrics = [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target } }];
   const policies = [{ type: "Pods", value: 10, periodSeconds: 60 }];
   const rules = (tolerance: string) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds: 0, tolerance });
-  const calm = await world({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
-  await calm.look();
-  assert.equal(calm.size(), 2, "a quarter above its target is within 0.3");
-  assert.deepEqual(calm.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
-  calm.stop.abort();
+  const stopFaults = await world({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
+  await stopFaults.look();
+  assert.equal(stopFaults.size(), 2, "a quarter above its target is within 0.3");
+  assert.deepEqual(stopFaults.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
+  stopFaults.stop.abort();
   const eager = await world({ metrics, behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") } });
   await eager.look();
   assert.equal(eager.size(), 3);

@@ -2,7 +2,7 @@ import { HorizontalPodAutoscalers, isConflict } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { record } from "../shared/notes.ts";
+import { record } from "../shared/events.ts";
 import type { History } from "./normalize.ts";
 import { planAutoscaler, planResized, type Resize, type Target } from "./plan.ts";
 import { AutoscalerSources } from "./sources.ts";

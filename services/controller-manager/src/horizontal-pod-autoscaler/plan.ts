@@ -1,6 +1,6 @@
 import type { HorizontalPodAutoscaler, KubeObject, ResourceType } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { type Note, normal } from "../shared/notes.ts";
+import { normal, type PendingEvent } from "../shared/events.ts";
 import type { Scale } from "../shared/scales.ts";
 import type { MetricStatus } from "./measure.ts";
 import { appendToHistory, type History, normalizeDesiredReplicas } from "./normalize.ts";
@@ -33,7 +33,7 @@ export interface Resize {
 
 export interface AutoscalerPlan {
   status: Status;
-  notes: Note[];
+  notes: PendingEvent[];
   /** Undefined as long as the target has never been read. */
   history: History | undefined;
   /** The change of the target's size, if one is needed. `planResized` adds its result to the plan. */

@@ -1,5 +1,5 @@
 import { type HorizontalPodAutoscaler, replaceCondition } from "@flotilla/api";
-import { type Note, warning } from "../shared/notes.ts";
+import { type PendingEvent, warning } from "../shared/events.ts";
 import type { MetricStatus } from "./measure.ts";
 import type { ConditionReason } from "./normalize.ts";
 
@@ -9,7 +9,7 @@ type ConditionType = "AbleToScale" | "ScalingActive" | "ScalingLimited";
 /** Builds the new status of an autoscaler, and collects the events that go with it. */
 export class StatusBuilder {
   status: Status;
-  readonly notes: Note[] = [];
+  readonly notes: PendingEvent[] = [];
   private readonly now_ms: number;
 
   constructor(status: Status | undefined, now_ms: number) {

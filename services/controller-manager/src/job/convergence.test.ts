@@ -4,7 +4,7 @@ import { apiError, isApiError, type Job, Jobs, type Pod, Pods } from "@flotilla/
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { newJob } from "../testing/jobs.ts";
-import { endPod, runPod } from "../testing/pods.ts";
+import { runPod, terminatePod } from "../testing/pods.ts";
 import { startJobController } from "./controller.ts";
 import { isTracked } from "./pods.ts";
 
@@ -36,7 +36,7 @@ async function world(random: Random) {
     const counted = alive().filter(isTracked);
     const pod = counted[randomInt(random, Math.max(1, counted.length))];
     if (!pod) return;
-    await endPod(c, pod, exitCode);
+    await terminatePod(c, pod, exitCode);
     finished.set(pod.metadata.uid!, { succeeded: exitCode === 0, index: pod.spec.hostname });
   };
   const steps: Record<string, () => unknown> = {
@@ -88,8 +88,8 @@ async function world(random: Random) {
   };
   /** If two managers both notice a missing pod, each creates one. */
   const most = () => (crowded ? 2 * parallelism : parallelism);
-  const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, job, alive, change, step, end, ended: finished, completions, most, calm };
+  const stopFaults = () => refusals.forEach((stop) => void stop());
+  return { ...c, job, alive, change, step, end, ended: finished, completions, most, calm: stopFaults };
 }
 
 for (let seed = 1; seed <= 12; seed++) {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { apiError, Events, Jobs, type Pod, Pods } from "@flotilla/api";
 import { startControllers } from "../testing/controllers.ts";
 import { newJob } from "../testing/jobs.ts";
-import { endPod, runPod } from "../testing/pods.ts";
+import { runPod, terminatePod } from "../testing/pods.ts";
 import { startJobController } from "./controller.ts";
 import { TRACKING_FINALIZER } from "./pods.ts";
 
@@ -15,7 +15,7 @@ async function world(spec: object) {
   const alive = () =>
     c.api.all(Pods).filter((pod) => !pod.metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
   const end = async (exitCode: number, pick: (pod: Pod) => boolean = () => true, over: object = {}) => {
-    await endPod(c, alive().find(pick)!, exitCode, over);
+    await terminatePod(c, alive().find(pick)!, exitCode, over);
     await c.run(1_000);
   };
   const conditions = () => (job().status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`);
@@ -191,7 +191,7 @@ test("a thousand pods that finish at once are counted in batches, each pod once"
   const w = await world({ completions: 1_200, parallelism: 1_200, backoffLimit: 1_000 });
   for (let i = 0; i < 20 && w.alive().length < 1_200; i++) await w.run(500);
   assert.equal(w.alive().length, 1_200);
-  for (const [at, pod] of w.alive().entries()) await endPod(w, pod, at < 100 ? 1 : 0);
+  for (const [at, pod] of w.alive().entries()) await terminatePod(w, pod, at < 100 ? 1 : 0);
   let most = 0;
   for (let i = 0; i < 40; i++) {
     await w.run(500);
@@ -208,7 +208,7 @@ test("an index whose pod was deleted gets a new pod when the old one has failed"
   const [pod] = w.alive();
   await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
   await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
-  await endPod(w, w.api.all(Pods)[0]!, 137);
+  await terminatePod(w, w.api.all(Pods)[0]!, 137);
   await w.run(12_000);
   assert.equal(w.alive()[0]?.metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"], "1");
   w.stop.abort();
@@ -229,7 +229,7 @@ test("a job doesn't complete while the cache shows a success, but not the pod th
   const w = await world({ parallelism: 1 });
   let deliver = () => {};
   w.api.react("create", "pods", () => {
-    void endPod(w, w.alive()[0]!, 0);
+    void terminatePod(w, w.alive()[0]!, 0);
     deliver = w.api.holdEvents(Pods);
   });
   await w.edit({ parallelism: 2 });

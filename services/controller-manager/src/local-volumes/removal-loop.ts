@@ -12,7 +12,7 @@ import {
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { FINALIZER } from "./provision.ts";
 import { HELPER_NAMESPACE, helperName, isOwnHelper, planRemoval, type Removal } from "./removal.ts";
 
@@ -74,15 +74,15 @@ async function executeStep(
     case "delete-volume":
       await removeFinalizer(client, volume);
       // The helper pod is removed after the volume's object has been deleted.
-      await tolerateGone(client.delete(PersistentVolumes, name, { preconditions: { uid } }));
+      await tolerateNotFound(client.delete(PersistentVolumes, name, { preconditions: { uid } }));
   }
 }
 
 const removeHelper = (client: ApiClient, { metadata: { name, namespace, uid } }: Stored<Pod>): Promise<void> =>
-  unlessChanged(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+  tolerateNotFoundOrConflict(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
 
 async function removeFinalizer(client: ApiClient, volume: PersistentVolume): Promise<void> {
   const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
   if (finalizers.length === volume.metadata.finalizers?.length) return;
-  await tolerateGone(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
+  await tolerateNotFound(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
 }

@@ -1,7 +1,7 @@
 import { isApiError, type KubeObject, Pods, type ResourceType, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { ALL_TYPES } from "../shared/resource-types.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import type { Remaining } from "./plan.ts";
 
 export interface DeletionResult {
@@ -47,6 +47,6 @@ async function deleteAll(client: ApiClient, type: ResourceType, namespace: strin
     await client.deleteCollection(type, options);
   } catch (error) {
     if (!type.extension || !isApiError(error, "MethodNotAllowed")) throw error;
-    for (const { metadata } of items) await tolerateGone(client.delete(type, metadata.name, options));
+    for (const { metadata } of items) await tolerateNotFound(client.delete(type, metadata.name, options));
   }
 }

@@ -164,9 +164,9 @@ function world(random: Random) {
     await steps[pick(...Object.keys(steps))]!();
     await c.run(pick(10, 1_000, 3_000));
   };
-  const calm = () => refusals.forEach((stop) => void stop());
+  const stopFaults = () => refusals.forEach((stop) => void stop());
   const left = () => new Set(NAMES.flatMap(content).map(({ object }) => object.metadata.uid!));
-  return { ...c, find, isLiving, faults, step, end, letGo, kubelets, extension, calm, kept, left };
+  return { ...c, find, isLiving, faults, step, end, letGo, kubelets, extension, calm: stopFaults, kept, left };
 }
 
 for (let seed = 1; seed <= 8; seed++) {

@@ -1,7 +1,7 @@
 import { isNotFound, isPodTerminal, Nodes, type Pod, Pods, type Stored } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "../shared/disruption.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { planPodGc } from "./pod-gc-plan.ts";
 
 /** Upstream's interval between two runs, and how long a node must be missing before its pods are deleted. */
@@ -58,12 +58,12 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
     log.info("collecting pod", { pod: `${namespace}/${name}`, why: why?.message });
     // A finalizer may keep the pod, and a Job may wait for a terminal phase before it replaces it.
     if (!isPodTerminal(pod)) await (why ? markDisrupted(context, pod, why) : markFailed(pod));
-    await tolerateGone(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
+    await tolerateNotFound(client.delete(Pods, name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }));
   }
 
   async function markFailed({ metadata: { name, namespace, uid, generation } }: Stored<Pod>): Promise<void> {
     const body = { metadata: { uid }, status: { phase: "Failed", observedGeneration: generation } };
-    await tolerateGone(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
+    await tolerateNotFound(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
   }
 
   collector.queue.add(KEY);

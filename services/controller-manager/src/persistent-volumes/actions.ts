@@ -1,7 +1,7 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
 import type { Result } from "@flotilla/controller";
-import { record } from "../shared/notes.ts";
+import { record } from "../shared/events.ts";
 import type { ClaimStep } from "./claim-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 import type { BindingWriter } from "./writer.ts";

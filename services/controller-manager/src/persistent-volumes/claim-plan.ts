@@ -14,20 +14,20 @@ import {
   storageClassOf,
   volumeMismatch,
 } from "@flotilla/api";
-import { type Note, normal, warning } from "../shared/notes.ts";
+import { normal, type PendingEvent, warning } from "../shared/events.ts";
 
 /** The next step for one claim. */
 export type ClaimStep =
   /** The claim has no class, but the cluster has a default class now. */
   | { kind: "assign-class"; className: string }
   | { kind: "bind"; volume: Stored<PersistentVolume> }
-  | { kind: "wait"; note?: Note }
+  | { kind: "wait"; note?: PendingEvent }
   /** Annotate the claim for the external provisioner. */
-  | { kind: "provision"; provisioner: string; note: Note }
+  | { kind: "provision"; provisioner: string; note: PendingEvent }
   /** The claim's volume and its data are lost. */
-  | { kind: "lose"; note: Note }
+  | { kind: "lose"; note: PendingEvent }
   /** Our cache is inconsistent, so it must be stale. Retry later. */
-  | { kind: "retry"; note: Note };
+  | { kind: "retry"; note: PendingEvent };
 
 export interface ClaimView {
   volumes: readonly Stored<PersistentVolume>[];
@@ -98,7 +98,7 @@ function planProvision({ provisioner }: StorageClass): ClaimStep {
   return { kind: "provision", provisioner, note: normal("ExternalProvisioning", message) };
 }
 
-function waitingForConsumer(pods: readonly Pod[]): Note {
+function waitingForConsumer(pods: readonly Pod[]): PendingEvent {
   const names = pods.filter((pod) => !isPodTerminal(pod) && !pod.spec?.nodeName).map(({ metadata }) => metadata.name);
   if (names.length === 0) return normal("WaitForFirstConsumer", "waiting for first consumer to be created before binding");
   return normal("WaitForPodScheduled", `waiting for pod${names.length > 1 ? "s" : ""} ${names.join(",")} to be scheduled`);

@@ -11,13 +11,13 @@ export function startPersistentVolumeController(context: Needs<"client" | "infor
   const recorder = context.recorder("persistentvolume-controller");
   const sources = new BindingSources(context);
   const writer = new BindingWriter(context.client, sources.ownVolumes, sources.ownClaims);
-  const ports = { writer, recorder };
+  const deps = { writer, recorder };
 
   const claimLoop = startReconciler(context, sources.informers, {
     name: "pv_binder_claims",
     reconcile: async (key) => {
       const claim = sources.claim(key);
-      return claim && executeClaimStep(ports, claim, planClaim(claim, sources.view(key)));
+      return claim && executeClaimStep(deps, claim, planClaim(claim, sources.view(key)));
     },
   });
 
@@ -29,7 +29,7 @@ export function startPersistentVolumeController(context: Needs<"client" | "infor
       const claim = await sources.claimOf(volume);
       const step = planVolume(volume, claim);
       if (step.kind === "sync-claim") claimLoop.queue.add(claimRefKey(volume));
-      else await executeVolumeStep(ports, volume, claim, step);
+      else await executeVolumeStep(deps, volume, claim, step);
     },
   });
 

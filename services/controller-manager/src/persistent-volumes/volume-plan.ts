@@ -1,18 +1,18 @@
 import { BOUND_BY_CONTROLLER, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, sameVolumeMode } from "@flotilla/api";
-import { type Note, warning } from "../shared/notes.ts";
+import { type PendingEvent, warning } from "../shared/events.ts";
 
 /** The next step for one volume. */
 export type VolumeStep =
   | { kind: "phase"; phase: "Available" | "Bound" | "Released" }
   /** The volume is reserved for a claim that is not bound yet, so the claim must be reconciled. */
   | { kind: "sync-claim" }
-  | { kind: "mismatch"; onVolume: Note; onClaim: Note }
+  | { kind: "mismatch"; onVolume: PendingEvent; onClaim: PendingEvent }
   /** The claim uses another volume, so this one becomes available to others. */
   | { kind: "unbind" }
   /** The volume is released, and its reclaim policy keeps it or leaves its deletion to an external provisioner. */
   | { kind: "keep" }
   /** The reclaim policy can't be applied. */
-  | { kind: "fail"; note: Note };
+  | { kind: "fail"; note: PendingEvent };
 
 /**
  * Decides on the next step for a volume. This function is pure.

@@ -49,14 +49,14 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const faults: string[] = [];
   /** False while a manager's view may be stale, because its watches have closed, a call was rejected, or another manager is active. */
   let informed = true;
-  let byHand = false;
+  let byUser = false;
   c.api.react("create", "pods", ({ subresource }) => {
     const { length } = members();
-    if (informed && !byHand && !subresource && length >= set().spec.replicas) faults.push(`made a pod beside ${length}`);
+    if (informed && !byUser && !subresource && length >= set().spec.replicas) faults.push(`made a pod beside ${length}`);
     return undefined;
   });
   c.api.react("delete", "pods", ({ name }) => {
-    if (!informed || byHand) return undefined;
+    if (!informed || byUser) return undefined;
     const now = members();
     const victim = now.find((pod) => pod.metadata.name === name);
     if (now.length <= set().spec.replicas) faults.push(`deleted one of ${now.length} pods`);
@@ -65,13 +65,13 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
   });
   /** Makes a call as a user or kubelet, to whom the invariants for controllers don't apply. Injected errors may affect it, too. */
   const asUser = async (act: () => unknown) => {
-    byHand = true;
+    byUser = true;
     try {
       await act();
     } catch (error) {
       if (!isApiError(error)) throw error;
     } finally {
-      byHand = false;
+      byUser = false;
     }
   };
   const patch = (of: ResourceType<any>, { metadata }: KubeObject, body: object) =>
@@ -132,8 +132,8 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
     await c.run(2_000);
     informed = true;
   };
-  const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, set, members, faults, size, step, kubelets, refuse, calm };
+  const stopFaults = () => refusals.forEach((stop) => void stop());
+  return { ...c, set, members, faults, size, step, kubelets, refuse, calm: stopFaults };
 }
 
 for (const [first, kind] of KINDS.entries()) {

@@ -2,7 +2,7 @@ import { ignoreNotFound, type Pod, Pods, type ResourceClaim, ResourceClaims } fr
 import { splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone, unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { planResourceClaim, withoutProtection, withUser } from "./plan.ts";
 import { type ClaimSources, concernedClaims, usesClaims } from "./sources.ts";
 
@@ -23,17 +23,17 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
       const users = await usersOf(claim);
       const step = planResourceClaim(claim, (pod) => users.get(pod) ?? pods.lister.get(pod, namespace));
       if (step.kind === "none") await reserve(claim, key);
-      else if (step.kind === "status") await tolerateGone(writeUsers(step.claim));
-      else if (step.kind === "metadata") await tolerateGone(client.update(ResourceClaims, step.claim));
+      else if (step.kind === "status") await tolerateNotFound(writeUsers(step.claim));
+      else if (step.kind === "metadata") await tolerateNotFound(client.update(ResourceClaims, step.claim));
       else if (step.kind === "delete")
-        await tolerateGone(client.delete(ResourceClaims, name, { namespace, preconditions: { uid: claim.metadata.uid } }));
+        await tolerateNotFound(client.delete(ResourceClaims, name, { namespace, preconditions: { uid: claim.metadata.uid } }));
     },
   });
 
   /** Adds one user that the claim lacks. The write leads to another reconciliation, which adds the next one. */
   async function reserve(claim: ResourceClaim, key: string): Promise<void> {
     const [reserved] = pods.lister.byIndex("resourceClaim", key).flatMap((pod) => withUser(claim, pod) ?? []);
-    if (reserved) await unlessChanged(client.updateStatus(ResourceClaims, reserved));
+    if (reserved) await tolerateNotFoundOrConflict(client.updateStatus(ResourceClaims, reserved));
   }
 
   async function writeUsers(claim: ResourceClaim): Promise<void> {

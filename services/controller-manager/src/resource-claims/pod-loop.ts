@@ -2,7 +2,7 @@ import { type Pod, Pods, ResourceClaims } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { ControllerExpectations, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { claimFrom, type GeneratedClaim, generatedClaims } from "./plan.ts";
 import { type ClaimSources, ownersOf, usesClaims } from "./sources.ts";
 
@@ -31,7 +31,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       }
       if (semanticEqual(resourceClaimStatuses, pod.status?.resourceClaimStatuses)) return;
       const body = { metadata: { uid: pod.metadata.uid }, status: { resourceClaimStatuses } };
-      await tolerateGone(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
+      await tolerateNotFound(client.patch(Pods, name, { type: "strategic", body }, { namespace, subresource: "status" }));
     },
   });
 

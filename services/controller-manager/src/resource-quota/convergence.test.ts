@@ -50,18 +50,18 @@ function world(random: Random) {
 
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
-  let byHand = false;
+  let byUser = false;
   c.api.react("update", "resourcequotas", ({ subresource, body }) => {
-    if (byHand || subresource !== "status" || body.metadata.resourceVersion !== quota().metadata.resourceVersion) return undefined;
+    if (byUser || subresource !== "status" || body.metadata.resourceVersion !== quota().metadata.resourceVersion) return undefined;
     const real = truth();
     if (reported(body).some((count, i) => count < real[i]!)) faults.push(`said ${reported(body)} where ${real} is used`);
     return undefined;
   });
   /** Makes a call as a user or server. Injected errors may affect it, too. */
   const call = async (act: () => Promise<unknown>): Promise<boolean> => {
-    byHand = true;
+    byUser = true;
     const called = act();
-    byHand = false;
+    byUser = false;
     try {
       await called;
       return true;
@@ -141,8 +141,8 @@ function world(random: Random) {
     await c.run(1_500);
     other?.stop.abort();
   };
-  const calm = () => refusals.forEach((stop) => void stop());
-  return { ...c, quota, truth, said: reported, faults, step, admit, remove, calm };
+  const stopFaults = () => refusals.forEach((stop) => void stop());
+  return { ...c, quota, truth, said: reported, faults, step, admit, remove, calm: stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {

@@ -12,8 +12,8 @@ import {
 import type { Informer, InformerSync } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
+import { type DynamicInformer, startDynamicInformer } from "../shared/dynamic-informer.ts";
 import { ExtensionKinds } from "../shared/extension-kinds.ts";
-import { type PassingInformer, startPassingInformer } from "../shared/passing-informer.ts";
 import { ALL_TYPES } from "../shared/resource-types.ts";
 import { type Counted, concerns } from "./plan.ts";
 
@@ -40,7 +40,7 @@ export class QuotaSources {
   private readonly classes: Informer<DeviceClass>;
   private readonly custom: CustomTypes;
   private readonly extensions: ExtensionKinds;
-  private readonly dynamic = new Map<ResourceType<KubeObject>, Source & PassingInformer>();
+  private readonly dynamic = new Map<ResourceType<KubeObject>, Source & DynamicInformer>();
   private handler: SourceHandler | undefined;
 
   constructor(context: Needs<"client" | "informers" | "readPath">) {
@@ -98,7 +98,7 @@ export class QuotaSources {
   }
 
   private open(type: ResourceType<KubeObject>): Source {
-    const source = { target: targetOf(type), ...startPassingInformer(this.context, type) };
+    const source = { target: targetOf(type), ...startDynamicInformer(this.context, type) };
     this.dynamic.set(type, source);
     this.handler?.opened(source);
     void source.informer.synced().then(() => this.handler?.changed(source.target));

@@ -2,7 +2,7 @@ import { type IPAddress, IPAddresses, type ServiceCIDR, ServiceCIDRs, type Store
 import { parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 
 const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 /** After this time every API server has seen the deletion, and allocates no more addresses from the CIDR. */
@@ -36,7 +36,7 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
       const wait_ms = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
       if (wait_ms > 0) return { requeueAfter_ms: wait_ms };
       const rest = finalizers.filter((one) => one !== FINALIZER);
-      if (rest.length < finalizers.length) await tolerateGone(client.update(ServiceCIDRs, withFinalizers(range, rest)));
+      if (rest.length < finalizers.length) await tolerateNotFound(client.update(ServiceCIDRs, withFinalizers(range, rest)));
       return;
     },
   });

@@ -2,7 +2,7 @@ import { CustomResourceDefinitions, type Service, Services } from "@flotilla/api
 import { objectKey, splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { addressesOf, FINALIZER, planLoadBalancer } from "./plan.ts";
 
 /** MetalLB's resource for addresses. If the cluster has it, MetalLB gives Services their addresses. */
@@ -56,7 +56,7 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
 
   const write = (service: Service, finalizers: string[], loadBalancer: NonNullable<Service["status"]>["loadBalancer"]) => {
     const metadata = { ...service.metadata, finalizers };
-    return tolerateGone(client.updateStatus(Services, { ...service, metadata, status: { ...service.status, loadBalancer } }));
+    return tolerateNotFound(client.updateStatus(Services, { ...service, metadata, status: { ...service.status, loadBalancer } }));
   };
   const takenByOthers = (key: string): Set<string> => {
     const shown = services.lister.list().map((service) => [objectKey(service.metadata), addressesOf(service)] as const);

@@ -58,8 +58,8 @@ export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvid
 export const addressesOf = ({ status }: Service): string[] => (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
-function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {
-  if (ports.some(({ protocol }) => protocol === "SCTP")) return "the load balancer forwards TCP and UDP, but not SCTP";
-  if (ports.every(({ nodePort }) => nodePort)) return undefined;
+function problemOf({ ports: deps = [] }: NonNullable<Service["spec"]>): string | undefined {
+  if (deps.some(({ protocol }) => protocol === "SCTP")) return "the load balancer forwards TCP and UDP, but not SCTP";
+  if (deps.every(({ nodePort }) => nodePort)) return undefined;
   return "the load balancer forwards to node ports, so each port needs one: set allocateLoadBalancerNodePorts to true";
 }

@@ -1,7 +1,7 @@
 import { type ConfigMap, ConfigMaps, jsonEqual, type Secret, Secrets } from "@flotilla/api";
 import { detachedSignature } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
-import { unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { expiresIn_ms, signingToken, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
 
 const NAMESPACE = "kube-public";
@@ -25,7 +25,7 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
       const now_ms = clock.now();
       const tokens = secrets.lister.list({ namespace: TOKEN_NAMESPACE }).filter(({ type }) => type === TOKEN_TYPE);
       const data = signed(map.data, map.data["kubeconfig"], tokens, now_ms);
-      if (!jsonEqual(data, map.data)) await unlessChanged(client.update(ConfigMaps, { ...map, data }));
+      if (!jsonEqual(data, map.data)) await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
       const left_ms = tokens.map((secret) => expiresIn_ms(secret, now_ms) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.
       return left_ms.length > 0 ? { requeueAfter_ms: Math.min(...left_ms) } : undefined;

@@ -1,6 +1,6 @@
 import { ConfigMaps, INVALID_SINCE, Pods, type Secret, Secrets, ServiceAccounts, secretNamesOf } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
-import { unlessChanged } from "../shared/tolerate-gone.ts";
+import { tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { dayOf, isDay, planLegacyTokens } from "./legacy-token-plan.ts";
 
 /** The ConfigMap in which the API servers record since when they have tracked token use. */
@@ -50,13 +50,13 @@ export function startLegacyTokenCleaner(context: Needs<"client" | "informers", "
     const { name = "", namespace = "", uid } = metadata;
     log.info("invalidating an unused service account token", { secret: `${namespace}/${name}` });
     const body = { metadata: { uid, labels: { [INVALID_SINCE]: day } } };
-    await unlessChanged(client.patch(Secrets, name, { type: "merge", body }, { namespace }));
+    await tolerateNotFoundOrConflict(client.patch(Secrets, name, { type: "merge", body }, { namespace }));
   }
 
   async function remove({ metadata }: Secret): Promise<void> {
     const { name = "", namespace = "", resourceVersion } = metadata;
     log.info("deleting an unused service account token", { secret: `${namespace}/${name}` });
-    await unlessChanged(client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }));
+    await tolerateNotFoundOrConflict(client.delete(Secrets, name, { namespace, preconditions: { resourceVersion } }));
   }
 
   /** A failed update of one token must not block the others. It is retried the next day. */

@@ -2,7 +2,7 @@ import { ignoreNotFound, type Secret, Secrets, type ServiceAccount, ServiceAccou
 import { objectKey, splitKey } from "@flotilla/client";
 import { keysInNamespace, ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { signLegacyToken } from "./legacy-token.ts";
 
 const TYPE = "kubernetes.io/service-account-token";
@@ -34,7 +34,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
       const account = await accountOf(secret);
       const uid = secret.metadata.annotations?.[UID];
       if (!account || (uid && uid !== account.metadata.uid)) {
-        await tolerateGone(client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }));
+        await tolerateNotFound(client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }));
       } else if (!isFilled(secret, rootCaPem)) await client.update(Secrets, fill(secret, account, keyPem, rootCaPem));
     },
   });
@@ -57,7 +57,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     if (!known || (annotations[UID] && annotations[UID] !== known.metadata.uid)) return;
     const listed = known.secrets ?? [];
     const rest = listed.filter((one) => one.name !== name);
-    if (rest.length < listed.length) await tolerateGone(client.update(ServiceAccounts, { ...known, secrets: rest }));
+    if (rest.length < listed.length) await tolerateNotFound(client.update(ServiceAccounts, { ...known, secrets: rest }));
   }
 
   secrets.subscribe({

@@ -40,18 +40,18 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   for (const pod of pods) {
     const ip = family && addressOf(pod, family);
     if (!ip || !hasAddress(pod, publishAll)) continue;
-    const ports = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
-    if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
-    const key = JSON.stringify(ports);
-    const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports };
+    const deps = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
+    if (deps.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
+    const key = JSON.stringify(deps);
+    const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports: deps };
     groups.set(key, group);
     (publishAll || isPodReady(pod) ? group.addresses : group.notReadyAddresses).push(endpointOf(service, pod, ip));
   }
   const sorted = [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
-  return sorted.map(({ addresses, notReadyAddresses, ports }) => ({
+  return sorted.map(({ addresses, notReadyAddresses, ports: deps }) => ({
     ...(addresses.length > 0 ? { addresses: addresses.sort(byIp) } : {}),
     ...(notReadyAddresses.length > 0 ? { notReadyAddresses: notReadyAddresses.sort(byIp) } : {}),
-    ...(ports.length > 0 ? { ports } : {}),
+    ...(deps.length > 0 ? { ports: deps } : {}),
   }));
 }
 

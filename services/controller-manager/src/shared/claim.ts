@@ -15,7 +15,7 @@ const withFinalizer = (patch: object, finalizers: object): object => {
  * the API server that the owner still exists, since the cache may be stale.
  */
 export async function claim<O extends Meta, T extends Meta>(
-  ports: { client: ApiClient },
+  deps: { client: ApiClient },
   ownerType: ResourceType<O>,
   owner: Stored<O>,
   selector: LabelSelector | undefined,
@@ -23,7 +23,7 @@ export async function claim<O extends Meta, T extends Meta>(
   candidates: Stored<T>[],
   finalizer?: string,
 ): Promise<Stored<T>[]> {
-  const { client } = ports;
+  const { client } = deps;
   const claims = planClaims(owner, (labels) => matchesLabelSelector(selector, labels), candidates);
   const { namespace, uid } = owner.metadata;
   for (const object of claims.release) {

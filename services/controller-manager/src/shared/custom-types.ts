@@ -1,10 +1,10 @@
 import { type CustomResourceDefinition, CustomResourceDefinitions, isConditionTrue, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import type { ControllerContext } from "../context.ts";
-import { PassingTypes } from "./passing-types.ts";
+import { DynamicTypes } from "./dynamic-types.ts";
 
 /** Knows the kinds that CustomResourceDefinitions define, as these are created and deleted. */
-export class CustomTypes extends PassingTypes {
+export class CustomTypes extends DynamicTypes {
   /** Must be synced before the kinds are known. */
   readonly informer: Informer<CustomResourceDefinition>;
 

@@ -5,11 +5,11 @@ import { type StatusCondition, withCondition } from "@flotilla/controller";
 
 /** Records on a pod why it is about to be deleted (condition DisruptionTarget, KEP-3329). */
 export async function markDisrupted(
-  ports: { client: ApiClient; clock: Clock },
+  deps: { client: ApiClient; clock: Clock },
   pod: Stored<Pod>,
   why: { reason: string; message: string; phase?: "Failed" },
 ): Promise<void> {
-  const now = ports.clock.now();
+  const now = deps.clock.now();
   const old = (pod.status?.conditions ?? []) as StatusCondition[];
   const { phase, ...rest } = why;
   const observedGeneration = pod.metadata.generation;
@@ -20,7 +20,7 @@ export async function markDisrupted(
   const started = pod.status?.startTime ? {} : { startTime: rfc3339(now) };
   const { name, namespace, uid } = pod.metadata;
   const patch = { type: "strategic" as const, body: { metadata: { uid }, status: { ...started, ...failed, conditions } } };
-  await ports.client.patch(Pods, name, patch, { namespace, subresource: "status" }).catch((error) => {
+  await deps.client.patch(Pods, name, patch, { namespace, subresource: "status" }).catch((error) => {
     if (!isNotFound(error)) throw error;
   });
 }

@@ -1,7 +1,7 @@
 import { APIServices, apiVersionOf, type KubeObject, type ResourceType } from "@flotilla/api";
 import { type Needs, startReconciler } from "../context.ts";
+import { DynamicTypes } from "./dynamic-types.ts";
 import { discoverExtensionTypes } from "./extension-types.ts";
-import { PassingTypes } from "./passing-types.ts";
 
 /** There is no event when a running extension server adds a kind, so discovery is polled at this interval, as by upstream's controllers. */
 const SYNC_MS = 30_000;
@@ -12,7 +12,7 @@ const ALL = "all";
  * Tracks the kinds of extension servers whose objects can be watched and deleted, as these are added and removed. If a server becomes
  * unavailable, its kinds are kept, since its objects still exist and may own others.
  */
-export class ExtensionKinds extends PassingTypes {
+export class ExtensionKinds extends DynamicTypes {
   /** Resolves after the first discovery. */
   readonly discovered: Promise<void>;
 

@@ -55,8 +55,9 @@ export class PodControl {
   }
 
   /**
-   * Whether the cache shows all pods that were created and deleted. If it doesn't, these steps must not be repeated. Ask this before
-   * reading the pods. Otherwise a new pod may reach the cache in between, and the answer is true for a list that lacks it.
+   * Whether the expectations are satisfied: the cache shows all pods that were created and deleted. If not, these steps must not be
+   * repeated. Call this before listing the pods. Otherwise a new pod may reach the cache in between, and the result is true for a list that
+   * lacks it.
    */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);
@@ -70,9 +71,9 @@ export class PodControl {
   /** Creates pods in growing batches, until one of them fails. */
   async create(key: string, owner: Owner, count: number, podOf: (index: number) => Pod): Promise<{ made: number; error?: unknown }> {
     this.expectations.expectCreations(key, count);
-    let asked = 0;
+    let attempted = 0;
     const { done, error } = await slowStart(count, async (index) => {
-      asked++;
+      attempted++;
       try {
         await this.createOne(owner, podOf(index));
       } catch (error) {
@@ -81,12 +82,12 @@ export class PodControl {
         if (!isNamespaceTerminating(error)) throw error;
       }
     });
-    for (let skipped = asked; skipped < count; skipped++) this.expectations.creationObserved(key);
+    for (let skipped = attempted; skipped < count; skipped++) this.expectations.creationObserved(key);
     return { made: done, error };
   }
 
   /**
-   * Deletes pods, all at once. A pod that no longer exists counts as deleted.
+   * Deletes pods in parallel. A pod that no longer exists counts as deleted.
    * @param prepare called for each pod before its deletion
    */
   async remove(

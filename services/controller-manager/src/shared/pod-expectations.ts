@@ -8,7 +8,7 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
     const owner = controllerOf({ metadata });
     return owner && isOfType(owner, type) ? objectKey({ namespace: metadata.namespace, name: owner.name }) : undefined;
   };
-  const gone = (pod: Stored<Pod>) => {
+  const observeDeletion = (pod: Stored<Pod>) => {
     const owner = ownerOf(pod);
     if (owner) expectations.deletionObserved(owner, pod.metadata.uid);
   };
@@ -16,17 +16,17 @@ export function observePods(pods: Informer<Pod>, type: ResourceType<unknown>, ex
     add: (pod) => {
       const owner = ownerOf(pod);
       if (owner) expectations.creationObserved(owner);
-      if (pod.metadata.deletionTimestamp !== undefined) gone(pod);
+      if (pod.metadata.deletionTimestamp !== undefined) observeDeletion(pod);
     },
     update: (pod, old) => {
-      if (pod.metadata.deletionTimestamp !== undefined && old.metadata.deletionTimestamp === undefined) gone(pod);
+      if (pod.metadata.deletionTimestamp !== undefined && old.metadata.deletionTimestamp === undefined) observeDeletion(pod);
     },
-    delete: gone,
+    delete: observeDeletion,
   });
 }
 
-/** Whether the cache shows that a pod was deleted. If so, the event of its deletion has passed, and nobody must wait for it. */
-export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean {
-  const cached = pods.lister.get(name!, namespace);
+/** Whether the cache shows that a pod was deleted. If so, its deletion event has already been delivered and must not be expected. */
+export function showsDeletion(pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Stored<Pod>): boolean {
+  const cached = pods.lister.get(name, namespace);
   return !cached || cached.metadata.uid !== uid || isPodTerminating(cached);
 }

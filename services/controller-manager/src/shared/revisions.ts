@@ -15,9 +15,9 @@ import type { ApiClient, Informer } from "@flotilla/client";
 import { controllerRef, safeEncode, sameTemplate } from "@flotilla/controller";
 import { claim } from "./claim.ts";
 import { ownedOrOrphaned } from "./indexes.ts";
-import { unlessChanged } from "./tolerate-gone.ts";
+import { tolerateNotFoundOrConflict } from "./tolerate-errors.ts";
 
-/** Longer names are cut, so that there is room for the hash. */
+/** Longer names are truncated to leave space for the hash. */
 const PREFIX_CHARS_MAX = 223;
 
 interface Owner {
@@ -106,14 +106,14 @@ export async function createRevision(client: ApiClient, revision: ControllerRevi
     // Either the revision was created a moment ago and is not in the cache yet, or two templates have the same hash.
     const { name, namespace } = revision.metadata;
     const found = await client.get(ControllerRevisions, name!, { namespace });
-    return holdsTemplate(found, templateOf(revision)!) ? found : undefined;
+    return sameTemplate(templateOf(found), templateOf(revision)) ? found : undefined;
   }
 }
 
 export async function deleteRevisions(client: ApiClient, revisions: Stored<ControllerRevision>[]): Promise<void> {
   for (const { metadata } of revisions) {
     const { name, namespace, uid } = metadata;
-    await unlessChanged(client.delete(ControllerRevisions, name, { namespace, preconditions: { uid } }));
+    await tolerateNotFoundOrConflict(client.delete(ControllerRevisions, name, { namespace, preconditions: { uid } }));
   }
 }
 

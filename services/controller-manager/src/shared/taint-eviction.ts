@@ -14,7 +14,7 @@ export type Eviction = { kind: "stay" } | { kind: "leave"; at_ms: number };
  * @param since returns when the time of a toleration began
  */
 export function toleratedUntil(taints: readonly Taint[], tolerations: readonly Toleration[], since: (taint: Taint) => number): number {
-  const ends = taints
+  const deadlines = taints
     .filter(({ effect }) => effect === "NoExecute")
     .map((taint) => {
       const fitting = tolerations.filter((one) => toleratesTaint(one, taint));
@@ -22,7 +22,7 @@ export function toleratedUntil(taints: readonly Taint[], tolerations: readonly T
       const limits = fitting.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : Number(tolerationSeconds)));
       return limits.length === 0 ? Number.POSITIVE_INFINITY : since(taint) + Math.max(0, Math.min(...limits)) * 1000;
     });
-  return Math.min(Number.POSITIVE_INFINITY, ...ends);
+  return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
 }
 
 export interface EvictionOptions {
@@ -38,7 +38,7 @@ export interface EvictionOptions {
   texts: { component: string; event: string; leaving(key: string): string; staying(key: string): string; reason: string; message: string };
 }
 
-/** Starts a reconciler that deletes pods when they must leave according to `plan`. The caller adds what it watches. */
+/** Starts a reconciler that evicts pods when `plan` says so. The caller adds the watches. */
 export function startEvictions(
   context: Needs<"client" | "informers" | "recorder">,
   { name, reads, plan, texts }: EvictionOptions,

@@ -21,8 +21,8 @@ export function claimsOf(set: StatefulSet, pod: Pod): PersistentVolumeClaim[] {
       ...template,
       metadata: { ...metadata, name: claimName(template, set, ordinal), namespace: set.metadata.namespace, labels },
     };
-    const { status: __, ...asked } = claim as PersistentVolumeClaim;
-    return { ...asked, metadata: { ...asked.metadata, ...owners(planClaimOwners(set, pod, asked as PersistentVolumeClaim)) } };
+    const { status: __, ...desired } = claim as PersistentVolumeClaim;
+    return { ...desired, metadata: { ...desired.metadata, ...owners(planClaimOwners(set, pod, desired as PersistentVolumeClaim)) } };
   }) as PersistentVolumeClaim[];
 }
 
@@ -38,7 +38,7 @@ export function planClaimOwners(set: StatefulSet, pod: Pod, claim: PersistentVol
   const others = present.filter((ref) => ref.uid !== set.metadata.uid && ref.uid !== pod.metadata.uid);
   const owner = hasForeignController(set, pod, claim) ? undefined : ownerByPolicy(set, pod);
   const wanted = owner ? [owner] : [];
-  // The order of the references doesn't matter, so an owner that somebody has appended causes no write.
+  // The order of the references doesn't matter, so an owner that another client has appended causes no write.
   const own = present.filter((ref) => !others.includes(ref));
   return semanticEqual(own, wanted) ? undefined : [...others, ...wanted];
 }

@@ -25,15 +25,15 @@ function cluster() {
       .map((p) => `${p.metadata.name}:${p.spec!.containers[0]!.image}${p.metadata.deletionTimestamp ? "-" : ""}`)
       .sort()
       .join(" ");
-  /** Lets the simulated kubelets work until nothing changes. Returns the states seen on the way. */
-  const settle = async (works?: (pod: Pod) => boolean) => {
+  /** Runs the simulated kubelets until nothing changes. Returns the intermediate states. */
+  const runUntilStable = async (works?: (pod: Pod) => boolean) => {
     const seen = [show()];
-    for (let calm = 0; calm < 4; calm++) {
+    for (let stopFaults = 0; stopFaults < 4; stopFaults++) {
       await serve(c.api, c.clock, works);
       await c.run();
       if (seen.at(-1) === show()) continue;
       seen.push(show());
-      calm = 0;
+      stopFaults = 0;
     }
     return seen;
   };
@@ -43,7 +43,7 @@ function cluster() {
     await c.run();
   };
   const messages = () => c.api.all(Events).map((e) => e.message);
-  return { ...c, show, settle, db, change, messages };
+  return { ...c, show, settle: runUntilStable, db, change, messages };
 }
 
 test("pods are created one after the other, with their names, ordinals and claims", async () => {
@@ -181,7 +181,7 @@ for (const [whenScaled, whenDeleted, afterScale, afterDelete] of [
   });
 }
 
-test("an event tells that a pod's claims have got another owner", async () => {
+test("an event is recorded when a pod's claims get another owner", async () => {
   const c = cluster();
   await c.api.create(StatefulSets, statefulSet("a", 1, { volumeClaimTemplates: [claim] }));
   await c.run();
@@ -193,7 +193,7 @@ test("an event tells that a pod's claims have got another owner", async () => {
   c.stop.abort();
 });
 
-test("a failed pod is created again with the same name, and the history is cut to its limit", async () => {
+test("a failed pod is recreated with the same name, and the history is truncated to its limit", async () => {
   const c = cluster();
   await c.api.create(StatefulSets, statefulSet("a", 1, { revisionHistoryLimit: 1 }));
   await c.run();
@@ -231,7 +231,7 @@ test("a pod is not created while its claim is being deleted, and gets a new clai
   c.stop.abort();
 });
 
-test("a claim to which somebody has appended an owner is left as it is", () => {
+test("a claim to which another client has appended an owner is not updated", () => {
   const set = statefulSet("a", 1, { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } });
   set.metadata.uid = "set";
   const pod = { metadata: { name: "db-0", uid: "pod" } } as Pod;

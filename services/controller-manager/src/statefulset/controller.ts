@@ -16,13 +16,13 @@ import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { ownRevisions } from "../shared/revisions.ts";
-import { cutHistory, findRevisions } from "./history.ts";
+import { findRevisions, truncateHistory } from "./history.ts";
 import { isMember, revisionOf } from "./identity.ts";
 import { planStatefulSet } from "./plan.ts";
 import { StatefulPodControl } from "./pod-control.ts";
 
 /** Interval at which to check whether a claim that belongs to an earlier pod of the same name has been deleted. */
-const CLAIM_AGAIN_MS = 1_000;
+const CLAIM_POLL_INTERVAL_MS = 1_000;
 
 /**
  * Creates, updates and deletes the pods of each StatefulSet, with their names, ordinals and claims, as `planStatefulSet` decides.
@@ -53,12 +53,15 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
       const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, now_ms: clock.now() });
       // If the cache does not show our last step yet, we must not repeat it.
-      const error = isCurrent ? await podControl.carryOut(key, set, plan.phases) : undefined;
+      const error = isCurrent ? await podControl.execute(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
       if (!semanticEqual(status, set.status)) await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;
-      await cutHistory(client, set, past, new Set([current.name, update.name, ...owned.map(revisionOf)]));
-      const waits = [nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now()), plan.waitsForClaim ? CLAIM_AGAIN_MS : undefined];
+      await truncateHistory(client, set, past, new Set([current.name, update.name, ...owned.map(revisionOf)]));
+      const waits = [
+        nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
+        plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,
+      ];
       const next = waits.filter((wait) => wait !== undefined);
       return next.length > 0 ? { requeueAfter_ms: Math.min(...next) } : undefined;
     },

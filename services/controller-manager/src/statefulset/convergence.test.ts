@@ -18,10 +18,10 @@ import { startStatefulSetController } from "./controller.ts";
 import { isWanted, ordinalOf } from "./identity.ts";
 
 /**
- * Simulates random events in the life of a StatefulSet: new images (some bad), sizes and partitions, pods that fail, are evicted
- * or whose node dies, an API server that refuses calls or ends watches, and for a while a second manager.
- * - Always: an available pod is only deleted for an update while all others are available.
- * - At the end, without further disturbance: the update is complete.
+ * Simulates random events for a StatefulSet: new images (some bad), replica counts and partitions, pods that fail, are evicted or whose
+ * node dies, an API server that rejects calls or closes watches, and for a while a second manager.
+ * - Safety: an available pod is only deleted for an update while all others are available.
+ * - Liveness, once faults stop: the update completes.
  */
 function world(random: Random) {
   const c = startControllers([startStatefulSetController]);
@@ -51,10 +51,10 @@ function world(random: Random) {
   const works = (pod: Pod) => pod.spec!.containers[0]!.image!.startsWith("good");
   const runs = (pod: Pod) => isPodReady(pod) && !isPodTerminating(pod) && pod.status?.phase === "Running";
 
-  /** True while the managers' caches are current. Rules can't be checked if a manager doesn't know the state. */
+  /** True while the managers' caches are current. The invariants can't be checked with a stale cache. */
   let informed = true;
   let ours = false;
-  /** Wrong actions of the controller. They are recorded because an error thrown here would only make the controller retry. */
+  /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
   c.api.react("delete", "pods", ({ name }) => {
     const wanted = c.api.all(Pods).filter((pod) => isWanted(db(), ordinalOf(pod)));
@@ -64,7 +64,7 @@ function world(random: Random) {
     if (down > 0) faults.push(`${name} is taken away while ${down} are down`);
     return undefined;
   });
-  const byHand = async (act: () => Promise<unknown>) => {
+  const byUser = async (act: () => Promise<unknown>) => {
     ours = true;
     await act().finally(() => (ours = false));
   };
@@ -72,8 +72,8 @@ function world(random: Random) {
   const steps: Record<string, () => unknown> = {
     image: () => change(`${pick("good", "good", "bad")}-${randomInt(random, 4)}`, db().spec!.replicas!, pick(0, 0, 2)),
     size: () => change(image(), pick(0, 1, 2, 5), 0),
-    serve: () => byHand(() => serve(c.api, c.clock, works)),
-    evict: () => byHand(async () => any() && c.api.delete(Pods, any().metadata.name!, { namespace: "default" })),
+    serve: () => byUser(() => serve(c.api, c.clock, works)),
+    evict: () => byUser(async () => any() && c.api.delete(Pods, any().metadata.name!, { namespace: "default" })),
     fail: async () => any() && c.api.updateStatus(Pods, { ...any(), status: { phase: pick("Failed", "Succeeded") } }),
     refuse: () => {
       let left = pick(1, 3);
@@ -95,7 +95,7 @@ function world(random: Random) {
     wait: () => c.run(pick(100, 5_000)),
   };
   const step = async () => {
-    // The refused calls are meant for the controllers, but the simulated users and kubelets get them, too.
+    // The injected errors are meant for the controllers, but the simulated users and kubelets get them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
@@ -103,10 +103,10 @@ function world(random: Random) {
     informed = true;
   };
   const evictAll = () =>
-    byHand(async () => {
+    byUser(async () => {
       for (const pod of c.api.all(Pods)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" }).catch(() => {});
     });
-  return { ...c, db, faults, change, step, evictAll, serve: () => byHand(() => serve(c.api, c.clock, works)), start };
+  return { ...c, db, faults, change, step, evictAll, serve: () => byUser(() => serve(c.api, c.clock, works)), start };
 }
 
 for (let seed = 1; seed <= 16; seed++) {

@@ -49,7 +49,7 @@ export async function findRevisions(client: ApiClient, set: StatefulSet, revisio
 }
 
 /** Deletes the oldest revisions beyond revisionHistoryLimit, except those in `live`. A negative limit keeps all. */
-export async function cutHistory(
+export async function truncateHistory(
   client: ApiClient,
   set: StatefulSet,
   revisions: Stored<ControllerRevision>[],

@@ -31,23 +31,23 @@ export interface StatefulSetView {
 }
 
 export type Step =
-  /** Creates a pod, after those of its claims that are missing. It fails if some are `leaving`, since the pod could never start with them. */
-  | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[]; leaving: string[] }
+  /**
+   * Creates a pod, after those of its claims that are missing. It fails if some are `terminating`, since the pod could never start with
+   * them.
+   */
+  | { kind: "create"; pod: Pod; claims: PersistentVolumeClaim[]; terminating: string[] }
   /** Creates claims that were deleted although the pod needs them. */
   | { kind: "claims"; pod: Pod; claims: PersistentVolumeClaim[] }
-  | { kind: "delete"; pod: Pod }
+  | { kind: "delete"; pod: Stored<Pod> }
   /** Corrects labels or volumes that don't match the pod's ordinal. */
   | { kind: "update"; pod: Pod }
   /** Sets the owners of the claim as the retention policy requires. */
-  | { kind: "own"; pod: Pod; claim: PersistentVolumeClaim };
+  | { kind: "claim-owners"; pod: Pod; claim: PersistentVolumeClaim };
 
 export type StatefulSetStatus = NonNullable<StatefulSet["status"]>;
 
 export interface StatefulSetPlan {
-  /**
-   * Phases are carried out one after the other. With the policy Parallel, the steps of one phase can be carried out at the same
-   * time.
-   */
+  /** Phases are executed sequentially. With the policy Parallel, the steps of one phase can run concurrently. */
   phases: Step[][];
   status: StatefulSetStatus;
   /** Whether a claim still belongs to an earlier pod of the same name, so that another reconciliation is needed. */
@@ -66,34 +66,31 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) => slot(view, startOrdinal(set) + i));
   const condemned = pods.filter((pod) => !isWanted(set, ordinalOf(pod))).sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
-  const living: Step[] = [];
-  plan.phases.push(living);
+  const replicaSteps: Step[] = [];
+  plan.phases.push(replicaSteps);
   for (const replica of replicas) {
-    const { steps, blocked } = lookAt(view, replica, ordered, plan);
-    living.push(...steps);
+    const { steps, blocked } = processReplica(view, replica, ordered, plan);
+    replicaSteps.push(...steps);
     if (blocked && ordered) return plan;
   }
-  plan.phases.push(condemned.flatMap((pod) => ownSteps(view, pod)));
-  const goes = condemned.filter((pod) => !isPodTerminating(pod));
-  if (ordered && condemned.length > 0) {
+  plan.phases.push(condemned.flatMap((pod) => claimOwnerSteps(view, pod)));
+  const toDelete = condemned.filter((pod) => !isPodTerminating(pod));
+  if (ordered && isNonEmpty(condemned)) {
     // The pod with the highest ordinal is deleted first. If it is broken, it is only deleted if no pod with a lower ordinal is
     // broken, too, because that may indicate a larger problem.
     const [last] = condemned;
     const broken = [...condemned].reverse().find((pod) => isUnavailable(view, pod));
-    const waits = isPodTerminating(last!) || (isUnavailable(view, last!) && last !== broken);
-    plan.phases.push(waits ? [] : [{ kind: "delete", pod: last! }]);
+    const waits = isPodTerminating(last) || (isUnavailable(view, last) && last !== broken);
+    plan.phases.push(waits ? [] : [{ kind: "delete", pod: last }]);
     return plan;
   }
-  plan.phases.push(goes.map((pod) => ({ kind: "delete", pod })));
-  const deleted = new Set(living.flatMap((step) => (step.kind === "delete" ? [step.pod] : [])));
+  plan.phases.push(toDelete.map((pod) => ({ kind: "delete", pod })));
+  const deleted = new Set(replicaSteps.flatMap((step) => (step.kind === "delete" ? [step.pod] : [])));
   plan.phases.push(rollingUpdate(view, replicas, deleted).map((pod) => ({ kind: "delete", pod })));
   return plan;
 }
 
-interface Slot {
-  pod: Pod;
-  exists: boolean;
-}
+type Slot = { pod: Stored<Pod>; exists: true } | { pod: Pod; exists: false };
 
 function slot(view: StatefulSetView, ordinal: number): Slot {
   const pod = view.pods.find((p) => ordinalOf(p) === ordinal);
@@ -109,50 +106,50 @@ function revisionFor({ set, pods, current, update }: StatefulSetView, ordinal: n
 }
 
 /** Returns the steps for one wanted pod, and whether the pods after it must wait. */
-function lookAt(
+function processReplica(
   view: StatefulSetView,
   { pod, exists }: Slot,
   ordered: boolean,
   plan: StatefulSetPlan,
 ): { steps: Step[]; blocked: boolean } {
   const { set } = view;
-  // This includes pods that have succeeded, since the restart of a machine can end pods with any exit code.
-  if (isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
+  // This includes pods that have succeeded, since a node restart can terminate pods with any exit code.
+  if (exists && isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
   const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name!));
   if (!exists) {
     const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name!) ?? []);
     const stale = present.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    const leaving = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
-    return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, leaving }], blocked: true };
+    const terminating = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
+    return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, terminating }], blocked: true };
   }
   const steps: Step[] = [];
   if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0) steps.push({ kind: "claims", pod, claims: missing });
   if (ordered && isUnavailable(view, pod)) return { steps, blocked: true };
-  const right = withIdentity(set, pod);
-  const own = ownSteps(view, pod);
+  const corrected = withIdentity(set, pod);
+  const own = claimOwnerSteps(view, pod);
   // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an event about it.
-  if (right !== pod || own.length > 0) own.push({ kind: "update", pod: right });
+  if (corrected !== pod || own.length > 0) own.push({ kind: "update", pod: corrected });
   return { steps: [...steps, ...own], blocked: false };
 }
 
-function ownSteps(view: StatefulSetView, pod: Pod): Step[] {
+function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
   return claimsOf(view.set, pod).flatMap((wanted): Step[] => {
     const claim = view.claim(wanted.metadata.name!);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
-    return ownerReferences ? [{ kind: "own", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
+    return ownerReferences ? [{ kind: "claim-owners", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
   });
 }
 
 /** Returns the pods of an old revision that may be deleted now, from the highest ordinal down to the partition. */
-function rollingUpdate(view: StatefulSetView, replicas: Slot[], deleted: ReadonlySet<Pod>): Pod[] {
+function rollingUpdate(view: StatefulSetView, replicas: Slot[], deleted: ReadonlySet<Pod>): Stored<Pod>[] {
   const { type = "RollingUpdate", rollingUpdate: rolling } = view.set.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return [];
   for (const { pod, exists } of replicas.slice(rolling?.partition ?? 0).reverse()) {
-    const gone = !exists || deleted.has(pod);
-    if (!gone && !isPodTerminating(pod) && revisionOf(pod) !== view.update.name) return [pod];
+    const absent = !exists || deleted.has(pod);
+    if (!absent && !isPodTerminating(pod) && revisionOf(pod) !== view.update.name) return [pod];
     // Pods are updated one at a time. The next one must wait until this one is available.
-    if (gone || isUnavailable(view, pod)) return [];
+    if (absent || isUnavailable(view, pod)) return [];
   }
   return [];
 }

@@ -17,8 +17,8 @@ import { hasForeignController } from "./claims.ts";
 import type { Step } from "./plan.ts";
 
 /**
- * Carries out the steps of a plan, and records events on the StatefulSet with upstream's text. It remembers which steps the cache
- * doesn't show yet. The key of a StatefulSet is that in the controller's queue.
+ * Executes the steps of a plan, and records events on the StatefulSet with upstream's text. It keeps expectations for the steps that the
+ * cache doesn't show yet, by the StatefulSet's workqueue key.
  */
 export class StatefulPodControl {
   private readonly client: ApiClient;
@@ -34,7 +34,7 @@ export class StatefulPodControl {
     observePods(pods, StatefulSets, this.expectations);
   }
 
-  /** Whether the cache shows all earlier steps. If it doesn't, they must not be repeated. Ask this before reading the pods. */
+  /** Whether the cache shows all earlier steps. If it doesn't, they must not be repeated. Call this before listing the pods. */
   isCurrent(key: string): boolean {
     return this.expectations.satisfied(key);
   }
@@ -43,8 +43,8 @@ export class StatefulPodControl {
     this.expectations.forget(key);
   }
 
-  /** Carries out one phase after the other, and the steps of each in growing batches. Returns the first error. */
-  async carryOut(key: string, set: StatefulSet, phases: Step[][]): Promise<unknown> {
+  /** Executes the phases sequentially, and the steps of each in slow-start batches. Returns the first error. */
+  async execute(key: string, set: StatefulSet, phases: Step[][]): Promise<unknown> {
     for (const steps of phases) {
       const { error } = await slowStart(steps.length, (at) => this.expectAndRun(key, set, steps[at]!));
       if (error) return error;
@@ -53,40 +53,41 @@ export class StatefulPodControl {
   }
 
   private async expectAndRun(key: string, set: StatefulSet, step: Step): Promise<void> {
-    const { uid } = step.pod.metadata;
     if (step.kind === "create") this.expectations.expectCreations(key, 1);
-    if (step.kind === "delete") this.expectations.expectDeletions(key, [uid!]);
+    if (step.kind === "delete") this.expectations.expectDeletions(key, [step.pod.metadata.uid]);
     try {
       await this.run(set, step);
     } catch (error) {
       if (step.kind === "create") this.expectations.creationObserved(key);
-      if (step.kind === "delete") this.expectations.deletionObserved(key, uid!);
+      if (step.kind === "delete") this.expectations.deletionObserved(key, step.pod.metadata.uid);
       throw error;
     }
-    if (step.kind === "delete" && showsDeletion(this.pods, step.pod)) this.expectations.deletionObserved(key, uid!);
+    if (step.kind === "delete" && showsDeletion(this.pods, step.pod)) this.expectations.deletionObserved(key, step.pod.metadata.uid);
   }
 
   private async run(set: StatefulSet, step: Step): Promise<void> {
     const { pod } = step;
-    const { name, namespace, uid } = pod.metadata;
+    const { namespace, uid } = pod.metadata;
     switch (step.kind) {
       case "create":
-        return this.told(set, "create", pod, async () => {
-          await this.createClaims(set, pod, step.claims, step.leaving);
+        return this.withEvent(set, "create", pod, async () => {
+          await this.createClaims(set, pod, step.claims, step.terminating);
           await this.client.create(Pods, pod);
         });
       case "claims":
         return this.createClaims(set, pod, step.claims);
       case "delete":
-        return this.told(set, "delete", pod, () => this.client.delete(Pods, name!, { namespace, preconditions: { uid } }));
+        return this.withEvent(set, "delete", pod, () =>
+          this.client.delete(Pods, step.pod.metadata.name, { namespace, preconditions: { uid } }),
+        );
       case "update":
-        return this.told(set, "update", pod, () => this.client.update(Pods, pod));
-      case "own":
-        return this.own(set, pod, step.claim);
+        return this.withEvent(set, "update", pod, () => this.client.update(Pods, pod));
+      case "claim-owners":
+        return this.updateClaimOwners(set, pod, step.claim);
     }
   }
 
-  private async told(set: StatefulSet, verb: "create" | "delete" | "update", pod: Pod, act: () => Promise<unknown>): Promise<void> {
+  private async withEvent(set: StatefulSet, verb: "create" | "delete" | "update", pod: Pod, act: () => Promise<unknown>): Promise<void> {
     const reason = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}`;
     const what = `${reason} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
     try {
@@ -102,10 +103,11 @@ export class StatefulPodControl {
     }
   }
 
-  private async createClaims(set: StatefulSet, pod: Pod, claims: PersistentVolumeClaim[], leaving: string[] = []): Promise<void> {
-    const failures = leaving.map((name) => `pvc ${name} is being deleted`);
+  private async createClaims(set: StatefulSet, pod: Pod, claims: PersistentVolumeClaim[], terminating: string[] = []): Promise<void> {
+    const failures = terminating.map((name) => `pvc ${name} is being deleted`);
     for (const claim of claims) {
-      const [{ name }, of] = [claim.metadata, `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`];
+      const { name } = claim.metadata;
+      const of = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
       try {
         await this.client.create(PersistentVolumeClaims, claim);
         this.recorder.event(set, "Normal", "SuccessfulCreate", `Create Claim ${name} ${of} success`);
@@ -119,7 +121,7 @@ export class StatefulPodControl {
     if (failures.length > 0) throw new Error(failures.length === 1 ? failures[0] : `[${failures.join(", ")}]`);
   }
 
-  private async own(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): Promise<void> {
+  private async updateClaimOwners(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): Promise<void> {
     if (hasForeignController(set, pod, claim)) {
       const message = `PersistentVolumeClaim ${claim.metadata.name} has a conflicting OwnerReference that acts as a manging controller, the retention policy is ignored for this claim`;
       this.recorder.event(set, "Warning", "ConflictingController", message);

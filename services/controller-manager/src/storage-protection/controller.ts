@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
-import { tolerateGone } from "../shared/tolerate-gone.ts";
+import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { ATTRIBUTES_FINALIZER, attributesOf, claimsOf, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
 
 /** Removes the finalizer of deleted claims, which admission has set, as soon as no pod uses them. */
@@ -32,7 +32,7 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
         const { items } = await client.list(Pods, { namespace });
         if (items.some((pod) => usesClaim(pod, name))) return;
       }
-      await tolerateGone(client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }));
+      await tolerateNotFound(client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }));
     },
   });
   controller.watch(claims, deletedOrWithout(CLAIM_FINALIZER));
@@ -49,7 +49,7 @@ export function startVolumeProtection(context: Needs<"client" | "informers">): v
       const volume = volumes.lister.get(name);
       const finalizers = volume && planFinalizers(volume, VOLUME_FINALIZER, volume.status?.phase === "Bound");
       if (!finalizers) return;
-      await tolerateGone(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
+      await tolerateNotFound(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
     },
   });
   controller.watch(volumes, deletedOrWithout(VOLUME_FINALIZER));
@@ -68,7 +68,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
       const inUse = [...claims.lister.list(), ...volumes.lister.list()].some((user) => attributesOf(user).includes(name));
       const finalizers = found && planFinalizers(found, ATTRIBUTES_FINALIZER, inUse);
       if (!finalizers) return;
-      await tolerateGone(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
+      await tolerateNotFound(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
     },
   });
   controller.watch(classes, deletedOrWithout(ATTRIBUTES_FINALIZER));

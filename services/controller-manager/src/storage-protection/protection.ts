@@ -12,9 +12,9 @@ export function claimsOf(pod: Pod): string[] {
 }
 
 /**
- * Whether a deleted claim has to stay for a pod. That is so from when the pod has a node until it is gone, also if it has ended. But the
- * claim of an ephemeral volume may go once the kubelet has let the pod go, because a deletion in the foreground keeps the pod until its
- * claim is gone. Both would wait for each other otherwise.
+ * Whether a pod blocks the deletion of a claim. It does from when it is scheduled until it is removed, even if it is terminal. But the
+ * claim of an ephemeral volume may be deleted once the kubelet has shut the pod down, because foreground deletion keeps the pod until its
+ * claim is gone. The two would deadlock otherwise.
  */
 export function usesClaim(pod: Pod, claim: string): boolean {
   if (!pod.spec?.nodeName) return false;

@@ -7,8 +7,8 @@ export function newJob(spec: object, name = "work"): Job {
   return { metadata: { name, namespace: "default" }, spec: { template, ...spec } } as Job;
 }
 
-/** The status of a Job that has ended, with the conditions without which the API server refuses it. */
-export function endedStatus(type: "Complete" | "Failed", now_ms: number): NonNullable<Job["status"]> {
+/** The status of a finished Job, with the conditions that the API server requires. */
+export function finishedStatus(type: "Complete" | "Failed", now_ms: number): NonNullable<Job["status"]> {
   const time = rfc3339(now_ms);
   const conditions = [type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget", type].map((type) => ({
     type,

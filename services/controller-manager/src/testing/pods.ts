@@ -2,8 +2,8 @@ import { type Pod, Pods } from "@flotilla/api";
 import { type Clock, rfc3339 } from "@flotilla/base";
 import type { FakeApiClient } from "@flotilla/client/fake/index.ts";
 
-/** Ends a pod like its kubelet. With the exit code 0 it has succeeded, otherwise it has failed. */
-export async function endPod(
+/** Terminates a pod like its kubelet: as Succeeded with exit code 0, otherwise as Failed. */
+export async function terminatePod(
   { api, clock }: { api: FakeApiClient; clock: Clock },
   pod: Pod,
   exitCode: number,

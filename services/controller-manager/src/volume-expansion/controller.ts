@@ -4,8 +4,8 @@ import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 /**
- * Tells that bound claims which request more storage wait for an external program, which finds them by itself. This controller cannot
- * expand any volumes.
+ * Records an event on bound claims that request more storage and wait for an external resizer, which watches them itself. This controller
+ * cannot expand any volumes.
  */
 export function startVolumeExpander(context: Needs<"informers" | "recorder">): void {
   const { informers } = context;

@@ -16,7 +16,7 @@ test("an empty configuration file yields the defaults", () => {
   assert.deepEqual([document.podInitialBackoffSeconds, document.podMaxBackoffSeconds], [1, 10]);
 });
 
-test("plug-ins are enabled, disabled and weighted at one extension point or at all of them", () => {
+test("plugins are enabled, disabled and weighted at one extension point or at all of them", () => {
   const all = Object.fromEntries(DEFAULT_PLUGINS.map(({ plugin, weight }) => [plugin.name, weight]));
   assert.deepEqual(weights("{}"), all);
   assert.deepEqual(weights("{score: {disabled: [{name: '*'}], enabled: [{name: ImageLocality, weight: 7}]}}"), {
@@ -34,14 +34,14 @@ test("plug-ins are enabled, disabled and weighted at one extension point or at a
   assert.equal(read("profiles: [{plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}}]").profiles[0]!.preempts, false);
 });
 
-test("a filter stays disabled if its plug-in has arguments", () => {
+test("a filter stays disabled if its plugin has arguments", () => {
   const config = "pluginConfig: [{name: NodeAffinity, args: {}}]";
   const { plugins } = read(`profiles: [{plugins: {filter: {disabled: [{name: NodeAffinity}]}}, ${config}}]`).profiles[0]!;
   const { plugin } = plugins.find((each) => each.plugin.name === "NodeAffinity")!;
   assert.equal(plugin.begin({ pod: { metadata: {}, spec: { containers: [], nodeSelector: { a: "b" } } } } as never).filter, undefined);
 });
 
-test("fields that would have no effect are refused, and the error names their path", () => {
+test("fields that would have no effect are rejected, and the error names their path", () => {
   const refused = (text: string, message: RegExp) => assert.throws(() => read(text), message);
   refused("healthzBindAddress: 0.0.0.0:1", /^ConfigFileError: .*\n {2}healthzBindAddress: Forbidden: unknown field$/);
   refused("profiles: [{schedulerName: a}, {schedulerName: a}]", /profiles\[1\]\.schedulerName: Duplicate value: "a"/);
@@ -64,12 +64,12 @@ test("fields that would have no effect are refused, and the error names their pa
   assert.throws(() => readConfiguration("kind: Pod", DEFAULT_PLUGINS), /apiVersion: Required value/);
 });
 
-test("the plug-in and the configuration in examples/ work together", async () => {
-  const folder = new URL("../../../../examples/scheduler-plugin/", import.meta.url).pathname;
-  const own = await loadPlugin(`${folder}cool-nodes.ts`);
-  const text = readFileSync(`${folder}packer.yaml`, "utf8");
+test("the plugin and the configuration in examples/ work together", async () => {
+  const dir = new URL("../../../../examples/scheduler-plugin/", import.meta.url).pathname;
+  const own = await loadPlugin(`${dir}cool-nodes.ts`);
+  const text = readFileSync(`${dir}packer.yaml`, "utf8");
   const { profiles } = readConfiguration(text, [...DEFAULT_PLUGINS, own]);
   assert.equal(profiles[0]!.plugins.find(({ plugin }) => plugin.name === "CoolNodes")?.weight, 5);
-  await assert.rejects(loadPlugin(`${folder}packer.yaml`), /cannot be loaded/);
-  await assert.rejects(loadPlugin(new URL("./read.ts", import.meta.url).pathname), /the default export is no plug-in/);
+  await assert.rejects(loadPlugin(`${dir}packer.yaml`), /cannot be loaded/);
+  await assert.rejects(loadPlugin(new URL("./read.ts", import.meta.url).pathname), /the default export is not a plugin/);
 });

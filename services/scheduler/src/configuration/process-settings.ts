@@ -1,6 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import type { LeaderElectionFlags } from "@flotilla/client";
-import type { QueueBackoff } from "../queue.ts";
+import type { QueueBackoff } from "../scheduling-queue.ts";
 import type { ConfigurationDocument } from "./document.ts";
 
 type Election = NonNullable<ConfigurationDocument["leaderElection"]>;

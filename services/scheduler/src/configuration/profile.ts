@@ -4,33 +4,30 @@ import type { Instance, Plugin } from "../plugin.ts";
 import type { PluginSet, ProfileDocument } from "./document.ts";
 import { FIXED_POINTS } from "./schema.ts";
 
-/** Plug-ins in the order in which they run, each with the weight of its score. A plug-in with weight 0 doesn't score. */
-export type WeighedPlugins = readonly { plugin: Plugin; weight: number }[];
+/** Plugins in the order in which they run, each with the weight of its score. A plugin with weight 0 doesn't score. */
+export type WeightedPlugins = readonly { plugin: Plugin; weight: number }[];
 
 /** Settings for the pods that request one scheduler by its name. */
 export interface Profile {
   schedulerName: string;
-  plugins: WeighedPlugins;
-  /** Whether pods of lower priority may be evicted to make room. */
+  plugins: WeightedPlugins;
+  /** Whether pods of lower priority may be preempted. */
   preempts: boolean;
-  /**
-   * The search for a node ends once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's
-   * size.
-   */
+  /** Filtering stops once this percentage of all nodes has proved feasible. 0 means that it depends on the cluster's size. */
   nodesToScore_percent: number;
 }
 
 const PREEMPTION = "DefaultPreemption";
-/** Upstream's plug-ins at extension points that cannot be changed here. */
+/** Upstream's plugins at extension points that cannot be changed here. */
 const FIXED_PLUGINS = ["PrioritySort", "SchedulingGates", "DefaultBinder"];
 
 const has = (set: PluginSet["disabled"], name: string) => (set ?? []).some((each) => each.name === name || each.name === "*");
 
 /**
- * Applies a profile of the configuration file to the default plug-ins.
+ * Applies a profile of the configuration file to the default plugins.
  * @throws ConfigFileError that names the field
  */
-export function profileOf(document: ProfileDocument, path: string, defaults: WeighedPlugins, nodesToScore_percent: number): Profile {
+export function profileOf(document: ProfileDocument, path: string, defaults: WeightedPlugins, nodesToScore_percent: number): Profile {
   const errors = new FieldErrors();
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];
@@ -47,9 +44,9 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
     const scores = isOn(score, name, general);
     if (!filters && !scores) return [];
     const given = find(score, name)?.weight || find(everywhere, name)?.weight || weight;
-    const whole = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
-    const filtering = isOn(after, name, true) ? whole : withoutPostFilter(whole);
-    return [{ plugin: filters ? filtering : scoringOnly(whole), weight: scores ? given : 0 }];
+    const configuredPlugin = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
+    const filtering = isOn(after, name, true) ? configuredPlugin : withoutPostFilter(configuredPlugin);
+    return [{ plugin: filters ? filtering : scoringOnly(configuredPlugin), weight: scores ? given : 0 }];
   });
   for (const [i, { name }] of pluginConfig.entries()) {
     const plugin = defaults.find((each) => each.plugin.name === name)?.plugin;
@@ -80,7 +77,7 @@ function checkNames(plugins: NonNullable<ProfileDocument["plugins"]>, path: stri
   }
 }
 
-/** Returns the plug-in without its filter, so that it only scores nodes. */
+/** Returns the plugin without its filter, so that it only scores nodes. */
 function scoringOnly(plugin: Plugin): Plugin {
   return {
     ...plugin,
@@ -99,7 +96,7 @@ function withArgs(plugin: Plugin, config: NonNullable<ProfileDocument["pluginCon
   const at = config.findIndex(({ name }) => name === plugin.name);
   if (at < 0 || !plugin.settings) return plugin;
   const { schema, apply } = plugin.settings;
-  // The file may contain the type of the arguments. We don't need it, since it follows from the plug-in's name.
+  // The file may contain the type of the arguments. We don't need it, since it follows from the plugin's name.
   const { apiVersion: _version, kind: _kind, ...args } = config[at]!.args ?? {};
   return { ...plugin, begin: apply(readConfigFile(JSON.stringify(args), schema, `${path}[${at}].args`)) };
 }

@@ -1,7 +1,7 @@
 import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import type { ConfigurationDocument, ProfileDocument } from "./document.ts";
-import { type Profile, profileOf, type WeighedPlugins } from "./profile.ts";
+import { type Profile, profileOf, type WeightedPlugins } from "./profile.ts";
 import { CONFIGURATION_SCHEMA } from "./schema.ts";
 
 export interface Configuration {
@@ -10,7 +10,7 @@ export interface Configuration {
 }
 
 /** The only profile of a scheduler that runs without a configuration file. */
-export const plainProfile = (schedulerName: string, plugins: WeighedPlugins): Profile => ({
+export const plainProfile = (schedulerName: string, plugins: WeightedPlugins): Profile => ({
   schedulerName,
   plugins,
   preempts: true,
@@ -21,7 +21,7 @@ export const plainProfile = (schedulerName: string, plugins: WeighedPlugins): Pr
  * Parses the file given by `--config`, a KubeSchedulerConfiguration.
  * @throws ConfigFileError that names every wrong field
  */
-export function readConfiguration(text: string, plugins: WeighedPlugins): Configuration {
+export function readConfiguration(text: string, plugins: WeightedPlugins): Configuration {
   const document = readConfigFile<ConfigurationDocument>(text, CONFIGURATION_SCHEMA, "the scheduler's configuration");
   const errors = new FieldErrors();
   const { podInitialBackoffSeconds: first, podMaxBackoffSeconds: longest } = document;
@@ -46,7 +46,7 @@ export function readConfiguration(text: string, plugins: WeighedPlugins): Config
   return { document, profiles };
 }
 
-/** Makes the plug-in NodeResourcesFit ignore resources that are managed by an extender alone. */
+/** Makes the NodeResourcesFit plugin ignore resources that are managed only by an extender. */
 function ignoring(profile: ProfileDocument, resources: readonly string[]): ProfileDocument {
   if (resources.length === 0) return profile;
   const FIT = "NodeResourcesFit";

@@ -16,7 +16,7 @@ const pluginSet = object({
   disabled: list(object({ name: text }, ["name"])),
 });
 
-/** Extension points at which plug-ins can be enabled and disabled. The others always have upstream's defaults. */
+/** Extension points at which plugins can be enabled and disabled. The others always have upstream's defaults. */
 export const SWITCHED_POINTS = ["multiPoint", "filter", "postFilter", "score"] as const;
 export const FIXED_POINTS = [
   "preEnqueue",

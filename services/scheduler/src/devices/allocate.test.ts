@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DeviceClass, Node, ResourceClaim, ResourceSlice } from "@flotilla/api";
-import { allocate, type DeviceWorld } from "./allocate.ts";
+import { allocate, type DeviceSnapshot } from "./allocate.ts";
 import { poolsOf } from "./pools.ts";
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
@@ -45,7 +45,7 @@ function devicesFor(slices: ResourceSlice[], claims: ResourceClaim[], on = node(
   const allocations: Allocation[] = [];
   return claims.map((one) => {
     const pools = poolsOf(slices);
-    const world: DeviceWorld = {
+    const world: DeviceSnapshot = {
       pools,
       usage: new DeviceUsage(pools, allocations),
       deviceClass: (name) => CLASSES[name] && ({ metadata: { name }, spec: CLASSES[name] } as DeviceClass),
@@ -82,14 +82,14 @@ test("selectors read attributes, versions and capacities", () => {
         by(`device.attributes["${DRIVER}"].model == "b"`),
         by(`device.attributes["bus.example.com"].root == "right" && device.attributes["${DRIVER}"].driver.isGreaterThan(semver("1.2.0"))`),
         by(`"model" in device.attributes["unknown.example.com"]`),
-        by(`device.attributes["${DRIVER}"].colour == "red"`),
+        by(`device.attributes["${DRIVER}"].color == "red"`),
       ],
     ),
-    ["x=gpu-1", "x=gpu-2", "none", "claim d/c: selector #0: CEL runtime error: no such key: colour"],
+    ["x=gpu-1", "x=gpu-2", "none", "claim d/c: selector #0: CEL runtime error: no such key: color"],
   );
 });
 
-test("the search takes a choice back if the rest can't be fulfilled then", () => {
+test("the search backtracks if the remaining requests can't be satisfied", () => {
   const sameModel = { constraints: [{ matchAttribute: `${DRIVER}/model` }] };
   const left = cel(`device.attributes["bus.example.com"].root == "left"`);
   const only = cel(`device.attributes["${DRIVER}"].model == "b"`);
@@ -107,16 +107,16 @@ test("a constraint doesn't concern requests whose names only begin like those th
   assert.deepEqual(devicesFor([slice(FOUR)], [claim([exactly("x"), exactly("x1")], distinct)]), ["x=gpu-0 x1=gpu-1"]);
 });
 
-test("contradictory constraints over many devices end the search in a short time", () => {
+test("the search gives up quickly on contradictory constraints over many devices", () => {
   const many = Array.from({ length: 100 }, (_, i) => gpu(`gpu-${i}`, String(i), "1Gi"));
   const impossible = claim([exactly("x", { count: 8 })], { constraints: [{ matchAttribute: `${DRIVER}/model` }] });
   assert.deepEqual(devicesFor([slice(many)], [impossible]), ["none"]);
 });
 
-test("firstAvailable takes the first alternative that is there, and tells which one", () => {
+test("firstAvailable takes the first available alternative, and reports which one", () => {
   const sub = (name: string, deviceClassName: string, count: number) => ({ name, deviceClassName, allocationMode: "ExactCount", count });
-  const wish = claim([{ name: "x", firstAvailable: [sub("big", "big", 2), sub("any", "gpu", 1)] }]);
-  assert.deepEqual(devicesFor([slice(FOUR)], [wish, wish]), ["x/big=gpu-1 x/big=gpu-3", "x/any=gpu-0"]);
+  const preferred = claim([{ name: "x", firstAvailable: [sub("big", "big", 2), sub("any", "gpu", 1)] }]);
+  assert.deepEqual(devicesFor([slice(FOUR)], [preferred, preferred]), ["x/big=gpu-1 x/big=gpu-3", "x/any=gpu-0"]);
 });
 
 test("All takes every matching device or none, and waits for pools that are being written", () => {
@@ -129,7 +129,7 @@ test("All takes every matching device or none, and waits for pools that are bein
   );
 });
 
-test("an administrator gets devices that others use, and taints keep claims away that don't tolerate them", () => {
+test("admin access gets devices that are in use, and taints repel claims that don't tolerate them", () => {
   const taints = [{ key: "broken", effect: "NoSchedule" }];
   const one = slice([gpu("gpu-0", "a", "1Gi", { taints })]);
   const tolerant = exactly("x", { tolerations: [{ key: "broken", operator: "Exists" }] });
@@ -170,15 +170,15 @@ test("several claims share the capacity of a device that allows it, in steps", (
   ]);
 });
 
-test("the allocation says which nodes can use the devices, and how drivers shall set them up", () => {
-  const world = (slices: ResourceSlice[]): DeviceWorld => {
+test("the allocation has the node selector for the devices, and the configuration for their drivers", () => {
+  const world = (slices: ResourceSlice[]): DeviceSnapshot => {
     const pools = poolsOf(slices);
     const deviceClass = (name: string) => ({ metadata: { name }, spec: CLASSES[name] }) as DeviceClass;
     return { pools, usage: new DeviceUsage(pools, []), deviceClass, newShareId: () => "" };
   };
   const own = { opaque: { driver: DRIVER, parameters: { mode: "x" } } };
-  const wish = claim([exactly("x", { deviceClassName: "big" })], { config: [own, { requests: ["other"], ...own }] });
-  const [local] = allocate([wish], node(), world([slice(FOUR)]))!;
+  const preferred = claim([exactly("x", { deviceClassName: "big" })], { config: [own, { requests: ["other"], ...own }] });
+  const [local] = allocate([preferred], node(), world([slice(FOUR)]))!;
   assert.deepEqual(local!.nodeSelector, {
     nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
   });
@@ -186,7 +186,7 @@ test("the allocation says which nodes can use the devices, and how drivers shall
     { source: "FromClass", requests: ["x"], ...(CLASSES["big"] as { config: object[] }).config[0] },
     { source: "FromClaim", ...own },
   ]);
-  const [shared] = allocate([wish], node("n2"), world([slice(FOUR, { nodeName: undefined, allNodes: true })]))!;
+  const [shared] = allocate([preferred], node("n2"), world([slice(FOUR, { nodeName: undefined, allNodes: true })]))!;
   assert.equal(shared!.nodeSelector, undefined);
 });
 
@@ -201,8 +201,8 @@ test("a pool offers no devices while it is incomplete or invalid", () => {
 });
 
 test("a selector that fails for a device only matters if the search gets as far as that device", () => {
-  const wish = claim([exactly("x", cel(`device.attributes["${DRIVER}"].model == "a"`))]);
-  assert.deepEqual(devicesFor([slice([FOUR[0]!, { name: "bare" }])], [wish, wish]), [
+  const preferred = claim([exactly("x", cel(`device.attributes["${DRIVER}"].model == "a"`))]);
+  assert.deepEqual(devicesFor([slice([FOUR[0]!, { name: "bare" }])], [preferred, preferred]), [
     "x=gpu-0",
     "claim d/c: selector #0: CEL runtime error: no such key: model",
   ]);

@@ -7,12 +7,12 @@ import { type AllocatedDevice, type Allocation, consumptionOf, type DeviceUsage 
 
 /** The most devices that one claim can have (AllocationResultsMaxSize). */
 const RESULTS_MAX = 32;
-/** The search ends after this many tries. A few hundred equal devices and contradictory constraints would otherwise take hours. */
+/** The search gives up after this many attempts. A few hundred equal devices and contradictory constraints would otherwise take hours. */
 const TRIES_MAX = 20_000;
 
-export interface DeviceWorld {
+export interface DeviceSnapshot {
   pools: readonly Pool[];
-  /** What earlier claims use. The search changes it, and leaves it as it was. */
+  /** What earlier claims use. The search mutates it, and restores it before it returns. */
   usage: DeviceUsage;
   deviceClass(name: string): DeviceClass | undefined;
   /** Returns a new id for a claim's share of a device that several claims use. */
@@ -20,16 +20,15 @@ export interface DeviceWorld {
 }
 
 /**
- * Chooses devices on a node for all claims of a pod (KEP-4381). It tries one request after the other, and takes back its last choices
- * where the rest then can't be fulfilled:
+ * Allocates devices on a node for all claims of a pod (KEP-4381). It is a depth-first search over the requests, which backtracks when the
+ * remaining ones can't be satisfied:
  *
  *   claim 1: request a -> gpu-0, request b -> (nothing left with the same model as gpu-0)
  *            request a -> gpu-1, request b -> gpu-2   found
- *
- * Returns undefined if there is no solution.
- * @throws Error that says what is wrong if a claim can't be understood
+ *  Returns undefined if there is no solution.
+ * @throws Error if a claim is invalid
  */
-export function allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld): Allocation[] | undefined {
+export function allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot): Allocation[] | undefined {
   const search = new Search(claims, node, world);
   return search.run() ? search.allocations() : undefined;
 }
@@ -41,7 +40,7 @@ interface Taken extends Chosen {
 
 class Search {
   private readonly claims: readonly ResourceClaim[];
-  private readonly world: DeviceWorld;
+  private readonly world: DeviceSnapshot;
   private readonly pools: readonly Pool[];
   /** Only this node. A device with `bindsToNode` can't be used elsewhere once it is allocated. */
   private readonly here: PooledDevice["reach"];
@@ -50,7 +49,7 @@ class Search {
   private readonly suitable = new Map<Option, Candidate[]>();
   private tries = 0;
 
-  constructor(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld) {
+  constructor(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot) {
     this.claims = claims;
     this.world = world;
     this.taken = claims.map(() => []);
@@ -60,11 +59,11 @@ class Search {
 
   run(): boolean {
     const steps = this.claims.flatMap((claim, index) => this.requestsOf(claim).map((options) => ({ index, options })));
-    const fulfil = (step: number): boolean => {
+    const satisfy = (step: number): boolean => {
       const next = steps[step];
-      return !next || next.options.some((option) => this.take(next.index, option, () => fulfil(step + 1)));
+      return !next || next.options.some((option) => this.take(next.index, option, () => satisfy(step + 1)));
     };
-    return fulfil(0);
+    return satisfy(0);
   }
 
   /** Returns the options of each request. @throws Error if even the smallest of them need more devices than a claim can have */
@@ -80,7 +79,7 @@ class Search {
     return wantsAll(option) ? this.candidates(option).length : Number(option.count ?? 1);
   }
 
-  /** Chooses all devices of an option, and then calls `rest`. Takes them back if `rest` returns false. */
+  /** Chooses all devices of an option, and then calls `rest`. Backtracks if `rest` returns false. */
   private take(claim: number, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
     const count = this.countOf(option);
@@ -112,7 +111,7 @@ class Search {
     return this.world.usage.isOwned(pooled) || this.taken.some((taken) => taken.some((one) => one.pooled === pooled && !one.consumed));
   }
 
-  /** Returns a function that takes the choice back, or undefined if the device can't be chosen. */
+  /** Returns a function that undoes the choice, or undefined if the device can't be chosen. */
   private add(claim: number, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
     const { usage } = this.world;
     const others = this.taken[claim]!;

@@ -22,15 +22,15 @@ export function someOf(pools: readonly Pool[], option: Option): Candidate[] {
 }
 
 /**
- * Returns the devices that a request for all devices must get. Those with too little capacity don't count. Those that are tainted or
- * belong to another claim do, so the request can't be fulfilled then.
- * @throws Error if a selector fails, or if a pool doesn't tell reliably which devices it has
+ * Returns the devices that a request for all devices must get. Those with too little capacity don't count. Those that are tainted or belong
+ * to another claim do, so the request can't be satisfied then.
+ * @throws Error if a selector fails, or if a pool is incomplete or invalid
  */
 export function everyOf(pools: readonly Pool[], option: Option, usage: DeviceUsage): Candidate[] {
-  const unsure = pools.find(({ complete, valid }) => !complete || !valid);
-  if (unsure) {
-    const state = unsure.complete ? "invalid" : "being updated";
-    throw requestError(option, `asks for all devices, but resource pool ${poolKey(unsure.driver, unsure.name)} is currently ${state}`);
+  const unusable = pools.find(({ complete, valid }) => !complete || !valid);
+  if (unusable) {
+    const state = unusable.complete ? "invalid" : "being updated";
+    throw requestError(option, `asks for all devices, but resource pool ${poolKey(unusable.driver, unusable.name)} is currently ${state}`);
   }
   const isEnough = (pooled: PooledDevice) => {
     const consumed = consumptionOf(pooled.device, option.capacity?.requests);

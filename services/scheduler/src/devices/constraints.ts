@@ -11,8 +11,8 @@ export interface Chosen {
 }
 
 /**
- * Whether a device may join those that were already chosen for the same claim. `matchAttribute` asks for equal values, such as GPUs on
- * the same bus, and `distinctAttribute` for different ones. A device without the attribute fulfils neither.
+ * Whether a device may join those that were already chosen for the same claim. `matchAttribute` requires equal values, such as GPUs on the
+ * same bus, and `distinctAttribute` different ones. A device without the attribute satisfies neither.
  */
 export function allows({ requests = [], matchAttribute, distinctAttribute }: Constraint, chosen: readonly Chosen[], next: Chosen): boolean {
   const concerns = ({ request }: Chosen) =>

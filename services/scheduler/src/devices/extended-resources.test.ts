@@ -3,7 +3,7 @@ import { type TestContext, test } from "node:test";
 import { DeviceClasses, Nodes, type PodSpec, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
 import { readConfiguration } from "../configuration/read.ts";
 import { DEFAULT_PLUGINS } from "../plugins/index.ts";
-import { setUp } from "../testing/rig.ts";
+import { setUp } from "../testing/harness.ts";
 import { classOffering, deviceNeeds } from "./extended-resources.ts";
 
 const GPU = "example.com/gpu";
@@ -56,7 +56,7 @@ test("init containers use the devices of later containers, and share one request
   });
 });
 
-test("a pod that asks for an extended resource gets devices of the class that offers it", async (t) => {
+test("a pod that requests an extended resource gets devices of the class that offers it", async (t) => {
   const s = setUp(t);
   s.node("w1");
   s.node("w2");
@@ -77,7 +77,7 @@ test("a pod that asks for an extended resource gets devices of the class that of
   assert.deepEqual(pod.status?.extendedResourceClaimStatus, { requestMappings: [mapping], resourceClaimName: claim!.metadata.name });
 });
 
-/** Creates a pod that has got a claim for the only device, but whose binds fail until `mend` is called. */
+/** Creates a pod that has a claim for the only device, but whose binds fail until `restore` is called. */
 async function failingToBind(t: TestContext) {
   const s = setUp(t);
   s.node("w1");
@@ -96,10 +96,10 @@ async function failingToBind(t: TestContext) {
   await s.start();
   await s.pod("a", { containers: [container("c", 1)] });
   await s.pass(500);
-  const mend = () => {
+  const restore = () => {
     broken = false;
   };
-  return { ...s, mend };
+  return { ...s, restore };
 }
 
 test("a claim that was left by a failed attempt is replaced", async (t) => {
@@ -107,7 +107,7 @@ test("a claim that was left by a failed attempt is replaced", async (t) => {
   const names = () => s.api.all(ResourceClaims).map(({ metadata }) => metadata.name);
   const [first, ...none] = names();
   assert.deepEqual([s.where()["a"], none], ["", []]);
-  s.mend();
+  s.restore();
   await s.pass(15_000);
   assert.equal(s.where()["a"], "w1");
   assert.equal(names().length, 1);
@@ -118,7 +118,7 @@ test("a claim that was left by a failed attempt is deleted if the pod goes to a 
   const s = await failingToBind(t);
   await s.api.patch(Nodes, "w1", { type: "merge", body: { spec: { unschedulable: true } } });
   s.api.seed(Nodes, { metadata: { name: "w2" }, spec: {}, status: { allocatable: { cpu: "4", pods: "10", [GPU]: "1" } } });
-  s.mend();
+  s.restore();
   await s.pass(15_000);
   assert.deepEqual([s.where(), s.api.all(ResourceClaims)], [{ a: "w2" }, []]);
   assert.equal(s.api.all(Pods)[0]!.status?.extendedResourceClaimStatus, undefined);
@@ -130,7 +130,7 @@ test("a strategy for scores counts the devices that provide an extended resource
   const text = JSON.stringify({ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration", profiles });
   const s = setUp(t, readConfiguration(text, DEFAULT_PLUGINS));
   s.api.seed(DeviceClasses, gpuClass("gpu"));
-  // Without points for devices, the balance of cpu and memory would speak for w1.
+  // Without a score for devices, the balance of CPU and memory would favor w1.
   for (const [name, cpu, count] of [
     ["w1", "64", 4],
     ["w2", "4", 3],

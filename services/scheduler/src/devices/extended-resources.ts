@@ -9,7 +9,7 @@ import {
   quantityValue,
   type ResourceClaim,
 } from "@flotilla/api";
-import type { DeviceWorld } from "./allocate.ts";
+import type { DeviceSnapshot } from "./allocate.ts";
 import { poolsOn } from "./pools.ts";
 import { isOfClass, type Request } from "./request.ts";
 
@@ -31,13 +31,13 @@ export function classOffering(resource: string, classes: readonly DeviceClass[])
 }
 
 /** How much of a resource a node has, and how much of that is in use. */
-export interface Stock {
+export interface ResourceUsage {
   capacity: number;
   used: number;
 }
 
 /** Counts the devices of a class that a node can use. If a selector of the class fails, there are none. */
-export function stockOf(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceWorld): Stock {
+export function deviceUsageOf(deviceClass: DeviceClass, node: Node, { pools, usage }: DeviceSnapshot): ResourceUsage {
   try {
     const devices = poolsOn(pools, node).flatMap((pool) => pool.devices.filter((device) => isOfClass(device, deviceClass)));
     return { capacity: devices.length, used: devices.filter((device) => usage.isInUse(device)).length };
@@ -66,11 +66,11 @@ export const isExtendedClaimOf = ({ metadata }: ResourceClaim, pod: Pod): boolea
   metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" &&
   metadata.ownerReferences?.some(({ uid }) => uid === pod.metadata.uid) === true;
 
-interface Part {
+interface ContainerNeed {
   container: Container;
   index: number;
   wanted: number;
-  /** Whether the container ends before the next one starts. */
+  /** Whether the container exits before the next one starts. */
   brief: boolean;
 }
 
@@ -85,37 +85,37 @@ interface Part {
 export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceClass>): DeviceNeeds {
   const needs: DeviceNeeds = { requests: [], mappings: [] };
   for (const resource of [...classes.keys()].sort()) {
-    const parts = partsOf(spec, resource);
-    const requestOf = ({ container, index }: Part, count: number): Request => {
+    const containerNeeds = containerNeedsOf(spec, resource);
+    const requestOf = ({ container, index }: ContainerNeed, count: number): Request => {
       const position = Object.keys(container.resources!.requests!).sort().indexOf(resource);
       const exactly = { deviceClassName: classes.get(resource)!.metadata.name!, allocationMode: "ExactCount", count };
       return { name: `container-${index}-request-${position}`, exactly };
     };
-    const map = ({ container }: Part, { name }: Request) =>
+    const map = ({ container }: ContainerNeed, { name }: Request) =>
       needs.mappings.push({ containerName: container.name, resourceName: resource, requestName: name });
-    const lasting = parts.filter(({ brief }) => !brief).map((part) => ({ part, request: requestOf(part, part.wanted) }));
-    for (const { part, request } of lasting) map(part, request);
-    const uses: [Part, Request | "shared"][] = [];
+    const longRunning = containerNeeds.filter(({ brief }) => !brief).map((need) => ({ part: need, request: requestOf(need, need.wanted) }));
+    for (const { part: need, request } of longRunning) map(need, request);
+    const uses: [ContainerNeed, Request | "shared"][] = [];
     let shared: Request | undefined;
-    for (const part of parts.filter(({ brief }) => brief)) {
-      let missing = part.wanted;
-      for (const { request } of lasting.filter((one) => one.part.index > part.index)) {
+    for (const need of containerNeeds.filter(({ brief }) => brief)) {
+      let missing = need.wanted;
+      for (const { request } of longRunning.filter((one) => one.part.index > need.index)) {
         if (missing <= 0) break;
-        uses.push([part, request]);
+        uses.push([need, request]);
         missing -= request.exactly!.count!;
       }
       if (missing <= 0) continue;
-      uses.push([part, "shared"]);
-      if (!shared || shared.exactly!.count! < missing) shared = requestOf(part, missing);
+      uses.push([need, "shared"]);
+      if (!shared || shared.exactly!.count! < missing) shared = requestOf(need, missing);
     }
-    for (const [part, request] of uses) map(part, request === "shared" ? shared! : request);
-    needs.requests.push(...(shared ? [shared] : []), ...lasting.map(({ request }) => request));
+    for (const [need, request] of uses) map(need, request === "shared" ? shared! : request);
+    needs.requests.push(...(shared ? [shared] : []), ...longRunning.map(({ request }) => request));
   }
   needs.requests.sort((a, b) => (a.name < b.name ? -1 : 1));
   return needs;
 }
 
-function partsOf({ initContainers = [], containers }: PodSpec, resource: string): Part[] {
+function containerNeedsOf({ initContainers = [], containers }: PodSpec, resource: string): ContainerNeed[] {
   return [...initContainers, ...containers]
     .map((container, index) => ({
       container,

@@ -3,7 +3,7 @@ import type { Device } from "@flotilla/kube-cel";
 
 type NodeSelector = NonNullable<ResourceSlice["spec"]["nodeSelector"]>;
 
-/** A device with its place in the cluster. */
+/** A device with its pool and the nodes that can access it. */
 export interface PooledDevice {
   /** "driver/pool/device", which is unique. */
   id: string;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { apiError, DeviceClasses, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
-import { asks, setUp } from "../testing/rig.ts";
+import { requesting, setUp } from "../testing/harness.ts";
 
 const TEN_MINUTES_MS = 600_000;
 const driver = "fabric.example.com";
@@ -19,7 +19,7 @@ async function waiting(t: TestContext) {
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } }];
   s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "gpu" }, spec: { devices: { requests } } });
   await s.start();
-  await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }], ...asks("1") });
+  await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }], ...requesting("1") });
   await s.pass();
   const claim = () => s.api.all(ResourceClaims)[0]!;
   const report = async (type: string, reason: string, message: string) => {
@@ -43,11 +43,11 @@ test("a pod is bound after its device was attached to the node, and the claim ca
   assert.deepEqual(s.where(), { train: node });
 });
 
-test("a device that can't be attached is taken from the claim, and the pod is tried again", async (t) => {
+test("the claim of a device that can't be attached is deallocated, and the pod is retried", async (t) => {
   const s = await waiting(t);
   const allocated = s.claim().status!.allocation!.allocationTimestamp;
-  await s.report("AttachFailed", "CableMissing", "port 3 is dark");
-  const why = 'running PreBind plugin "DynamicResources": device binding failed: claim=gpu, reason=CableMissing, message="port 3 is dark"';
+  await s.report("AttachFailed", "LinkDown", "port 3 is dark");
+  const why = 'running PreBind plugin "DynamicResources": device binding failed: claim=gpu, reason=LinkDown, message="port 3 is dark"';
   assert.ok(s.events().includes(`Warning FailedScheduling ${why}`), s.events().join("\n"));
   await s.pass(11_000);
   assert.notEqual(s.claim().status!.allocation!.allocationTimestamp, allocated);
@@ -56,7 +56,7 @@ test("a device that can't be attached is taken from the claim, and the pod is tr
   assert.notEqual(s.where()["train"], "");
 });
 
-test("a device that is being attached isn't given up because the API didn't answer for a moment", async (t) => {
+test("a device that is being attached isn't released because of a transient API error", async (t) => {
   const s = await waiting(t);
   const allocated = s.claim().status!.allocation!.allocationTimestamp;
   const get = s.api.get;
@@ -70,13 +70,13 @@ test("a device that is being attached isn't given up because the API didn't answ
   assert.notEqual(s.where()["train"], "");
 });
 
-test("the scheduler gives up a device that isn't ready after ten minutes", async (t) => {
+test("the scheduler releases a device that isn't ready after ten minutes", async (t) => {
   const s = await waiting(t);
   await s.pass(TEN_MINUTES_MS + 1_000);
   assert.match(s.events().join("\n"), /FailedScheduling .* device binding timeout: claim=gpu/);
 });
 
-test("nobody waits for the device of a deleted pod", async (t) => {
+test("the wait for a device is canceled when its pod is deleted", async (t) => {
   const s = await waiting(t);
   await s.api.delete(Pods, "train", { namespace: "default" });
   await s.api.updateStatus(ResourceClaims, { ...s.claim(), status: {} });
@@ -84,10 +84,10 @@ test("nobody waits for the device of a deleted pod", async (t) => {
   assert.deepEqual(s.claim().status, {});
 });
 
-test("a pod that is preempted while it waits for its device gives the device up, and stays", async (t) => {
+test("a pod that is preempted while it waits for its device releases the device, and is not deleted", async (t) => {
   const s = await waiting(t);
   const node = s.api.all(Pods)[0]!.status!.nominatedNodeName!;
-  await s.pod("boss", { priority: 9, nodeSelector: { "kubernetes.io/hostname": node }, ...asks("4") });
+  await s.pod("boss", { priority: 9, nodeSelector: { "kubernetes.io/hostname": node }, ...requesting("4") });
   await s.pass();
   assert.deepEqual(s.claim().status, {});
   await s.pass(2_000);

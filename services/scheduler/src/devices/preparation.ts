@@ -6,25 +6,24 @@ import { deviceId } from "./pools.ts";
 import type { AllocatedDevice, Allocation } from "./usage.ts";
 
 /** How long a driver can take, counted from the allocation (upstream's BindingTimeoutDefaultSeconds). */
-const LIMIT_MS = 600_000;
-const LOOK_AGAIN_MS = 1_000;
+const BINDING_TIMEOUT_MS = 600_000;
+const POLL_INTERVAL_MS = 1_000;
 
-export interface PreparationPorts {
+export interface PreparationDeps {
   client: ApiClient;
   clock: Clock;
   recorder(schedulerName: string): EventRecorder;
 }
 
 /**
- * Waits until the devices of a pod's claims are ready on the node. Some devices are only attached to a node when a pod needs them
- * there, such as GPUs that several machines share over a network. They have binding conditions, which their driver sets in the
- * claim's status (KEP-5007). The pod is bound after that.
- * @throws Error if a device can't be prepared or the signal aborts. Its claim is free again then, so that the pod can get other
- * devices.
- * @throws ApiError if the API doesn't answer. The claim keeps its devices.
+ * Waits until the devices of a pod's claims are ready on the node. Some devices are only attached to a node when a pod needs them there,
+ * such as GPUs that several nodes share over a network. They have binding conditions, which their driver sets in the claim's status
+ * (KEP-5007). The pod is bound after that.
+ * @throws Error if a device can't be prepared or the signal aborts. Its claim is then deallocated, so that the pod can get other devices.
+ * @throws ApiError if an API request fails. The claim keeps its devices.
  */
 export async function prepareDevices(
-  ports: PreparationPorts,
+  ports: PreparationDeps,
   pod: Pod,
   nodeName: string,
   claims: readonly ResourceClaim[],
@@ -36,29 +35,29 @@ export async function prepareDevices(
   const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
   ports.recorder(schedulerOf(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
-    for (const claim of waiting) await prepared(ports, claim, pod, signal);
+    for (const claim of waiting) await waitForBindingConditions(ports, claim, pod, signal);
   } catch (error) {
-    // If the API doesn't answer, the devices are still being prepared, and the next attempt goes on waiting for them.
+    // After an API error the devices are still being prepared, and the next attempt resumes waiting for them.
     if (isApiError(error)) throw error;
-    for (const claim of claims) await withdraw(ports.client, claim, pod);
+    for (const claim of claims) await deallocateIfUnused(ports.client, claim, pod);
     throw error;
   }
 }
 
-async function prepared(
-  { client, clock }: PreparationPorts,
+async function waitForBindingConditions(
+  { client, clock }: PreparationDeps,
   { metadata, status }: ResourceClaim,
   pod: Pod,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
-  const end_ms = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + LIMIT_MS;
+  const end_ms = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
   for (;;) {
     const claim = await client.get(ResourceClaims, name!, { namespace: namespace! });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
     if (clock.now() >= end_ms) throw new Error(`device binding timeout: claim=${name}`);
-    await sleep(clock, LOOK_AGAIN_MS, signal);
+    await sleep(clock, POLL_INTERVAL_MS, signal);
     signal.throwIfAborted();
   }
 }
@@ -80,8 +79,8 @@ function isPrepared({ metadata, status }: ResourceClaim): boolean {
   });
 }
 
-/** Takes the devices from a claim that no other pod uses. */
-async function withdraw(client: ApiClient, { metadata }: ResourceClaim, pod: Pod): Promise<void> {
+/** Deallocates a claim that no other pod uses. */
+async function deallocateIfUnused(client: ApiClient, { metadata }: ResourceClaim, pod: Pod): Promise<void> {
   const { name, namespace, uid } = metadata;
   try {
     const claim = await client.get(ResourceClaims, name!, { namespace: namespace! });

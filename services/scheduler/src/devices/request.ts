@@ -6,7 +6,7 @@ import type { PooledDevice } from "./pools.ts";
 export type Request = NonNullable<NonNullable<ResourceClaim["spec"]["devices"]>["requests"]>[number];
 type Exactly = NonNullable<Request["exactly"]>;
 
-/** One way to fulfil a request: the request itself, or one of its `firstAvailable`. */
+/** One way to satisfy a request: the request itself, or one of its `firstAvailable`. */
 export interface Option extends Exactly {
   /** "request", or "request/subrequest". */
   fullName: string;
@@ -18,7 +18,7 @@ export interface Option extends Exactly {
 /** Names a claim in messages. The claim for a pod's extended resources has no name yet. */
 export const ownerName = ({ metadata }: ResourceClaim): string => `claim ${metadata.namespace}/${metadata.name ?? "<extended-resources>"}`;
 
-/** Returns the ways to fulfil a request in the order of preference. @throws Error if a device class doesn't exist */
+/** Returns the ways to satisfy a request in order of preference. @throws Error if a device class doesn't exist */
 export function optionsOf(claim: ResourceClaim, request: Request, classOf: (name: string) => DeviceClass | undefined): Option[] {
   const choices = request.exactly
     ? [{ ...request.exactly, fullName: request.name }]

@@ -45,7 +45,7 @@ export class DeviceUsage {
     }
   }
 
-  /** Whether a claim has the device for itself alone. */
+  /** Whether the device is allocated exclusively to one claim. */
   isOwned({ id }: PooledDevice): boolean {
     return this.exclusive.has(id);
   }
@@ -102,9 +102,9 @@ export class DeviceUsage {
 }
 
 /**
- * Returns how much of its capacity a claim takes from a device that several claims share: what the claim asks for, or else the
- * default, rounded up to an amount that the device allows (KEP-5075). Returns "refused" if it asks for more than that. The result is
- * undefined for a device that only one claim can have.
+ * Returns how much capacity a claim consumes from a device that several claims share: what it requests, or else the default, rounded up to
+ * an amount that the device allows (KEP-5075). Returns "refused" if it requests more than that. The result is undefined for a device that
+ * only one claim can have.
  */
 export function consumptionOf(device: Device, requested: Amounts = {}): Amounts | undefined | "refused" {
   const { capacity = {}, allowMultipleAllocations } = device;
@@ -132,7 +132,8 @@ function roundUp(wanted: Quantity, policy: Policy | undefined): Quantity | undef
   if (compareQuantity(wanted, quantity(min)) < 0) return quantity(min);
   let amount = wanted;
   if (step !== undefined) {
-    const [size, above] = [quantity(step).nanos, wanted.nanos - quantity(min).nanos];
+    const size = quantity(step).nanos;
+    const above = wanted.nanos - quantity(min).nanos;
     // Upstream writes such amounts with binary units, whichever units the claim and the device have.
     amount = { format: "BinarySI", nanos: quantity(min).nanos + ((above + size - 1n) / size) * size };
   }

@@ -4,18 +4,18 @@ import type { ExtenderDocument } from "../configuration/document.ts";
 import type { Rejection } from "../plugin.ts";
 import type { Preemption } from "../preempt.ts";
 
-/** An external program that takes part in scheduling decisions over HTTP (kube-scheduler's extender API, v1). */
+/** An external service that takes part in scheduling decisions over HTTP (kube-scheduler's extender API, v1). */
 export interface Extender {
   /** Its address, for log messages. */
   readonly url: string;
-  /** Whether scheduling continues without this extender if it cannot be asked. */
+  /** Whether scheduling continues without this extender if a call to it fails. */
   readonly ignorable: boolean;
   /**
-   * Whether the extender must be asked about a pod with these resource requests. That is so if it manages one of them, or if it
-   * has no list of managed resources.
+   * Whether the extender must be called for a pod with these resource requests: if it manages one of them, or if it has no list of managed
+   * resources.
    */
   concerns(resources: ReadonlyMap<string, number>): boolean;
-  /** Resolves to the nodes that the extender refuses, with the reasons. */
+  /** Resolves to the nodes that the extender rejects, with the reasons. */
   filter?(pod: Pod, nodes: readonly NodeInfo[]): Promise<Map<string, Rejection>>;
   /** Resolves to the score of each node, already multiplied by the extender's weight. */
   prioritize?(pod: Pod, nodes: readonly NodeInfo[]): Promise<Map<string, number>>;
@@ -25,7 +25,7 @@ export interface Extender {
   bind?(pod: Pod, nodeName: string): Promise<void>;
 }
 
-/** Extenders score from 0 to 10, while plug-ins score from 0 to 100. */
+/** Extenders score from 0 to 10, while plugins score from 0 to 100. */
 const SCALE = 10;
 
 interface FilterResult {
@@ -57,7 +57,7 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
     extender.filter = async (pod, nodes) => {
       const result = (await post(filterVerb, args(pod, nodes))) as FilterResult;
       if (result.Error) throw new Error(result.Error);
-      return refusals(nodes, result);
+      return rejectionsOf(nodes, result);
     };
   }
   if (prioritizeVerb) {
@@ -91,10 +91,10 @@ export function createExtender(config: ExtenderDocument, post: (verb: string, bo
   return extender;
 }
 
-/** Converts an extender's answer, which identifies pods only by uid. @throws Error if it names an unknown node or pod */
+/** Converts an extender's response, which identifies pods only by uid. @throws Error if it names an unknown node or pod */
 function preemptionOf(name: string, { Pods, NumPDBViolations }: MetaVictims, candidates: readonly Preemption[]): Preemption {
   const node = candidates.find((candidate) => candidate.node.name === name)?.node;
-  if (!node) throw new Error(`extender claims to preempt pods on node ${name}, which it was not asked about`);
+  if (!node) throw new Error(`extender claims to preempt pods on node ${name}, which is not a candidate`);
   const placed = new Map([...node.pods.values()].map(({ pod }) => [pod.metadata.uid, pod]));
   const victims = (Pods ?? []).map(({ UID }) => {
     const victim = placed.get(UID);
@@ -104,7 +104,7 @@ function preemptionOf(name: string, { Pods, NumPDBViolations }: MetaVictims, can
   return { node, victims, violations: NumPDBViolations ?? 0 };
 }
 
-function refusals(nodes: readonly NodeInfo[], result: FilterResult): Map<string, Rejection> {
+function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<string, Rejection> {
   const kept = new Set(result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name!));
   const refused = new Map<string, Rejection>();
   for (const { name } of nodes) {

@@ -6,7 +6,7 @@ import { type TestContext, test } from "node:test";
 import { Pods } from "@flotilla/api";
 import { readConfiguration } from "../configuration/read.ts";
 import { DEFAULT_PLUGINS } from "../plugins/index.ts";
-import { setUp } from "../testing/rig.ts";
+import { setUp } from "../testing/harness.ts";
 import { createExtender } from "./extender.ts";
 import { connectExtender } from "./http.ts";
 
@@ -18,18 +18,18 @@ const config = (extender: string) =>
     DEFAULT_PLUGINS,
   );
 
-/** Creates a cluster of three nodes whose scheduler has an extender that answers with `verbs`. */
+/** Creates a cluster of three nodes whose scheduler has an extender that responds with `verbs`. */
 async function withExtender(t: TestContext, extender: string, verbs: Verbs) {
   const { document, profiles } = config(`{urlPrefix: "http://extender", ${extender}}`);
-  const asked: string[] = [];
+  const queried: string[] = [];
   const post = async (verb: string, body: any) => {
-    asked.push(`${verb} ${body.Pod?.metadata.name ?? body.PodName}`);
+    queried.push(`${verb} ${body.Pod?.metadata.name ?? body.PodName}`);
     return verbs[verb]!(body);
   };
   const s = setUp(t, { profiles, extenders: document.extenders!.map((each) => createExtender(each, post)) });
   for (const name of ["w1", "w2", "w3"]) s.node(name);
   await s.start();
-  return { ...s, asked };
+  return { ...s, asked: queried };
 }
 
 test("an extender can refuse nodes and prefer others", async (t) => {
@@ -110,7 +110,7 @@ test("an extender can remove nodes from a preemption and choose other victims", 
   );
 });
 
-test("over HTTP: path of the verb, JSON in both directions, errors and time-outs", async (t) => {
+test("over HTTP: path of the verb, JSON in both directions, errors and timeouts", async (t) => {
   const server = createServer((request, response) => {
     if (request.url === "/api/slow") return;
     if (request.url !== "/api/filter") return void response.writeHead(500).end();
@@ -130,7 +130,7 @@ test("over HTTP: path of the verb, JSON in both directions, errors and time-outs
   await assert.rejects(connect("slow", "200ms").filter!(pod, []), /timeout|aborted/i);
 });
 
-test("an extender that never answers is reported as a fault, since no other pod is placed meanwhile", async (t) => {
+test("an extender that never responds is reported as a fault, since no other pod is scheduled meanwhile", async (t) => {
   const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", { filter: () => new Promise(() => {}) });
   await s.pod("a");
   await s.pass(299_000);
@@ -139,7 +139,7 @@ test("an extender that never answers is reported as a fault, since no other pod 
   assert.equal(s.fault(), "the extenders have been asked about a pod for 301 s");
 });
 
-test("a node that is added while an extender is asked gets its chance", async (t) => {
+test("a node that is added while an extender call is in flight is still considered", async (t) => {
   const answer = Promise.withResolvers<void>();
   const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", {
     filter: ({ NodeNames }) => answer.promise.then(() => ({ NodeNames: NodeNames.filter((name: string) => name === "w4") })),

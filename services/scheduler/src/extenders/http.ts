@@ -7,10 +7,10 @@ import { createExtender, type Extender } from "./extender.ts";
 
 type Tls = SecureContextOptions & { rejectUnauthorized?: boolean; servername?: string };
 
-/** Longer responses are refused. The list of all nodes of a large cluster has about ten megabytes. */
-const ANSWER_BYTES_MAX = 64 << 20;
+/** Longer responses are rejected. The list of all nodes of a large cluster has about ten megabytes. */
+const RESPONSE_BYTES_MAX = 64 << 20;
 
-/** Posts JSON and resolves to the JSON of the response. Rejects if the status is not 200 or the time-out has passed. */
+/** Posts JSON and resolves to the JSON of the response. Rejects if the status is not 200 or the request times out. */
 function postJson(url: string, body: unknown, timeout_ms: number, tls: Tls): Promise<unknown> {
   const text = JSON.stringify(body);
   const request = url.startsWith("https:") ? secureRequest : plainRequest;
@@ -23,14 +23,14 @@ function postJson(url: string, body: unknown, timeout_ms: number, tls: Tls): Pro
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         length += chunk.length;
-        if (length > ANSWER_BYTES_MAX) call.destroy(new Error(`the answer is longer than ${ANSWER_BYTES_MAX} bytes`));
+        if (length > RESPONSE_BYTES_MAX) call.destroy(new Error(`the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
       });
       response.on("end", () => {
         if (response.statusCode !== 200) return reject(new Error(`failed ${url} with extender, code ${response.statusCode}`));
         try {
           resolve(readJson(Buffer.concat(chunks).toString()));
         } catch (error) {
-          reject(new Error(`${url} answered with what is not JSON: ${(error as Error).message}`));
+          reject(new Error(`${url} returned invalid JSON: ${(error as Error).message}`));
         }
       });
     });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { DeviceClasses, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
 import { profileOf } from "../configuration/profile.ts";
 import { extendedClaim } from "../devices/extended-resources.ts";
-import { setUp } from "../testing/rig.ts";
+import { setUp } from "../testing/harness.ts";
 import { awaitsClaims } from "./dynamic-resources.ts";
 import { DEFAULT_PLUGINS } from "./index.ts";
 
@@ -64,22 +64,22 @@ test("a second claim waits until the device is released", async (t) => {
   assert.equal(s.where()["b"], "w2");
 });
 
-test("the events of a pod that can't have devices tell why", async (t) => {
+test("the events of a pod whose devices can't be allocated give the reason", async (t) => {
   const s = setUp(t);
   s.node("w1");
   await s.start();
-  const refusals = () =>
+  const rejectionsOf = () =>
     s.events().flatMap((event) => /^Warning FailedScheduling 0\/1 nodes are available: (.*?)\. /.exec(event)?.[1] ?? []);
   await s.pod("own", uses("shared"));
   await s.pass();
-  assert.deepEqual(refusals(), ['resourceclaim.resource.k8s.io "shared" not found']);
+  assert.deepEqual(rejectionsOf(), ['resourceclaim.resource.k8s.io "shared" not found']);
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu" } }];
   s.api.seed(ResourceClaims, { metadata: { namespace: "default", name: "shared" }, spec: { devices: { requests } } });
   await s.pass(2_000);
-  assert.equal(refusals().at(-1), "request one: device class gpu does not exist");
+  assert.equal(rejectionsOf().at(-1), "request one: device class gpu does not exist");
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
   await s.pass(4_000);
-  assert.equal(refusals().at(-1), "1 cannot allocate all claims");
+  assert.equal(rejectionsOf().at(-1), "1 cannot allocate all claims");
   assert.deepEqual(s.where(), { own: "" });
 });
 

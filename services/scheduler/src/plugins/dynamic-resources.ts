@@ -1,8 +1,8 @@
 import { controllerOf, type Node, type Pod, type ResourceClaim } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
-import type { DeviceWorld } from "../devices/allocate.ts";
-import type { DeviceBook } from "../devices/device-book.ts";
+import type { DeviceSnapshot } from "../devices/allocate.ts";
+import type { DeviceBook } from "../devices/dra-manager.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import { poolsOn } from "../devices/pools.ts";
 import type { Allocation } from "../devices/usage.ts";
@@ -30,19 +30,19 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
   );
 
 /** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
-function claimsOf(pod: Pod, book: DeviceBook): ResourceClaim[] | string {
+function claimsOf(pod: Pod, dra: DeviceBook): ResourceClaim[] | string {
   const { namespace, uid } = pod.metadata;
   const claims: ResourceClaim[] = [];
   for (const name of new Set(claimNames(pod).filter((name) => name !== undefined))) {
-    const claim = book.claim(namespace!, name);
+    const claim = dra.claim(namespace!, name);
     if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
     if (claim.metadata.deletionTimestamp) return `resourceclaim "${name}" is being deleted`;
     const isFromTemplate = pod.status?.resourceClaimStatuses?.some(({ resourceClaimName }) => resourceClaimName === name);
     if (isFromTemplate && controllerOf(claim)?.uid !== uid)
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
-    if (!book.hasRoom(claim, pod)) return "resourceclaim in use";
+    if (!dra.hasRoom(claim, pod)) return "resourceclaim in use";
     // A claim that has its devices no longer needs their classes.
-    const unknown = !book.allocationOf(claim) && classNames(claim).find(({ className }) => !book.deviceClass(className));
+    const unknown = !dra.allocationOf(claim) && classNames(claim).find(({ className }) => !dra.deviceClass(className));
     if (unknown) return `request ${unknown.request}: device class ${unknown.className} does not exist`;
     claims.push(claim);
   }
@@ -53,29 +53,29 @@ function claimsOf(pod: Pod, book: DeviceBook): ResourceClaim[] | string {
  * Frees the devices of one claim of a pod for which no node was found, so that the next attempt can choose others. One claim may be
  * enough, so the others keep theirs for now.
  */
-function giveUpDevices(pod: Pod, hindering: readonly ResourceClaim[], book: DeviceBook): Promise<string> | undefined {
-  const idle = hindering.find((claim) => book.isIdle(claim, pod));
-  if (idle) return book.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
-  const [leftover] = book.extendedClaimsOf(pod);
-  return leftover && book.remove(leftover).then(() => "deletion of ResourceClaim completed");
+function deallocateOneClaim(pod: Pod, unavailableClaims: readonly ResourceClaim[], dra: DeviceBook): Promise<string> | undefined {
+  const idle = unavailableClaims.find((claim) => dra.isIdle(claim, pod));
+  if (idle) return dra.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
+  const [leftover] = dra.extendedClaimsOf(pod);
+  return leftover && dra.remove(leftover).then(() => "deletion of ResourceClaim completed");
 }
 
 /** The most alternatives that a request can list (FirstAvailableDeviceRequestMaxSize). */
 const ALTERNATIVES_MAX = 8;
 
-/** Gives points for each request with alternatives: the earlier in its list the allocated one is, the more (KEP-4816). */
+/** Scores each request with alternatives: the earlier the allocated one is in its list, the higher (KEP-4816). */
 function preference({ spec }: ResourceClaim, { devices }: Allocation): number {
   const granted = new Set(devices?.results?.map(({ request }) => request));
-  let points = 0;
+  let score = 0;
   for (const { name, firstAvailable = [] } of spec.devices?.requests ?? []) {
     const rank = firstAvailable.findIndex((alternative) => granted.has(`${name}/${alternative.name}`));
-    if (rank >= 0) points += ALTERNATIVES_MAX - rank;
+    if (rank >= 0) score += ALTERNATIVES_MAX - rank;
   }
-  return points;
+  return score;
 }
 
-/** Tells why no devices were found on a node. */
-function shortage({ pools }: DeviceWorld, node: Node): Rejection {
+/** Returns the rejection for a node on which no devices could be allocated. */
+function allocationFailure({ pools }: DeviceSnapshot, node: Node): Rejection {
   const isBroken = poolsOn(pools, node).some(({ complete, valid }) => complete && !valid);
   return reject(isBroken ? "invalid resource pools were encountered" : "cannot allocate all claims", true);
 }
@@ -91,25 +91,25 @@ interface Choice {
 export const dynamicResources: Plugin = {
   name: "DynamicResources",
   retryOn: ["node-added", "node-changed", "claims-changed"],
-  begin({ pod, amounts, listers: { devices: book } }) {
-    const claims = claimsOf(pod, book);
+  begin({ pod, amounts, listers: { devices: dra } }) {
+    const claims = claimsOf(pod, dra);
     if (typeof claims === "string") return { preFilterRejection: claims };
-    const offered = book.offered(amounts.requested);
+    const offered = dra.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
     /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
-    const hindering = new Set<ResourceClaim>();
-    const waiting = claims.filter((claim) => !book.allocationOf(claim));
-    const world = waiting.length > 0 || offered.size > 0 ? book.world(pod) : undefined;
+    const unavailableClaims = new Set<ResourceClaim>();
+    const waiting = claims.filter((claim) => !dra.allocationOf(claim));
+    const world = waiting.length > 0 || offered.size > 0 ? dra.world(pod) : undefined;
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
-      const present = claims.map((claim) => book.allocationOf(claim));
+      const present = claims.map((claim) => dra.allocationOf(claim));
       const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
-        const fresh = world ? book.allocate(wanted, node, world) : [];
-        if (!fresh) return shortage(world!, node);
-        const elsewhere = claims.filter((_, index) => present[index] && !book.isAvailableOn(node, present[index]));
-        for (const claim of elsewhere) hindering.add(claim);
+        const fresh = world ? dra.allocate(wanted, node, world) : [];
+        if (!fresh) return allocationFailure(world!, node);
+        const elsewhere = claims.filter((_, index) => present[index] && !dra.isAvailableOn(node, present[index]));
+        for (const claim of elsewhere) unavailableClaims.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
         const allocations = present.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };
@@ -117,32 +117,32 @@ export const dynamicResources: Plugin = {
         throw new FilterError((error as Error).message, { cause: error });
       }
     };
-    const points = new Map<NodeInfo, number>();
+    const score = new Map<NodeInfo, number>();
     return {
       filter(node) {
         const choice = choose(node);
         if ("reasons" in choice) return choice;
         const sum = claims.reduce((total, claim, index) => total + preference(claim, choice.allocations[index]!), 0);
-        points.set(node, sum);
+        score.set(node, sum);
         return undefined;
       },
-      postFilter: () => giveUpDevices(pod, [...hindering], book),
-      score: (node) => points.get(node) ?? 0,
+      postFilter: () => deallocateOneClaim(pod, [...unavailableClaims], dra),
+      score: (node) => score.get(node) ?? 0,
       normalize: normalizeByMax,
       reserve(node) {
         const choice = choose(node);
         if ("reasons" in choice) return undefined;
         const { allocations, extended } = choice;
-        const own = extended ? book.reserveExtended(pod, node.name, extended.needs, extended.allocation) : book.dropExtended(pod);
-        const parts: Reservation[] = [
+        const own = extended ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation) : dra.dropExtended(pod);
+        const reservations: Reservation[] = [
           ...(own ? [own] : []),
-          book.reserve(
+          dra.reserve(
             pod,
             node.name,
             claims.map((claim, index) => ({ claim, allocation: allocations[index]! })),
           ),
         ];
-        return allOf(parts);
+        return allOf(reservations);
       },
     };
   },

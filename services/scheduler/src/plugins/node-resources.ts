@@ -5,7 +5,7 @@ import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
 
 /**
- * Rejects nodes without room for the pod's requests or for another pod. By default it prefers nodes with more free resources
+ * Rejects nodes without capacity for the pod's requests or for another pod. By default it prefers nodes with more free resources
  * (LeastAllocated).
  */
 export const nodeResourcesFit: Plugin = {
@@ -33,10 +33,10 @@ export const balancedAllocation: Plugin = {
   name: "NodeResourcesBalancedAllocation",
   retryOn: [],
   begin({ amounts }): Instance {
-    const asks = (name: string) => amounts.requested.get(name) ?? 0;
-    if (asks("cpu") === 0 && asks("memory") === 0) return {}; // best-effort pods don't change the balance
+    const requesting = (name: string) => amounts.requested.get(name) ?? 0;
+    if (requesting("cpu") === 0 && requesting("memory") === 0) return {}; // best-effort pods don't change the balance
     // The balance changes by 50 points at most in either direction, so the scores range from 50 to 100.
-    const gain = (node: NodeInfo) => balanceOf(node, asks) - balanceOf(node, () => 0);
+    const gain = (node: NodeInfo) => balanceOf(node, requesting) - balanceOf(node, () => 0);
     return { score: (node) => Math.floor(0.75 * MAX_SCORE + gain(node) / 2) };
   },
 };

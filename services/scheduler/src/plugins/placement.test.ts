@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods, ReplicationControllers, StatefulSets } from "@flotilla/api";
-import { asks, setUp } from "../testing/rig.ts";
+import { requesting, setUp } from "../testing/harness.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 
@@ -48,18 +48,21 @@ test("an anti-affinity with matchLabelKeys still holds after the label of its po
   assert.equal(s.where()["a"], "");
 });
 
-test("the event of a pod that names its node only tells what is wrong with this node", async (t) => {
+test("the event of a pod that names its node only reports what is wrong with this node", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
   s.node("w2");
   s.node("w3", { unschedulable: true });
   const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["w1"] }] }];
-  await s.pod("a", { ...asks("2"), affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } });
+  await s.pod("a", {
+    ...requesting("2"),
+    affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+  });
   await s.start();
   assert.match(s.events()[0]!, /available: 1 Insufficient cpu, 2 node\(s\) didn't satisfy plugin\(s\) \[NodeAffinity\]\. /);
 });
 
-test("the event tells if a pod's affinity requires a node with two different names", async (t) => {
+test("the event reports a node affinity that requires two different node names", async (t) => {
   const s = setUp(t);
   s.node("w1");
   const nodeSelectorTerms = [{ matchFields: ["w1", "w2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] })) }];
@@ -68,12 +71,12 @@ test("the event tells if a pod's affinity requires a node with two different nam
   assert.match(s.events()[0]!, /available: pod affinity terms conflict\. /);
 });
 
-test("in a large cluster whose nodes were added zone by zone, a decision looks at nodes of every zone", async (t) => {
+test("in a large cluster whose nodes were added zone by zone, a scheduling cycle evaluates nodes of every zone", async (t) => {
   const s = setUp(t);
   const zone = "topology.kubernetes.io/zone";
   for (const name of ["a", "b"]) for (let i = 0; i < 110; i++) s.node(`${name}${i}`, { labels: { [zone]: name } });
-  const wish = { weight: 100, preference: { matchExpressions: [{ key: zone, operator: "In", values: ["b"] }] } };
-  await s.pod("p", { affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [wish] } } });
+  const preferred = { weight: 100, preference: { matchExpressions: [{ key: zone, operator: "In", values: ["b"] }] } };
+  await s.pod("p", { affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [preferred] } } });
   await s.start();
   assert.match(s.where()["p"]!, /^b/);
 });

@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
-import type { DeviceWorld } from "../devices/allocate.ts";
-import { type Stock, stockOf } from "../devices/extended-resources.ts";
+import type { DeviceSnapshot } from "../devices/allocate.ts";
+import { deviceUsageOf, type ResourceUsage } from "../devices/extended-resources.ts";
 import { type Cycle, MAX_SCORE } from "../plugin.ts";
 
 export interface ScoringStrategy {
@@ -71,21 +71,21 @@ type Curve = (used_percent: number) => number;
 /** Returns a function that scores a node with the pod on it from 0 to 100, as the weighted mean over the strategy's resources. */
 export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInfo) => number {
   const { amounts } = cycle;
-  const stockOn = stocks(cycle);
+  const usageOn = usageLookup(cycle);
   const curve = curveOf(strategy);
-  // With a shape, upstream leaves resources without points out of the mean, and rounds it.
+  // With a shape, upstream leaves resources that score 0 out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
-  const asks = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
+  const requesting = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
   // Resources that the pod doesn't request are left out, except cpu and memory, which every pod needs.
-  const counted = strategy.resources.filter(({ name }) => isEstimated(name) || asks(name) > 0);
+  const counted = strategy.resources.filter(({ name }) => isEstimated(name) || requesting(name) > 0);
   return (node) => {
     let sum = 0;
     let weights = 0;
     for (const { name, weight } of counted) {
-      const { capacity, used } = stockOn(node, name);
+      const { capacity, used } = usageOn(node, name);
       if (capacity === 0) continue;
       // The assumed requests of containers without any can add up to more than the node has.
-      const score = Math.floor(curve(Math.min(100, (100 * (used + asks(name))) / capacity)));
+      const score = Math.floor(curve(Math.min(100, (100 * (used + requesting(name))) / capacity)));
       if (score === 0 && isShaped) continue;
       sum += weight * score;
       weights += weight;
@@ -94,16 +94,19 @@ export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInf
   };
 }
 
-/** Returns a function that tells a node's stock of a resource. If the node has none itself, the devices of a class may provide it. */
-function stocks({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => Stock {
-  let world: DeviceWorld | undefined;
+/**
+ * Returns a function that gives a node's capacity and usage of a resource. If the node has none itself, the devices of a class may provide
+ * it.
+ */
+function usageLookup({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => ResourceUsage {
+  let world: DeviceSnapshot | undefined;
   return (node, name) => {
     const capacity = node.allocatable.get(name) ?? 0;
     if (isEstimated(name)) return { capacity, used: node.estimated[name] };
     const deviceClass = capacity === 0 ? listers.devices.offered(amounts.requested).get(name) : undefined;
     if (!deviceClass) return { capacity, used: node.requested.get(name) ?? 0 };
     world ??= listers.devices.world(pod);
-    return stockOf(deviceClass, node.node, world);
+    return deviceUsageOf(deviceClass, node.node, world);
   };
 }
 
@@ -116,7 +119,7 @@ function curveOf({ type, requestedToCapacityRatio }: ScoringStrategy): Curve {
     case "MostAllocated":
       return (used) => (used * MAX_SCORE) / 100;
     case "RequestedToCapacityRatio":
-      return brokenLine(requestedToCapacityRatio?.shape ?? []);
+      return brokenLinearFunction(requestedToCapacityRatio?.shape ?? []);
   }
 }
 
@@ -124,12 +127,13 @@ function curveOf({ type, requestedToCapacityRatio }: ScoringStrategy): Curve {
  * Interpolates linearly between the points of a shape, and is constant before the first and after the last. Scores in a shape
  * range from 0 to 10, so they are multiplied by 10.
  */
-function brokenLine(shape: readonly { utilization: number; score: number }[]): Curve {
+function brokenLinearFunction(shape: readonly { utilization: number; score: number }[]): Curve {
   const points = shape.map(({ utilization, score }) => ({ at: utilization, score: (score * MAX_SCORE) / 10 }));
   return (used) => {
     const next = points.findIndex(({ at }) => used <= at);
-    if (next < 0) return points.at(-1)?.score ?? 0;
-    const [from, to] = [points[next - 1], points[next]!];
+    const to = points[next];
+    if (!to) return points.at(-1)?.score ?? 0;
+    const from = points[next - 1];
     return from ? from.score + ((to.score - from.score) * (used - from.at)) / (to.at - from.at) : to.score;
   };
 }

@@ -34,7 +34,7 @@ test("MostAllocated counts a node as full if the assumed requests exceed what it
   assert.equal(scoreOf({ ...LEAST_ALLOCATED, type: "MostAllocated" }, cycleOf(podWith({}), node))(node), 100);
 });
 
-test("a shape leaves resources without points out of the mean", () => {
+test("a shape leaves resources that score 0 out of the mean", () => {
   const node = nodeWith();
   const shape = [50, 100].map((utilization, index) => ({ utilization, score: 10 * index }));
   const cycle = cycleOf(podWith({ cpu: "3", memory: "1Gi" }), node);

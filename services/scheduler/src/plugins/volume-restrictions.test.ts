@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setUp } from "../testing/rig.ts";
+import { setUp } from "../testing/harness.ts";
 
 const gce = (pdName: string, readOnly = false) => ({ gcePersistentDisk: { pdName, readOnly } });
 const ebs = (volumeID: string, readOnly = false) => ({ awsElasticBlockStore: { volumeID, readOnly } });
@@ -37,7 +37,7 @@ test("two pods of a node only share a disk if both just read it, and a volume of
   }
 });
 
-test("a pod whose disk is in use is told so, and goes to a new node", async (t) => {
+test("a pod whose disk is in use gets an event, and goes to a new node", async (t) => {
   const s = setUp(t);
   s.node("w1");
   await s.pod("first", { nodeName: "w1", ...using(iscsi("a")) });

@@ -199,7 +199,7 @@ test("a volume with the beta label of a zone fits nodes that only have today's l
   assert.deepEqual(c.where(), { a: "w2" });
 });
 
-test("a limit of no volumes is a limit, and a volume out of reach is reported with upstream's text", async (t) => {
+test("a volume limit of 0 is enforced, and an unreachable volume is reported with upstream's text", async (t) => {
   const disk = on("disk", "w1");
   disk.spec!.csi = { driver: "disks.example.com", volumeHandle: "1" };
   const c = await cluster(t, [disk]);
@@ -276,7 +276,7 @@ test("two pods that share a claim reserve only one volume for it", async (t) => 
   assert.deepEqual(c.where(), { a: node, b: node });
 });
 
-test("a pod whose claim is bound to a missing volume is told the volume's name, and gets a node when the volume appears", async (t) => {
+test("the event of a pod whose claim is bound to a missing volume names the volume, and the pod is scheduled when it appears", async (t) => {
   const c = await cluster(t);
   await c.claim("data", "at-once");
   await c.bind("data", "lost");

@@ -8,60 +8,60 @@ import type { ClusterEvent } from "./plugin.ts";
 // biome-ignore lint/suspicious/noExplicitAny: the package's CommonJS default export isn't typed for ES modules
 const BTree = ((BTreeModule as any).default ?? BTreeModule) as typeof import("sorted-btree").default;
 
-/** First and longest delay after a failed attempt. */
+/** Initial and maximum backoff after a failed attempt. */
 export interface QueueBackoff {
   initial_ms: number;
   max_ms: number;
 }
-/** An unschedulable pod is tried again after this time even without any relevant event. */
-const UNSCHEDULABLE_LIMIT_MS = 5 * 60_000;
+/** An unschedulable pod is retried after this time even without any relevant event. */
+const MAX_IN_UNSCHEDULABLE_MS = 5 * 60_000;
 /**
- * After a pod was taken early in vain, no pod is taken early for this long. Most events help none of the pods that they revive, so
- * without a pause a few pods that fit nowhere would keep the scheduler of a lively cluster busy.
+ * After a pod that was popped early has failed again, no pod is popped early for this long. Most events help none of the pods that they
+ * requeue, so without a pause a few unschedulable pods would keep the scheduler of a high-churn cluster busy.
  */
 const EARLY_PAUSE_MS = 100;
 
-type Place =
+type QueueState =
   | { at: "active" }
   | { at: "backoff"; until_ms: number }
   | { at: "unschedulable"; since_ms: number; plugins: ReadonlySet<string> }
-  | { at: "taken" };
+  | { at: "inFlight" };
 
 interface Entry {
   pod: Pod;
-  /** Increases with each new pod and each failure, so that a pod that always fails can't keep the others waiting. */
+  /** Increases with each new pod and each failure, so that a pod that always fails can't starve the others. */
   order: number;
-  place: Place;
-  /** End of the back-off after the last failure. */
+  state: QueueState;
+  /** End of the backoff after the last failure. */
   until_ms: number;
-  /** Whether the pod may be taken before its back-off ends. This only holds until it is taken. */
+  /** Whether the pod may be popped before its backoff expires. This only holds until it is popped. */
   early: boolean;
-  /** Whether the last attempt has ended with an error. */
+  /** Whether the last attempt failed with an error. */
   erred: boolean;
-  /** Whether the pod has changed since it was last taken. */
+  /** Whether the pod has changed since it was last popped. */
   changed: boolean;
 }
 
 /**
- * Owns the pods that wait for a node. Invariants:
- * 1. A pod is in one place, and in the collection that belongs to this place.
- * 2. A pod that was taken by `pop` returns by `failed` or `retry`, or leaves by `remove`.
- * 3. Pods are taken by priority, and pods of the same priority by the time since they were added or last failed.
- * 4. A pod is only taken before its back-off ends if no other pod is ready, and if an event has revived it (KEP-5142). After an
- *    error it always waits, since that back-off protects the API server.
- * 5. A change between `pop` and `failed` counts as if it had come afterwards, because extenders may have answered before it.
+ * Owns the pending pods, in upstream's three queues: active (activeQ), backoff (backoffQ) and unschedulable. Invariants:
+ * 1. A pod is in one state, and in the collection that belongs to this state.
+ * 2. A pod returned by `pop` is in flight until it is requeued by `failed` or `retry`, or dropped by `remove`.
+ * 3. Pods are popped by priority, and pods of the same priority by the time since they were added or last failed.
+ * 4. A pod is only popped before its backoff expires if no other pod is ready, and if an event has requeued it (KEP-5142). After an
+ *    error it always waits, since that backoff protects the API server.
+ * 5. A change between `pop` and `failed` counts as if it had come afterwards, because extenders may have responded before it.
  */
-export class Queue {
+export class SchedulingQueue {
   private readonly entries = new Map<string, Entry>();
   private readonly active = new BTree<[negativePriority: number, order: number], Entry>(undefined, compare);
   private readonly waiting = { backoff: new Set<Entry>(), unschedulable: new Set<Entry>() };
   private readonly backoff: Backoff;
   private readonly clock: Clock;
   private readonly interested: (plugin: string, event: ClusterEvent) => boolean;
-  /** The events since the last pod was taken. */
+  /** The events since the last pod was popped. */
   private readonly recent = new Set<ClusterEvent>();
   private order = 0;
-  /** No pod is taken early before this time. */
+  /** No pod is popped early before this time. */
   private earlyFrom_ms = 0;
 
   constructor(
@@ -74,51 +74,51 @@ export class Queue {
     this.interested = interested;
   }
 
-  /** Adds or updates a pod without a node. If it is unschedulable and `changed` is true, it is tried again. */
+  /** Adds or updates a pending pod. If it is unschedulable and `changed` is true, it is requeued. */
   set(pod: Pod, changed: boolean): void {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (!entry) {
-      const fresh: Entry = { pod, order: this.order++, place: { at: "taken" }, until_ms: 0, early: false, erred: false, changed: false };
+      const fresh: Entry = { pod, order: this.order++, state: { at: "inFlight" }, until_ms: 0, early: false, erred: false, changed: false };
       this.entries.set(key, fresh);
       this.move(fresh, { at: "active" });
       return;
     }
-    const { place } = entry;
-    this.move(entry, { at: "taken" }); // the pod's priority, and with it its position, may have changed
+    const { state } = entry;
+    this.move(entry, { at: "inFlight" }); // the pod's priority, and with it its position, may have changed
     entry.pod = pod;
-    this.move(entry, place);
+    this.move(entry, state);
     entry.changed ||= changed;
     if (changed) this.tryAgain(pod);
   }
 
-  /** Lets an unschedulable pod be tried again without an event, after the rest of its back-off. */
+  /** Requeues an unschedulable pod without an event, after the rest of its backoff. */
   tryAgain(pod: Pod): void {
     const entry = this.entries.get(podKey(pod));
-    if (entry?.place.at === "unschedulable") this.revive(entry);
+    if (entry?.state.at === "unschedulable") this.requeue(entry);
   }
 
   remove(pod: Pod): void {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (!entry) return;
-    this.move(entry, { at: "taken" });
+    this.move(entry, { at: "inFlight" });
     this.entries.delete(key);
     this.backoff.reset(key);
   }
 
-  /** Whether the pod has been neither bound nor deleted since it was taken. */
+  /** Whether the pod has been neither bound nor deleted since it was popped. */
   wantsNode(pod: Pod): boolean {
     const entry = this.entries.get(podKey(pod));
     return entry !== undefined && !isPodTerminating(entry.pod);
   }
 
-  /** Whether the back-off after the pod's last failure is still running. For a taken pod this means that it was taken early. */
+  /** Whether the backoff after the pod's last failure is still running. For an in-flight pod this means that it was popped early. */
   isBackingOff(pod: Pod): boolean {
     return this.clock.monotonic() < (this.entries.get(podKey(pod))?.until_ms ?? 0);
   }
 
-  /** Takes and returns the next pod to schedule, or returns undefined if none is ready. */
+  /** Returns the next pod to schedule and marks it as in flight, or returns undefined if none is ready. */
   pop(): Pod | undefined {
     this.wake();
     const first = this.active.minKey();
@@ -127,39 +127,40 @@ export class Queue {
     best.early = false;
     best.changed = false;
     this.recent.clear();
-    this.move(best, { at: "taken" });
+    this.move(best, { at: "inFlight" });
     return best.pod;
   }
 
-  /**
-   * Returns a taken pod for which no node was found. It then waits for an event that one of the rejecting plug-ins listens to.
-   */
+  /** Marks an in-flight pod as unschedulable. It then waits for an event that one of the rejecting plugins is registered for. */
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
-    const entry = this.taken(pod, false);
+    const entry = this.recordFailure(pod, false);
     if (!entry) return;
     this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins });
-    if (entry.changed || [...this.recent].some((event) => this.mayHelp(event, plugins))) this.revive(entry);
+    if (entry.changed || [...this.recent].some((event) => this.mayHelp(event, plugins))) this.requeue(entry);
   }
 
-  /** Lets a pod that has returned by `failed` skip its back-off once it is revived. Returns true if it has been revived already. */
+  /** Lets a pod that was passed to `failed` skip its backoff once it is requeued. Returns true if it has been requeued already. */
   allowEarly(pod: Pod): boolean {
     const entry = this.entries.get(podKey(pod));
-    if (!entry || entry.place.at === "taken" || entry.place.at === "active") return false;
+    if (!entry || entry.state.at === "inFlight" || entry.state.at === "active") return false;
     entry.early = !entry.erred;
-    return entry.place.at === "backoff";
+    return entry.state.at === "backoff";
   }
 
-  /** Returns a taken pod after an error, such as a failed bind. It is tried again after the back-off. */
+  /** Requeues an in-flight pod with backoff after an error, such as a failed bind. */
   retry(pod: Pod): void {
-    const entry = this.taken(pod, true);
+    const entry = this.recordFailure(pod, true);
     if (entry) this.move(entry, { at: "backoff", until_ms: entry.until_ms });
   }
 
-  /** Reports a change in the cluster. Pods that may fit now are tried again, at the latest after the rest of their back-off. */
+  /**
+   * Reports a cluster event (upstream's MoveAllToActiveOrBackoffQueue). Pods that may fit now are retried, at the latest after the rest of
+   * their backoff.
+   */
   moved(event: ClusterEvent): void {
     this.recent.add(event);
     for (const entry of [...this.waiting.unschedulable]) {
-      if (entry.place.at === "unschedulable" && this.mayHelp(event, entry.place.plugins)) this.revive(entry);
+      if (entry.state.at === "unschedulable" && this.mayHelp(event, entry.state.plugins)) this.requeue(entry);
     }
   }
 
@@ -184,15 +185,15 @@ export class Queue {
     return { active: this.active.size, backoff: this.waiting.backoff.size, unschedulable: this.waiting.unschedulable.size };
   }
 
-  /** Whether the event may help a pod that these plug-ins have rejected. Without any nodes there are none, and every event may help. */
+  /** Whether the event may help a pod that these plugins have rejected. Without any nodes there are none, and every event may help. */
   private mayHelp(event: ClusterEvent, plugins: ReadonlySet<string>): boolean {
     return plugins.size === 0 || [...plugins].some((plugin) => this.interested(plugin, event));
   }
 
-  private taken(pod: Pod, erred: boolean): Entry | undefined {
+  private recordFailure(pod: Pod, erred: boolean): Entry | undefined {
     const key = podKey(pod);
     const entry = this.entries.get(key);
-    if (entry?.place.at !== "taken") return undefined; // deleted or bound meanwhile
+    if (entry?.state.at !== "inFlight") return undefined; // deleted or bound meanwhile
     const now = this.clock.monotonic();
     if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_PAUSE_MS;
     entry.order = this.order++;
@@ -210,7 +211,7 @@ export class Queue {
     return first;
   }
 
-  private revive(entry: Entry): void {
+  private requeue(entry: Entry): void {
     const due = entry.until_ms <= this.clock.monotonic();
     this.move(entry, due ? { at: "active" } : { at: "backoff", until_ms: entry.until_ms });
   }
@@ -222,19 +223,19 @@ export class Queue {
     }
   }
 
-  private move(entry: Entry, place: Place): void {
-    const before = entry.place.at;
+  private move(entry: Entry, state: QueueState): void {
+    const before = entry.state.at;
     if (before === "active") this.active.delete(rank(entry));
-    else if (before !== "taken") this.waiting[before].delete(entry);
-    entry.place = place;
-    if (place.at === "active") this.active.set(rank(entry), entry);
-    else if (place.at !== "taken") this.waiting[place.at].add(entry);
+    else if (before !== "inFlight") this.waiting[before].delete(entry);
+    entry.state = state;
+    if (state.at === "active") this.active.set(rank(entry), entry);
+    else if (state.at !== "inFlight") this.waiting[state.at].add(entry);
   }
 }
 
-function dueAt({ place }: Entry): number {
-  if (place.at === "backoff") return place.until_ms;
-  return place.at === "unschedulable" ? place.since_ms + UNSCHEDULABLE_LIMIT_MS : 0;
+function dueAt({ state }: Entry): number {
+  if (state.at === "backoff") return state.until_ms;
+  return state.at === "unschedulable" ? state.since_ms + MAX_IN_UNSCHEDULABLE_MS : 0;
 }
 
 function rank({ pod, order }: Entry): [number, number] {

@@ -2,15 +2,15 @@ import type { KubeObject, ResourceType } from "@flotilla/api";
 import { createInformerFactory, type Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 
-export interface PassingInformer {
+export interface DynamicInformer {
   informer: Informer<KubeObject>;
-  /** Aborts when the informer ends. */
+  /** Aborts when the informer stops. */
   signal: AbortSignal;
   stop(): void;
 }
 
 /** Starts an informer for a kind that may be removed at runtime. Unlike shared informers, it can be stopped on its own. */
-export function startPassingInformer(context: Needs<"client">, type: ResourceType<KubeObject>): PassingInformer {
+export function startDynamicInformer(context: Needs<"client">, type: ResourceType<KubeObject>): DynamicInformer {
   const stopped = new AbortController();
   const factory = createInformerFactory(context);
   const informer = factory.informer(type);

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, DeviceClasses, Nodes, Pods } from "@flotilla/api";
-import { asks, setUp } from "./testing/rig.ts";
+import { requesting, setUp } from "./testing/harness.ts";
 
-test("a pod is tried again when the kubelet has made another one smaller", async (t) => {
+test("a pod is retried when the kubelet has shrunk another one", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "2" });
   const holds = (cpu: string) => {
     const body = { status: { containerStatuses: [{ name: "c", allocatedResources: { cpu }, resources: { requests: { cpu } } }] } };
     return s.api.patch(Pods, "shrinks", { type: "merge", body }, { namespace: "default", subresource: "status" });
   };
-  await s.pod("shrinks", { ...asks("1"), nodeName: "w1" });
+  await s.pod("shrinks", { ...requesting("1"), nodeName: "w1" });
   await holds("2");
-  await s.pod("next", asks("1"));
+  await s.pod("next", requesting("1"));
   await s.start();
   assert.equal(s.where()["next"], "");
   await holds("1");
@@ -20,7 +20,7 @@ test("a pod is tried again when the kubelet has made another one smaller", async
   assert.equal(s.where()["next"], "w1");
 });
 
-test("a pod is tried again when a node declares the feature that it needs", async (t) => {
+test("a pod is retried when a node declares the feature that it needs", async (t) => {
   const s = setUp(t);
   s.node("w1");
   const rule = { action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } };
@@ -32,11 +32,11 @@ test("a pod is tried again when a node declares the feature that it needs", asyn
   assert.deepEqual(s.where(), { a: "w1" });
 });
 
-test("a pod is tried again when the bind of the pod that took its room has failed", async (t) => {
+test("a pod is retried when the bind of the pod that took its capacity has failed", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
-  await s.pod("refused", asks("1"));
-  await s.pod("next", asks("1"));
+  await s.pod("refused", requesting("1"));
+  await s.pod("next", requesting("1"));
   s.api.react("create", "pods", ({ subresource, name }) => {
     if (subresource === "binding" && name === "refused") throw apiError("Forbidden", "no");
     return undefined;
@@ -47,7 +47,7 @@ test("a pod is tried again when the bind of the pod that took its room has faile
   assert.ok(s.events().includes('Warning FailedScheduling running Bind plugin "DefaultBinder": no'));
 });
 
-test("a pod is tried again when the node of an empty topology domain is deleted", async (t) => {
+test("a pod is retried when the node of an empty topology domain is deleted", async (t) => {
   const s = setUp(t);
   s.node("w1");
   s.node("w2", { unschedulable: true });
@@ -62,7 +62,7 @@ test("a pod is tried again when the node of an empty topology domain is deleted"
   assert.equal(s.where()["next"], "w1");
 });
 
-test("a pod is tried again when a device class offers its extended resource", async (t) => {
+test("a pod is retried when a device class offers its extended resource", async (t) => {
   const s = setUp(t);
   s.node("w1");
   const gpu = { "example.com/gpu": "1" };
@@ -74,10 +74,10 @@ test("a pod is tried again when a device class offers its extended resource", as
   assert.match(s.events().at(-1)!, /1 cannot allocate all claims. still not schedulable, /);
 });
 
-test("a deleted pod that waits for a finalizer is told at its next turn why it gets no node", async (t) => {
+test("a deleted pod that waits for a finalizer gets an event when it is skipped", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "1" });
-  await s.pod("large", asks("2"));
+  await s.pod("large", requesting("2"));
   await s.api.patch(Pods, "large", { type: "merge", body: { metadata: { finalizers: ["example.com/keep"] } } }, { namespace: "default" });
   await s.start();
   await s.api.delete(Pods, "large", { namespace: "default" });

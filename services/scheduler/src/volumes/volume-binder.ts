@@ -15,8 +15,8 @@ import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
 
 /** Upstream's default of --bind-timeout-seconds. Creating a disk in a cloud can take several minutes. */
-const BIND_LIMIT_MS = 600_000;
-const LOOK_AGAIN_MS = 1_000;
+const BIND_TIMEOUT_MS = 600_000;
+const POLL_INTERVAL_MS = 1_000;
 
 export interface VolumeListers extends StorageListers {
   pods: Lister<Pod>;
@@ -26,10 +26,11 @@ export interface VolumeListers extends StorageListers {
 const claimKey = ({ metadata }: PersistentVolumeClaim): string => metadata.uid ?? `${metadata.namespace}/${metadata.name}`;
 
 /**
- * Gives access to claims and volumes, including reservations of earlier decisions whose bindings are still being written.
- * Invariant: until `commit` has ended, a volume is reserved for one claim, and a claim for one node.
+ * Reserves and binds volumes for pods. It is an AssumeCache for claims and volumes: it includes reservations of earlier scheduling cycles
+ * whose bindings are still being written. Invariant: until `commit` has finished, a volume is reserved for one claim, and a claim for one
+ * node.
  */
-export class VolumeBook extends VolumeCatalog {
+export class VolumeBinder extends VolumeCatalog {
   /** Maps the name of each reserved volume to the key of its claim. */
   private readonly taken = new Map<string, string>();
   private readonly nodes = new Map<string, string>();
@@ -85,17 +86,17 @@ export class VolumeBook extends VolumeCatalog {
       const annotations = { ...claim.metadata.annotations, [SELECTED_NODE]: node.name };
       await client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, annotations } });
     }
-    const end_ms = clock.monotonic() + BIND_LIMIT_MS;
+    const end_ms = clock.monotonic() + BIND_TIMEOUT_MS;
     while (!this.isDone(choice, pod, node)) {
       if (clock.monotonic() >= end_ms) throw bindingError("context deadline exceeded");
       const wake = new AbortController();
       this.waiting.push(wake);
-      await sleep(clock, LOOK_AGAIN_MS, wake.signal, signal);
+      await sleep(clock, POLL_INTERVAL_MS, wake.signal, signal);
       signal.throwIfAborted();
     }
   }
 
-  /** @throws Error if there is no use in waiting any longer, so that the pod needs a new decision */
+  /** @throws Error if the binding can no longer succeed, so that the pod must be rescheduled */
   private isDone({ bindings, provisions }: VolumeChoice, { metadata }: Pod, { name }: NodeInfo): boolean {
     const node = this.listers.nodes.get(name);
     if (!node) throw bindingError(`failed to get node "${name}": node "${name}" not found`);

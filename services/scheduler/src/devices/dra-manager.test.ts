@@ -3,19 +3,19 @@ import { test } from "node:test";
 import type { Pod, ResourceClaim } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { DeviceBook } from "./device-book.ts";
+import { DeviceBook } from "./dra-manager.ts";
 import type { Allocation } from "./usage.ts";
 
-test("a claim is free for another node after its reservation was given up", () => {
+test("a claim is free for another node after its reservation is released", () => {
   const none = { list: () => [], get: () => undefined } as never;
-  const book = new DeviceBook(
+  const dra = new DeviceBook(
     { client: {} as never, clock: new FakeClock(), random: seededRandom(1), recorder: () => ({}) as never },
     { claims: none, classes: none, slices: none },
   );
   const claim = { metadata: { name: "gpu", namespace: "default", uid: "u", resourceVersion: "1" }, spec: {} } as ResourceClaim;
   const allocation: Allocation = { devices: { results: [] } };
-  const reservation = book.reserve({ metadata: { name: "a" } } as Pod, "w1", [{ claim, allocation }]);
-  assert.equal(book.allocationOf(claim), allocation);
+  const reservation = dra.reserve({ metadata: { name: "a" } } as Pod, "w1", [{ claim, allocation }]);
+  assert.equal(dra.allocationOf(claim), allocation);
   reservation.release();
-  assert.equal(book.allocationOf(claim), undefined);
+  assert.equal(dra.allocationOf(claim), undefined);
 });

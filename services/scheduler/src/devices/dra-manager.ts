@@ -13,10 +13,10 @@ import {
 import type { Amounts, Reservation } from "@flotilla/api/scheduling/index.ts";
 import { type Random, rfc3339, uuid } from "@flotilla/base";
 import type { Lister } from "@flotilla/client";
-import { allocate, type DeviceWorld } from "./allocate.ts";
+import { allocate, type DeviceSnapshot } from "./allocate.ts";
 import { classOffering, type DeviceNeeds, extendedClaim, isExtendedClaimOf } from "./extended-resources.ts";
 import { poolsOf, selects } from "./pools.ts";
-import { isUsedBy, type PreparationPorts, prepareDevices } from "./preparation.ts";
+import { isUsedBy, type PreparationDeps, prepareDevices } from "./preparation.ts";
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
 /** The most pods that can share a claim (ResourceClaimReservedForMaxSize). */
@@ -31,7 +31,7 @@ interface DeviceListers {
   slices: Lister<ResourceSlice>;
 }
 
-interface Promised {
+interface AssumedAllocation {
   allocation: Allocation;
   /** The version of the written claim. */
   version: number;
@@ -40,21 +40,23 @@ interface Promised {
 }
 
 function hasLostDevices(earlier: ResourceClaim, later: ResourceClaim): boolean {
-  const [before, after] = [earlier.status?.allocation, later.status?.allocation];
+  const before = earlier.status?.allocation;
+  const after = later.status?.allocation;
   return before !== undefined && (!after || after.allocationTimestamp !== before.allocationTimestamp);
 }
 
 /**
- * Knows the devices of the cluster and their claims, including allocations of earlier decisions that the cache doesn't show yet.
- * Invariant: a promised allocation counts until the cache shows the claim as it was written, or the write has failed.
+ * Tracks the cluster's devices and their claims, like upstream's DRAManager. It is an AssumeCache for claims: it includes allocations of
+ * earlier scheduling cycles that the informer doesn't show yet. Invariant: an assumed allocation counts until the informer shows the claim
+ * as it was written, or the write has failed.
  */
 export class DeviceBook {
-  private readonly ports: PreparationPorts & { random: Random };
+  private readonly ports: PreparationDeps & { random: Random };
   private readonly listers: DeviceListers;
   /** Allocations that the cache may not show yet, by the uid of their claim. */
-  private readonly promised = new Map<string, Promised>();
+  private readonly assumed = new Map<string, AssumedAllocation>();
 
-  constructor(ports: DeviceBook["ports"], listers: DeviceListers) {
+  constructor(ports: DraManager["deps"], listers: DeviceListers) {
     this.ports = ports;
     this.listers = listers;
   }
@@ -74,9 +76,9 @@ export class DeviceBook {
   }
 
   allocationOf({ metadata, status }: ResourceClaim): Allocation | undefined {
-    const promise = this.promised.get(metadata.uid!);
-    if (promise && Number(metadata.resourceVersion) >= promise.version) this.promised.delete(metadata.uid!);
-    else if (promise) return promise.allocation;
+    const entry = this.assumed.get(metadata.uid!);
+    if (entry && Number(metadata.resourceVersion) >= entry.version) this.assumed.delete(metadata.uid!);
+    else if (entry) return entry.allocation;
     return status?.allocation;
   }
 
@@ -86,13 +88,13 @@ export class DeviceBook {
     return users.length < USERS_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
   }
 
-  /** Whether the claim has devices that no other pod uses. An allocation that is only promised is about to get its user. */
+  /** Whether the claim has devices that no other pod uses. An allocation that is only assumed is about to be reserved for a pod. */
   isIdle({ metadata, status }: ResourceClaim, pod: Pod): boolean {
-    if (!status?.allocation || this.promised.has(metadata.uid!)) return false;
+    if (!status?.allocation || this.assumed.has(metadata.uid!)) return false;
     return (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid);
   }
 
-  /** Takes the devices from the claim. This fails if the claim has changed meanwhile, since it may have got a user. */
+  /** Deallocates the claim. This fails with a conflict if the claim has changed meanwhile, since it may have been reserved for a pod. */
   async deallocate(claim: ResourceClaim): Promise<void> {
     await this.ports.client.updateStatus(ResourceClaims, { ...claim, status: {} });
   }
@@ -106,7 +108,7 @@ export class DeviceBook {
    * Collects the devices and what is in use of them, for one decision. A claim that an earlier attempt has created for the pod's
    * extended resources doesn't count, since it is going to be replaced.
    */
-  world(pod: Pod): DeviceWorld {
+  world(pod: Pod): DeviceSnapshot {
     const pools = poolsOf(this.listers.slices.list());
     const claims = this.listers.claims.list();
     const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid)));
@@ -118,14 +120,14 @@ export class DeviceBook {
   /** Returns the allocations of claims that are being created, and forgets those of deleted claims. */
   private unseen(known: ReadonlySet<string>): Allocation[] {
     const now_ms = this.ports.clock.monotonic();
-    for (const [uid, promise] of this.promised) {
-      if (known.has(uid)) promise.unseenUntil_ms = undefined;
-      else if ((promise.unseenUntil_ms ?? 0) < now_ms) this.promised.delete(uid);
+    for (const [uid, entry] of this.assumed) {
+      if (known.has(uid)) entry.unseenUntil_ms = undefined;
+      else if ((entry.unseenUntil_ms ?? 0) < now_ms) this.assumed.delete(uid);
     }
-    return [...this.promised.values()].filter((promise) => promise.unseenUntil_ms !== undefined).map(({ allocation }) => allocation);
+    return [...this.assumed.values()].filter((entry) => entry.unseenUntil_ms !== undefined).map(({ allocation }) => allocation);
   }
 
-  allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld): Allocation[] | undefined {
+  allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot): Allocation[] | undefined {
     return claims.length === 0 ? [] : allocate(claims, node, world);
   }
 
@@ -134,16 +136,16 @@ export class DeviceBook {
   }
 
   /**
-   * Promises the allocations. `commit` then writes them, together with the pod as a user of each claim, and waits for devices that
-   * must be prepared for the node.
+   * Assumes the allocations. `commit` then writes them, adds the pod to each claim's reservedFor, and waits for devices that must be
+   * prepared for the node.
    */
   reserve(pod: Pod, nodeName: string, claims: readonly { claim: ResourceClaim; allocation: Allocation }[]): Reservation {
     const fresh = claims.filter(({ claim }) => !this.allocationOf(claim));
     for (const { claim, allocation } of fresh) {
-      this.promised.set(claim.metadata.uid!, { allocation, version: Number.POSITIVE_INFINITY });
+      this.assumed.set(claim.metadata.uid!, { allocation, version: Number.POSITIVE_INFINITY });
     }
     const release = () => {
-      for (const { claim } of fresh) this.promised.delete(claim.metadata.uid!);
+      for (const { claim } of fresh) this.assumed.delete(claim.metadata.uid!);
     };
     return {
       release,
@@ -160,13 +162,16 @@ export class DeviceBook {
     };
   }
 
-  /** Promises devices for a pod's extended resources. `commit` creates a claim for them, and tells the kubelet who gets which. */
+  /**
+   * Assumes devices for a pod's extended resources. `commit` creates a claim for them, and writes the container-to-request mappings into
+   * the pod's status for the kubelet.
+   */
   reserveExtended(pod: Pod, nodeName: string, { requests, mappings: requestMappings }: DeviceNeeds, allocation: Allocation): Reservation {
     const { client, clock } = this.ports;
-    const promise: Promised = { allocation, version: Number.POSITIVE_INFINITY, unseenUntil_ms: Number.POSITIVE_INFINITY };
+    const entry: AssumedAllocation = { allocation, version: Number.POSITIVE_INFINITY, unseenUntil_ms: Number.POSITIVE_INFINITY };
     let key = `new ${pod.metadata.uid}`;
-    this.promised.set(key, promise);
-    const release = () => void this.promised.delete(key);
+    this.assumed.set(key, entry);
+    const release = () => void this.assumed.delete(key);
     return {
       release,
       commit: async (signal) => {
@@ -175,11 +180,11 @@ export class DeviceBook {
           const claim = await client.create(ResourceClaims, extendedClaim(pod, requests));
           release();
           key = claim.metadata.uid;
-          this.promised.set(key, promise);
+          this.assumed.set(key, entry);
           const written = await this.write(pod, claim, allocation);
-          await this.tellKubelet(pod, { requestMappings, resourceClaimName: claim.metadata.name });
+          await this.patchExtendedClaimStatus(pod, { requestMappings, resourceClaimName: claim.metadata.name });
           await prepareDevices(this.ports, pod, nodeName, [written], signal);
-          if (promise.unseenUntil_ms !== undefined) promise.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
+          if (entry.unseenUntil_ms !== undefined) entry.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
         } catch (error) {
           release();
           throw error;
@@ -199,12 +204,12 @@ export class DeviceBook {
       release() {},
       commit: async () => {
         for (const claim of leftovers) await this.remove(claim);
-        await this.tellKubelet(pod, null);
+        await this.patchExtendedClaimStatus(pod, null);
       },
     };
   }
 
-  private async tellKubelet({ metadata }: Pod, extendedResourceClaimStatus: object | null): Promise<void> {
+  private async patchExtendedClaimStatus({ metadata }: Pod, extendedResourceClaimStatus: object | null): Promise<void> {
     const body = { metadata: { uid: metadata.uid }, status: { extendedResourceClaimStatus } };
     await this.ports.client.patch(
       Pods,
@@ -249,8 +254,8 @@ export class DeviceBook {
           ...claim,
           status: { ...status, allocation: status.allocation ?? { ...allocation, allocationTimestamp }, reservedFor },
         });
-        const promise = this.promised.get(uid!);
-        if (promise) promise.version = Math.min(promise.version, Number(written.metadata.resourceVersion));
+        const entry = this.assumed.get(uid!);
+        if (entry) entry.version = Math.min(entry.version, Number(written.metadata.resourceVersion));
         return written;
       } catch (error) {
         if (!isConflict(error) || attempt === CONFLICTS_MAX) throw error;

@@ -5,8 +5,8 @@ export interface TypeHandler {
   removed(type: ResourceType<KubeObject>): void;
 }
 
-/** Knows kinds that come and go while the manager runs. Each kind is represented by one served version. */
-export abstract class PassingTypes {
+/** Tracks kinds that are added and removed at runtime. Each kind is represented by one served version. */
+export abstract class DynamicTypes {
   /** By resource and group, such as "widgets.example.com". */
   private readonly types = new Map<string, ResourceType<KubeObject>>();
   private readonly handlers: TypeHandler[] = [];
@@ -20,7 +20,7 @@ export abstract class PassingTypes {
     return this.all().find((type) => isOfType({ apiVersion, kind }, type));
   }
 
-  /** Calls the handler's `added` for each kind already known, then follows the changes. */
+  /** Calls the handler's `added` for each kind already known, then notifies it of changes. */
   subscribe(handler: TypeHandler): void {
     this.handlers.push(handler);
     for (const type of this.all()) handler.added(type);

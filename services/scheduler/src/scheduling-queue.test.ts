@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { Queue } from "./queue.ts";
+import { SchedulingQueue } from "./scheduling-queue.ts";
 
 const pod = (name: string, priority = 0): Pod => ({
   metadata: { namespace: "d", name, uid: name },
@@ -12,7 +12,7 @@ const pod = (name: string, priority = 0): Pod => ({
 
 function setUp() {
   const clock = new FakeClock();
-  const queue = new Queue({ clock, random: seededRandom(1) }, (plugin, event) => plugin === "Fit" && event === "pod-removed", {
+  const queue = new SchedulingQueue({ clock, random: seededRandom(1) }, (plugin, event) => plugin === "Fit" && event === "pod-removed", {
     initial_ms: 1_000,
     max_ms: 10_000,
   });
@@ -27,7 +27,7 @@ test("pods with higher priority come first, then older ones", () => {
   assert.deepEqual([pop(), pop(), pop(), pop(), pop()], ["b", "d", "a", "c", undefined]);
 });
 
-test("an unschedulable pod waits for an event that its plug-ins listen to, and for its back-off", () => {
+test("an unschedulable pod waits for an event that its plugins are registered for, and for its backoff", () => {
   const { clock, queue, fit, pop } = setUp();
   queue.set(pod("a"), false);
   pop();
@@ -44,7 +44,7 @@ test("an unschedulable pod waits for an event that its plug-ins listen to, and f
   assert.equal(pop(), "a");
 });
 
-test("the back-off doubles up to ten seconds", () => {
+test("the backoff doubles up to ten seconds", () => {
   const { clock, queue, pop } = setUp();
   queue.set(pod("a"), false);
   const pauses = [];
@@ -57,7 +57,7 @@ test("the back-off doubles up to ten seconds", () => {
   assert.deepEqual(pauses, [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
 });
 
-test("an unschedulable pod without relevant events is tried again after five minutes", () => {
+test("an unschedulable pod without relevant events is retried after five minutes", () => {
   const { clock, queue, fit, pop } = setUp();
   queue.set(pod("a"), false);
   pop();
@@ -68,7 +68,7 @@ test("an unschedulable pod without relevant events is tried again after five min
   assert.equal(pop(), "a");
 });
 
-test("a changed pod is tried again, and a removed pod never returns", () => {
+test("an updated pod is retried, and a removed pod never returns", () => {
   const { clock, queue, fit, pop } = setUp();
   queue.set(pod("a"), false);
   pop();
@@ -83,7 +83,7 @@ test("a changed pod is tried again, and a removed pod never returns", () => {
   assert.deepEqual([pop(), queue.sizes()], [undefined, { active: 0, backoff: 0, unschedulable: 0 }]);
 });
 
-/** Returns a queue in which these pods have found no node, and may skip their back-off. */
+/** Returns a queue in which these pods are unschedulable, and may skip their backoff. */
 function withRefused(...pods: Pod[]) {
   const s = setUp();
   for (const p of pods) {
@@ -95,7 +95,7 @@ function withRefused(...pods: Pod[]) {
   return s;
 }
 
-test("revived pods skip their back-off when no other pod is ready", () => {
+test("requeued pods skip their backoff when no other pod is ready", () => {
   const { queue, pop } = withRefused(pod("a", 1), pod("b", 5));
   assert.equal(pop(), undefined, "nothing has changed yet");
   queue.moved("pod-removed");
@@ -104,7 +104,7 @@ test("revived pods skip their back-off when no other pod is ready", () => {
   assert.deepEqual([pop(), pop(), pop(), pop()], ["new", "b", "a", undefined]);
 });
 
-test("after a pod has skipped its back-off in vain, the next one waits a moment", () => {
+test("after a pod has skipped its backoff and failed again, the next one waits briefly", () => {
   const { clock, queue, fit, pop } = withRefused(pod("a"), pod("b"));
   queue.moved("pod-removed");
   assert.equal(pop(), "a");
@@ -114,7 +114,7 @@ test("after a pod has skipped its back-off in vain, the next one waits a moment"
   assert.equal(pop(), "b");
 });
 
-test("a pod never skips the back-off after an error", () => {
+test("a pod never skips the backoff after an error", () => {
   const { clock, queue, pop } = withRefused(pod("a"));
   queue.moved("pod-removed");
   assert.equal(pop(), "a");
@@ -125,7 +125,7 @@ test("a pod never skips the back-off after an error", () => {
   assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 1_500]);
 });
 
-test("a pod that has changed during its attempt is tried again without an event", () => {
+test("a pod that was updated during its attempt is retried without an event", () => {
   const { clock, queue, fit, pop } = setUp();
   queue.set(pod("a"), false);
   pop();

@@ -64,4 +64,4 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
 }
 
 /** Returns a pod's container list with this cpu request. */
-export const asks = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });
+export const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });

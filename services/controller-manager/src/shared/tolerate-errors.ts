@@ -1,7 +1,7 @@
 import { isApiError, isNotFound } from "@flotilla/api";
 
 /** Waits for a write, and ignores that the object has been deleted meanwhile. */
-export async function tolerateGone(write: Promise<unknown>): Promise<void> {
+export async function tolerateNotFound(write: Promise<unknown>): Promise<void> {
   try {
     await write;
   } catch (error) {
@@ -10,7 +10,7 @@ export async function tolerateGone(write: Promise<unknown>): Promise<void> {
 }
 
 /** Ignores that the object is gone or has changed meanwhile. A change leads to a new check anyway. */
-export async function unlessChanged(call: Promise<unknown>): Promise<void> {
+export async function tolerateNotFoundOrConflict(call: Promise<unknown>): Promise<void> {
   await call.catch((error) => {
     if (!isApiError(error, "NotFound", "Conflict")) throw error;
   });

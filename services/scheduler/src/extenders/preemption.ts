@@ -4,10 +4,10 @@ import type { Preemption } from "../preempt.ts";
 import type { Extender } from "./extender.ts";
 
 /**
- * Returns the preemptions that remain after asking the extenders, which may remove nodes and change the victims.
- * @throws Error if an extender that is not ignorable cannot be asked
+ * Returns the preemption candidates that remain after calling the extenders, which may remove nodes and change the victims.
+ * @throws Error if the call to a non-ignorable extender fails
  */
-export async function agreedPreemptions(
+export async function processPreemptionWithExtenders(
   extenders: readonly Extender[],
   pod: Pod,
   candidates: readonly Preemption[],
@@ -20,7 +20,7 @@ export async function agreedPreemptions(
       left = await extender.preempt!(pod, left);
     } catch (error) {
       if (!extender.ignorable) throw error;
-      log.warn("extender is left out", { url: extender.url, why: (error as Error).message });
+      log.warn("skipping ignorable extender", { url: extender.url, why: (error as Error).message });
     }
   }
   return left;
