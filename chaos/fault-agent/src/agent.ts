@@ -1,27 +1,27 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { AgentReport } from "@flotilla/rpc/control/agent";
 
-export interface AgentPorts {
+export interface AgentDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
-/** What a fault needs to begin. */
-export interface FaultPorts extends AgentPorts {
-  /** Tells the fault from others. Names of cards, tables and files contain it. */
+/** The dependencies for starting a fault. */
+export interface FaultDeps extends AgentDeps {
+  /** Unique ID of the fault. It is part of the names of its network interfaces, nftables tables and files. */
   id: string;
-  /** Folder for small programs that the agent writes and runs. */
+  /** Directory for the helper binaries that the agent generates and runs. */
   workDir: string;
 }
 
-/** Begins a fault. Resolves when it takes effect. @throws Error that says why it can't */
-export type StartFault<Task> = (ports: FaultPorts, task: Task) => Promise<RunningFault>;
+/** Injects a fault. Resolves once it is in effect. @throws Error if it can't be injected */
+export type StartFault<Task> = (deps: FaultDeps, task: Task) => Promise<RunningFault>;
 
-/** A fault that takes effect now. */
+/** An active fault. */
 export interface RunningFault {
   /** The text changes whenever `struck` does. */
   effect(): Pick<AgentReport, "struck" | "text">;
-  /** Takes the fault back. */
+  /** Heals the fault. */
   stop(): Promise<void>;
 }

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { holdRules } from "./held-rules.ts";
-import { cannot, TwoNetworks } from "./testing/two-networks.ts";
+import { skipReason, TwoNetworks } from "./testing/two-networks.ts";
 
-test("rules stay until they are released, also where nft finds no description of the terminal", { skip: cannot }, async (t) => {
+test("rules stay until they are released, even if nft finds no terminfo entry", { skip: skipReason }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [place] = await networks.create();
@@ -16,7 +16,7 @@ test("rules stay until they are released, also where nft finds no description of
   });
   const table = "{ flags owner; chain close { type filter hook output priority 0; }; }";
   const rules = await holdRules("inet held", table, place.network, networks.workDir);
-  // An nft that gives up needs a moment for it.
+  // Give a failing nft time to exit.
   await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 300));
   const tables = () => networks.run(place, "nft", "list", "tables");
   assert.match(tables(), /inet held/);
@@ -24,7 +24,7 @@ test("rules stay until they are released, also where nft finds no description of
   assert.equal(tables(), "");
 });
 
-test("wrong rules are refused with the complaint of nft", { skip: cannot }, async (t) => {
+test("invalid rules are rejected with nft's error message", { skip: skipReason }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [place] = await networks.create();

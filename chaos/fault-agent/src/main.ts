@@ -9,13 +9,13 @@ await runMain(
   {
     "work-dir": { type: "string", default: ".", help: "directory for helper binaries" },
   },
-  async (flags, ports) => {
+  async (flags, deps) => {
     const print = (report: AgentReport) => process.stdout.write(`${JSON.stringify(report)}\n`);
-    const agent = createAgent({ ...ports, print }, { workDir: flags["work-dir"] });
+    const agent = createAgent({ ...deps, print }, { workDir: flags["work-dir"] });
     createInterface(process.stdin).on("line", (line) => agent.handle(JSON.parse(line) as AgentTask));
-    // flotillad holds the other end. Its death must end the faults.
+    // flotillad holds the pipe's other end. If it exits, all faults must be healed.
     process.stdin.once("close", () => void agent.stop().finally(() => process.exit(0)));
-    process.stdout.write("\n"); // says that it waits for tasks
+    process.stdout.write("\n"); // signals readiness
     return agent;
   },
 );

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wildcard } from "./wildcard.ts";
 
-test("a pattern matches whole texts", () => {
+test("a pattern must match the entire string", () => {
   const matching = (pattern: string) => ["", "/a", "/a.b", "/aab", "/a/b/c"].filter(wildcard(pattern));
   assert.deepEqual(matching("*"), ["", "/a", "/a.b", "/aab", "/a/b/c"]);
   assert.deepEqual(matching("/a"), ["/a"]);

@@ -1,6 +1,6 @@
 /**
- * Makes a test for texts that match a pattern as a whole. `*` stands for any characters, and `?` for one. A regular expression would
- * need exponential time for a pattern with many stars; this only ever returns to the last star.
+ * Compiles a glob into a predicate that matches entire strings. `*` matches any characters, and `?` matches one. A regular expression could
+ * take exponential time with many stars; this only backtracks to the last star.
  */
 export function wildcard(pattern: string): (text: string) => boolean {
   return (text) => {

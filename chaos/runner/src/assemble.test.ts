@@ -14,13 +14,13 @@ contexts: [{name: a, context: {cluster: a, user: a}}]
 clusters: [{name: a, cluster: {server: "http://127.0.0.1:1"}}]
 users: [{name: a, user: {}}]`;
 
-test("an experiment that is interrupted says so, and counts as aborted even if the cluster never answers", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "chaos-"));
+test("an interrupted experiment is reported as aborted, even if the cluster never responds", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "chaos-"));
   const sockets: Socket[] = [];
   const silent = createServer((socket) => void sockets.push(socket.on("error", () => {})));
   const asked = new Promise((resolve) => silent.once("connection", resolve));
-  silent.listen(join(folder, "control.sock"));
-  writeFileSync(join(folder, "kubeconfig"), KUBECONFIG);
+  silent.listen(join(dir, "control.sock"));
+  writeFileSync(join(dir, "kubeconfig"), KUBECONFIG);
   const clock = new FakeClock();
   const codes: number[] = [];
   let printed = "";
@@ -29,18 +29,18 @@ test("an experiment that is interrupted says so, and counts as aborted even if t
   };
   const ports = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
-  const access = { controlSocket: join(folder, "control.sock"), kubeconfig: join(folder, "kubeconfig") };
-  const more = { reports: folder, running: folder, runs: 1, seed: 1, command: "run", env: {} };
+  const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
+  const more = { reports: dir, running: dir, runs: 1, seed: 1, command: "run", env: {} };
   const component = await createChaos(ports, { files, ...access, ...more });
   await asked;
   const stopped = component.stop();
   assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
-  assert.equal(readFileSync(join(folder, "last.log"), "utf8"), printed);
+  assert.equal(readFileSync(join(dir, "last.log"), "utf8"), printed);
   await clock.advanceAsync(9000);
   await stopped;
   assert.match(printed, /No report was written because the cluster did not respond/);
   assert.deepEqual(codes, [3]);
   for (const socket of sockets) socket.destroy();
   silent.close();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });

@@ -11,11 +11,11 @@ import { readExperiment } from "./experiment/read.ts";
 import { EXIT_CODES } from "./measure/verdict.ts";
 import { createControllers } from "./objects/assemble.ts";
 import { summary } from "./report/text.ts";
-import { writeReport } from "./reports/folder.ts";
+import { writeReport } from "./reports/files.ts";
 import { type Control, connectControl } from "./run/control.ts";
 import { lastLog } from "./run/last-log.ts";
 import { runAll } from "./run/run-all.ts";
-import type { RequestPorts } from "./watch/attempt.ts";
+import type { RequestDeps } from "./watch/attempt.ts";
 
 /** How to reach a cluster. */
 export interface ClusterAccess {
@@ -25,13 +25,13 @@ export interface ClusterAccess {
 }
 
 export interface ChaosConfig extends ClusterAccess {
-  /** Paths of experiment files, and of folders with them. */
+  /** Paths of experiment files or directories. */
   files: string[];
-  /** Folder for reports. */
+  /** Directory for reports. */
   reports: string;
-  /** Folder in which running experiments are listed. `last.log` there is what the newest one has printed, for the live page. */
+  /** Directory in which running experiments are listed. Its `last.log` has the output of the latest one, for the dashboard. */
   running: string;
-  /** Replaces what the files say. */
+  /** Overrides the experiment files. */
   runs: number | undefined;
   seed: number | undefined;
   /** The command that runs an experiment, without the file. */
@@ -40,11 +40,11 @@ export interface ChaosConfig extends ClusterAccess {
   env: Record<string, string>;
 }
 
-const LOG_LIMIT_MS = 10_000;
-/** After ten seconds, the process would end with the exit code of a failure. */
-const STOP_LIMIT_MS = 9000;
+const LOG_TIMEOUT_MS = 10_000;
+/** Below the ten-second shutdown timeout, after which the process would exit with the code for a failure. */
+const STOP_TIMEOUT_MS = 9000;
 
-export interface ChaosPorts extends BaseDeps {
+export interface ChaosDeps extends BaseDeps {
   print: (text: string) => void;
   exit: (code: number) => void;
 }
@@ -57,7 +57,7 @@ export function connectApi(clock: Clock, kubeconfig: string): ApiClient {
   return createRestClient({ clock, readFile, http: createNodeHttp(config.server, config.tls) }, config);
 }
 
-/** Connects to a cluster. Each request is made once, so that its failure counts: the client doesn't try again or choose another server. */
+/** Connects to a cluster. The client neither retries nor fails over, so that every failure is counted. */
 function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAccess, env: Record<string, string>): ClusterConnection {
   const config = loadKubeconfig(kubeconfig, readFile);
   const connect = () => connectApi(clock, kubeconfig);
@@ -65,7 +65,7 @@ function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAcce
   const { serviceUrls, reach } = control;
   const readLog = async (namespace: string, pod: string, container: string) => {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?container=${encodeURIComponent(container)}`;
-    const response = await logs.request({ method: "GET", path, headers: {}, timeout_ms: LOG_LIMIT_MS });
+    const response = await logs.request({ method: "GET", path, headers: {}, timeout_ms: LOG_TIMEOUT_MS });
     const chunks: Uint8Array[] = [];
     for await (const chunk of response.body) chunks.push(chunk);
     const text = Buffer.concat(chunks).toString("utf8");
@@ -87,23 +87,23 @@ function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAcce
 interface ClusterConnection {
   api: ApiClient;
   control: Control;
-  requests: RequestPorts;
+  requests: RequestDeps;
   close: () => void;
 }
 
-/** Makes the objects of Chaos Mesh's kinds work, until it is stopped. */
+/** Runs the controllers for the Chaos Mesh CRDs until stopped. */
 export async function createChaosController(ports: BaseDeps, access: ClusterAccess): Promise<Component> {
   return createControllers({ ...ports, ...connectCluster(ports.clock, access, {}) });
 }
 
 /** Runs experiments one after another, writes their reports, and exits with the code of the worst verdict. */
-export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promise<Component> {
+export async function createChaos(ports: ChaosDeps, config: ChaosConfig): Promise<Component> {
   const { clock } = ports;
   const print = lastLog(config.running, ports.print);
   const cluster = connectCluster(clock, config, { ...config.env, KUBECONFIG: config.kubeconfig });
   const stopped = new AbortController();
   const run = async () => {
-    // All files are read first, so that a mistake in the last one doesn't show after half an hour.
+    // Parse all files first, so that an error in the last one doesn't surface after half an hour.
     const files = config.files.flatMap(filesIn);
     const experiments = files.map((file) => ({ file, experiment: readExperiment(readFileSync(file, "utf8"), basename(file)) }));
     const verdicts: string[] = [];
@@ -113,7 +113,7 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
         code = EXIT_CODES.aborted;
         break;
       }
-      const withdraw = publishProcessRecord(config.running, { experiment: experiment.metadata.name, since: rfc3339(clock.now()) });
+      const unregister = publishProcessRecord(config.running, { experiment: experiment.metadata.name, since: rfc3339(clock.now()) });
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
@@ -124,7 +124,7 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
         verdicts.push(`  ${outcome.verdict.padEnd(14)}${experiment.metadata.name}\n`);
         code = Math.max(code, EXIT_CODES[outcome.verdict]);
       } finally {
-        withdraw(); // the live page reads the verdict as soon as the experiment has ended
+        unregister(); // the dashboard reads the verdict as soon as the experiment has finished
       }
     }
     if (verdicts.length > 1) print(`\nAll experiments:\n${verdicts.join("")}`);
@@ -139,10 +139,10 @@ export async function createChaos(ports: ChaosPorts, config: ChaosConfig): Promi
   return {
     tellsStop: true,
     async stop() {
-      // The terminal shows ^C at the place where the line break belongs.
+      // The leading newline terminates the line on which the terminal echoed ^C.
       print("\nInterrupted: healing the injected faults before exiting.\n");
       stopped.abort();
-      const late = sleep(clock, STOP_LIMIT_MS).then(() => {
+      const late = sleep(clock, STOP_TIMEOUT_MS).then(() => {
         print("No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n");
         ports.exit(EXIT_CODES.aborted);
       });

@@ -9,7 +9,7 @@ import { findApps } from "./create/app.ts";
 import { AnswerError, type Ask, create, type Given } from "./create/ask.ts";
 import { compare, type Result } from "./report/compare.ts";
 import { comparePage } from "./report/compare-page.ts";
-import { readReports } from "./reports/folder.ts";
+import { readReports } from "./reports/files.ts";
 import { listReports, summaryOf, trend } from "./reports/overview.ts";
 
 const environment = Object.fromEntries(
@@ -17,18 +17,18 @@ const environment = Object.fromEntries(
 );
 const print = (text: string) => void process.stdout.write(text);
 
-/** Compares two reports, and writes the page about it into `folder`. */
-function compareReports(files: readonly string[], folder: string, { clock }: BaseDeps): void {
+/** Compares two reports, and writes the HTML comparison to `dir`. */
+function compareReports(files: readonly string[], dir: string, { clock }: BaseDeps): void {
   const [a, b] = files.map((file) => JSON.parse(readFileSync(file, "utf8")) as Result);
   const names = [basename(files[0]!, ".json"), basename(files[1]!, ".json")] as const;
-  const page = join(folder, `compare-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}.html`);
+  const page = join(dir, `compare-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}.html`);
   writeFileSync(page, comparePage([a!, b!], names));
   print(`${compare([a!, b!], names)}Page: ${page}\n`);
 }
 
 /** Lists all reports, or shows those of one experiment over time. @param open whether to show the newest page in the browser */
-async function showReports(folder: string, experiment: string, open: boolean, json: boolean): Promise<void> {
-  const reports = readReports(folder).filter((report) => experiment === "" || report.experiment === experiment);
+async function showReports(dir: string, experiment: string, open: boolean, json: boolean): Promise<void> {
+  const reports = readReports(dir).filter((report) => experiment === "" || report.experiment === experiment);
   const newest = reports.sort((a, b) => (a.date < b.date ? -1 : 1)).at(-1);
   if (json) print(`${JSON.stringify(reports.map(summaryOf), null, 2)}\n`);
   else if (experiment && newest) print(`${trend(reports)}Latest report: ${newest.page}\n`);
@@ -41,7 +41,7 @@ async function showReports(folder: string, experiment: string, open: boolean, js
   });
 }
 
-/** Asks in the terminal for what the flags leave open, and writes the experiment into a file. */
+/** Prompts for the values that no flag provides, and writes the experiment file. */
 async function createExperiment(file: string, given: Given, kubeconfig: string, command: string, { clock }: BaseDeps): Promise<void> {
   const terminal = process.stdin.isTTY ? createInterface({ input: process.stdin, output: process.stdout }) : undefined;
   const ask: Ask = terminal && ((question) => terminal.question(question));
@@ -63,7 +63,7 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
   print(`${note}Wrote ${path}. Run it with: ${command} ${path}\n`);
 }
 
-/** Does something that needs no cluster, and ends the process. */
+/** Runs a command that needs no cluster, and exits. */
 async function finish(work: () => void | Promise<void>): Promise<never> {
   try {
     await work();

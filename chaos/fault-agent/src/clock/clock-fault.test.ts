@@ -15,12 +15,12 @@ const skip = process.platform === "linux" && process.arch === "x64" ? false : "c
 
 const LATE_MS = 300;
 
-/** Starts a process that answers each line of input with a line of times that it reads, in seconds. */
+/** Starts a process that responds to each input line with a line of clock readings, in seconds. */
 function start(t: TestContext, command: string, ...args: string[]) {
   const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
   t.after(() => child.kill("SIGKILL"));
   const lines = createInterface(child.stdout!);
-  /** Resolves to the seconds by which each of the times is wrong. On a busy machine an answer may be late, and says nothing then. */
+  /** Resolves to the skew of each reading in seconds. On a busy host a response may be late, which makes it meaningless. */
   const errors = async () => {
     for (;;) {
       const asked_ms = Date.now();
@@ -42,7 +42,7 @@ const begin = (pid: number, offsetMs: number, seed = 1) =>
     { processes: [{ pid, startTicks: readStat(pid)?.start_ticks ?? "" }], offsetMs },
   );
 
-test("a running process reads a wrong time until the fault ends", { skip }, async (t) => {
+test("a running process sees a skewed clock until the fault is healed", { skip }, async (t) => {
   const { child, offBy, errors } = node(t);
   assert.equal(await offBy(), 0);
   const fault = await begin(child.pid!, -HOUR_S * 1000);
@@ -57,8 +57,8 @@ test("a running process reads a wrong time until the fault ends", { skip }, asyn
   await next.stop();
 });
 
-test("all functions of the C library have the wrong clock, and so have copies of the process", { skip }, async (t) => {
-  // Bash calls time() for %()T and gettimeofday() for EPOCHREALTIME. The brackets make a copy of the process.
+test("all libc time functions are skewed, also in forked children", { skip }, async (t) => {
+  // Bash calls time() for %()T and gettimeofday() for EPOCHREALTIME. The parentheses fork a subshell.
   const times = `printf '%(%s)T ' -1; printf '%s ' "\${EPOCHREALTIME%%[.,]*}"; (printf '%(%s)T\\n' -1)`;
   const { child, errors } = start(t, "bash", "-c", `while read -r; do ${times}; done`);
   await errors();
@@ -68,7 +68,7 @@ test("all functions of the C library have the wrong clock, and so have copies of
   for (const error of await errors()) assert.ok(Math.abs(error) < 2, `${error}`);
 });
 
-test("a program that starts later gets the wrong clock, too", { skip }, async (t) => {
+test("a process that starts later is skewed, too", { skip }, async (t) => {
   const { child, offBy } = start(t, "bash", "-c", `read -r; "$0" -e '${CLOCK}'; :`, process.execPath);
   // While the kernel is still loading bash, the process has no vDSO.
   const fault = await eventually("the fault", async () => begin(child.pid!, HOUR_S * 1000));
@@ -78,7 +78,7 @@ test("a program that starts later gets the wrong clock, too", { skip }, async (t
   assert.equal(await offBy(), 0);
 });
 
-test("the clock is right again if nobody renews the fault", { skip }, async (t) => {
+test("the skew expires if its lease is not renewed", { skip }, async (t) => {
   const { child, offBy } = node(t);
   const id = await eventually("the process", async () => readStat(child.pid!));
   await offBy();

@@ -1,24 +1,24 @@
 import { afterLast } from "@flotilla/base";
 import { childrenOf, commandLine, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { ClockTask } from "@flotilla/rpc/control/agent";
-import type { AgentPorts, RunningFault } from "../agent.ts";
+import type { AgentDeps, RunningFault } from "../agent.ts";
 import { restoreClock, shiftClock } from "./process-clock.ts";
 
-/** How often new processes are looked for. */
-const LOOK_MS = 250;
-/** If this program is killed, the changed clocks are right again after this time. */
+/** How often to scan for new processes. */
+const SCAN_INTERVAL_MS = 250;
+/** If the agent is killed, the skew expires after this time. */
 const LEASE_S = 5;
 
-/** Makes the time of day wrong for some processes and their children. Monotonic clocks, and with them timers, don't change. */
-export async function startClockFault({ clock, random, log }: AgentPorts, { processes, offsetMs }: ClockTask): Promise<RunningFault> {
+/** Skews the wall clock of some processes and their descendants. Monotonic clocks, and therefore timers, are unaffected. */
+export async function startClockFault({ clock, random, log }: AgentDeps, { processes, offsetMs }: ClockTask): Promise<RunningFault> {
   if (process.arch !== "x64") throw new Error("per-process clock skew is only supported on x86-64 CPUs");
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
   const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, start_ticks: startTicks }));
   const shifted = new Map<string, { id: ProcessId; name: string }>();
   const problems = new Set<string>();
-  const look = () => {
+  const scan = () => {
     const now_s = Math.floor(clock.now() / 1000);
-    for (const id of roots.flatMap(familyOf)) {
+    for (const id of roots.flatMap(processTree)) {
       try {
         shiftClock(id, { until_s: now_s + LEASE_S, offset_ms: offsetMs, owner }, now_s);
         shifted.set(`${id.pid}/${id.start_ticks}`, { id, name: nameOf(id) });
@@ -27,9 +27,9 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { proc
       }
     }
   };
-  look();
+  scan();
   if (shifted.size === 0) throw new Error([...problems][0] ?? "the container has no process");
-  const timer = clock.setInterval(look, LOOK_MS);
+  const timer = clock.setInterval(scan, SCAN_INTERVAL_MS);
   return {
     effect() {
       const names = [...new Set([...shifted.values()].map(({ name }) => name))].join(", ");
@@ -38,8 +38,8 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { proc
     },
     async stop() {
       timer.cancel();
-      // Children may have started since the last look, and have their parent's clock.
-      const all = new Map([...shifted.values()].flatMap(({ id }) => familyOf(id)).map((id) => [id.pid, id]));
+      // Children forked since the last scan have inherited the skew.
+      const all = new Map([...shifted.values()].flatMap(({ id }) => processTree(id)).map((id) => [id.pid, id]));
       for (const id of all.values()) {
         try {
           restoreClock(id, owner);
@@ -51,11 +51,11 @@ export async function startClockFault({ clock, random, log }: AgentPorts, { proc
   };
 }
 
-/** Returns a process with all that it has started, and what these have started. Returns none if its pid is another's by now. */
-function familyOf(id: ProcessId): ProcessId[] {
+/** Returns a process and all its descendants, or nothing if it has exited or its PID was reused. */
+function processTree(id: ProcessId): ProcessId[] {
   if (!isAlive(id)) return [];
   const children = childrenOf(id.pid).flatMap((pid) => readStat(pid) ?? []);
-  return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(familyOf)];
+  return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(processTree)];
 }
 
-const nameOf = ({ pid }: ProcessId): string => afterLast(commandLine(pid).split(/[\0 ]/)[0]!, "/");
+const nameOf = ({ pid }: ProcessId): string => afterLast(commandLine(pid).replace(/[\0 ].*/s, ""), "/");

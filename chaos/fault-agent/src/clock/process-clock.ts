@@ -1,92 +1,91 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import { buildProgram, dataOf, isFree, KEPT_AT, KEPT_BYTES, PROGRAM_BYTES, REPLACED, readShift, type Shift } from "./program.ts";
+import { buildProgram, dataOf, isFree, PROGRAM_BYTES, REPLACED, readShift, SAVED_BYTES, SAVED_OFFSET, type Shift } from "./program.ts";
 import { whileStopped } from "./stopped.ts";
 import { readVdso } from "./vdso.ts";
 
 /**
- * Processes read the clock in their vDSO. So a single process gets a wrong clock by other functions in its copy of it: a small program
- * is put behind the library, and each function begins with a jump to it:
+ * Processes read the clock through their vDSO, so one process's clock can be skewed by patching its private copy. The patch is written
+ * after the library, and each function's first instruction becomes a jump to it:
  *
- *     clock_gettime:  jmp ───────────┐      behind the library:   until when, how much
- *     gettimeofday:   jmp ───────────┤                            what the jumps replace
- *     time:           jmp ───────────┴────────────────────────▶   the program
- *
- * Children have the change, too, until they run another program. Programs that ask the kernel without the vDSO see the right time.
+ *     clock_gettime:  jmp ───────────┐      after the library:    expiry and offset
+ *     gettimeofday:   jmp ───────────┤                            the overwritten bytes
+ *     time:           jmp ───────────┴────────────────────────▶   the patch code
+ *  Forked children inherit the patch until they call exec. Direct system calls bypass it and return the real time.
  */
 
 const JUMP_BYTES = 5;
 const ALIGNMENT = 16;
-const NO_ROOM = "this kernel's vDSO has no space for the clock patch";
+const NO_SPACE = "this kernel's vDSO has no space for the clock patch";
 
-interface Place {
+interface PatchSite {
   memory: number;
-  /** Address of the program. */
+  /** Address of the patch. */
   program: number;
   /** Addresses of the functions, with those of their replacements. */
   functions: { from: number; to: number }[];
 }
 
 /**
- * Makes the clock of a process wrong, or changes how wrong it is.
- * @throws Error if the process can't have a wrong clock, or has one by another fault
+ * Skews the clock of a process, or updates its skew.
+ * @throws Error if the process can't be patched, or another fault has skewed its clock
  */
 export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
-  inProcess(id, (place) => {
-    const { memory, program, functions } = place;
+  withPatchSite(id, (site) => {
+    const { memory, program, functions } = site;
     const present = read(memory, program, PROGRAM_BYTES);
-    if (isShifted(place)) {
+    if (isShifted(site)) {
       const other = readShift(present);
       if (other.owner !== shift.owner && other.until_s > now_s) throw new Error(`another fault has changed the clock of process ${id.pid}`);
       writeSync(memory, dataOf(shift), 0, null, program);
       return;
     }
-    if (!isFree(present)) throw new Error(NO_ROOM);
-    const kept = functions.map(({ from }) => read(memory, from, KEPT_BYTES));
-    // The jump replaces several instructions. A thread that has stopped between them would go on in the middle of the jump.
+    if (!isFree(present)) throw new Error(NO_SPACE);
+    const saved = functions.map(({ from }) => read(memory, from, SAVED_BYTES));
+    // The jump overwrites several instructions. A thread stopped between them would resume in the middle of the jump.
     const isSafe = (address: number) => functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
     whileStopped(id, isSafe, () => {
-      writeSync(memory, buildProgram(shift, kept), 0, null, program);
+      writeSync(memory, buildProgram(shift, saved), 0, null, program);
       for (const { from, to } of functions) writeSync(memory, jump(from, to), 0, null, from);
     });
   });
 }
 
-/** Takes back what a fault has done to the clock of a process. The program stays in its memory, since a thread may be in it. */
+/** Restores the clock of a process. The patch stays in memory, since a thread may be executing it. */
 export function restoreClock(id: ProcessId, owner: bigint): void {
-  inProcess(id, (place) => {
-    const { memory, program, functions } = place;
+  withPatchSite(id, (site) => {
+    const { memory, program, functions } = site;
     const present = read(memory, program, PROGRAM_BYTES);
-    if (!isShifted(place) || readShift(present).owner !== owner) return;
+    if (!isShifted(site) || readShift(present).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
-      for (const [i, { from }] of functions.entries()) writeSync(memory, present, KEPT_AT + i * KEPT_BYTES, JUMP_BYTES, from);
+      for (const [i, { from }] of functions.entries()) writeSync(memory, present, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
     });
   });
 }
 
 /** Opens the memory of a process. */
-function inProcess({ pid }: ProcessId, use: (place: Place) => void): void {
+function withPatchSite({ pid }: ProcessId, use: (site: PatchSite) => void): void {
   const memory = openSync(`/proc/${pid}/mem`, "r+");
   try {
     const { address, functions, room } = readVdso(pid, memory);
     const start = Math.ceil(room.start / ALIGNMENT) * ALIGNMENT;
-    if (start + PROGRAM_BYTES > room.end) throw new Error(NO_ROOM);
+    if (start + PROGRAM_BYTES > room.end) throw new Error(NO_SPACE);
     const program = address + start;
-    const places = Object.entries(REPLACED).map(([name, at]) => {
+    const jumps = Object.entries(REPLACED).map(([name, at]) => {
       const from = functions.get(name);
       if (from === undefined) throw new Error(`this kernel's vDSO has no function ${name}`);
       return { from: address + from, to: program + at };
     });
-    use({ memory, program, functions: places });
+    use({ memory, program, functions: jumps });
   } finally {
     closeSync(memory);
   }
 }
 
-function isShifted({ memory, functions }: Place): boolean {
-  const { from, to } = functions[0]!;
-  return read(memory, from, JUMP_BYTES).equals(jump(from, to));
+function isShifted({ memory, functions }: PatchSite): boolean {
+  const [first] = functions;
+  return first !== undefined && read(memory, first.from, JUMP_BYTES).equals(jump(first.from, first.to));
 }
 
 /** Returns the instruction `jmp` with a relative address. */

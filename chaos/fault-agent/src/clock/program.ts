@@ -1,23 +1,23 @@
-/** What the program below adds to the time, and until when. */
+/** The offset that the patch adds to the time, and its expiry. */
 export interface Shift {
-  /** Unix time in seconds. From then on the clock is right again, also if nobody can take the change back. */
+  /** Unix time in seconds at which the skew expires, even if it is never reverted. */
   until_s: number;
   offset_ms: number;
-  /** Tells the changes of different faults apart. */
+  /** Identifies the fault that owns the patch. */
   owner: bigint;
 }
 
-/** Functions that replace those of the vDSO, and where they begin in the program. */
+/** The replaced vDSO functions, and the offsets of their replacements in the patch. */
 export const REPLACED = { __vdso_clock_gettime: 0x40, __vdso_gettimeofday: 0x65, __vdso_time: 0xab } as const;
 
-/** The program keeps the first bytes of each function here, where a jump to the program replaces them. */
-export const KEPT_AT = 0x28;
-export const KEPT_BYTES = 8;
+/** The offset in the patch at which the overwritten first bytes of each function are saved. */
+export const SAVED_OFFSET = 0x28;
+export const SAVED_BYTES = 8;
 const DATA_BYTES = 0x40;
 
 /**
- * Machine code for x86-64. It asks the kernel for the time, and adds the offset. It must only use registers that a function may change
- * (System V ABI, chapter 3.2). CLOCK_REALTIME is clock 0, and CLOCK_REALTIME_COARSE is clock 5.
+ * x86-64 machine code that gets the time with a system call and adds the offset. It may only use caller-saved registers (System V ABI,
+ * chapter 3.2). CLOCK_REALTIME is clock 0, and CLOCK_REALTIME_COARSE is clock 5.
  */
 const CODE = `
   b8e4000000       clock_gettime(clock: edi, time: rsi):  mov eax, 228
@@ -59,22 +59,22 @@ const CODE = `
   c3               end:  ret
 `;
 
-/** The machine code is what stands before two blanks in each line. */
+/** Each line's machine code is the hex text before the first two spaces. */
 const code = Buffer.from(CODE.replace(/^ *((?:[0-9a-f]+ )*[0-9a-f]+) {2}.*$/gm, "$1").replace(/\s/g, ""), "hex");
 
 export const PROGRAM_BYTES = DATA_BYTES + code.length;
 
-/** Returns the data of a shift, with which the program begins. */
+/** Encodes the data section at the start of the patch. */
 export function dataOf({ until_s, offset_ms, owner }: Shift): Buffer {
   const seconds = Math.floor(offset_ms / 1000);
   const rest_ms = offset_ms - seconds * 1000;
   return Buffer.from(BigInt64Array.of(BigInt(until_s), BigInt(seconds), BigInt(rest_ms * 1e6), BigInt(rest_ms * 1e3), owner).buffer);
 }
 
-/** Whether these bytes are unused, or belong to a program whose change was taken back. */
+/** Whether these bytes are unused, or hold a patch that was reverted. */
 export const isFree = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
 
-/** Reads the data of a program. */
+/** Decodes the data section of a patch. */
 export function readShift(program: Buffer): Pick<Shift, "until_s" | "owner"> {
   return { until_s: Number(program.readBigInt64LE(0)), owner: program.readBigInt64LE(4 * 8) };
 }

@@ -2,33 +2,37 @@ import { readFileSync, readSync } from "node:fs";
 import { captures } from "@flotilla/base";
 
 /**
- * The vDSO of a process (vdso(7)): a small library that the kernel puts into each process, with which programs read the clock without
- * a system call. Each process has a copy of its own as soon as somebody writes to it.
+ * The vDSO of a process (vdso(7)): a small library that the kernel maps into each process, so that it can read the clock without a system
+ * call. The mapping is copy-on-write.
  */
 export interface Vdso {
   /** Its address in the process. */
   address: number;
-  /** Where its functions begin, counted from its address. */
+  /** The offsets of its functions, by name. */
   functions: ReadonlyMap<string, number>;
-  /** Where its last page has room behind the library. */
+  /** The unused space in its last page, after the library. */
   room: { start: number; end: number };
 }
 
 const ELF_64 = 2;
-const [PT_LOAD, PT_DYNAMIC] = [1, 2];
-const [DT_NULL, DT_STRTAB, DT_SYMTAB] = [0, 5, 6];
+const PT_LOAD = 1;
+const PT_DYNAMIC = 2;
+const DT_NULL = 0;
+const DT_STRTAB = 5;
+const DT_SYMTAB = 6;
 const SEGMENT_BYTES = 56;
 const SYMBOL_BYTES = 24;
 
 /**
- * Finds the vDSO of a process.
- * @param memory descriptor of the process's memory
- * @throws Error if it has none, or one for programs with 32 bits
+ * Locates the vDSO of a process.
+ * @param memory file descriptor of /proc/PID/mem
+ * @throws Error if it has none, or a 32-bit one
  */
 export function readVdso(pid: number, memory: number): Vdso {
   const range = captures(/^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m, readFileSync(`/proc/${pid}/maps`, "utf8"), 2);
   if (!range) throw new Error(`process ${pid} has no vDSO, in which its clock could be changed`);
-  const [address, end] = [Number.parseInt(range[0], 16), Number.parseInt(range[1], 16)];
+  const address = Number.parseInt(range[0], 16);
+  const end = Number.parseInt(range[1], 16);
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
   if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
@@ -37,14 +41,17 @@ export function readVdso(pid: number, memory: number): Vdso {
 
 const offset = (image: Buffer, at: number): number => Number(image.readBigUInt64LE(at));
 
-/** Returns the addresses of all functions by their names. Addresses and places in the file are the same in a vDSO. */
+/** Returns the function addresses by name. In a vDSO, virtual addresses equal file offsets. */
 function functionsOf(image: Buffer): Map<string, number> {
-  const dynamic = segmentsOf(image).find(({ type }) => type === PT_DYNAMIC)!;
+  const dynamic = segmentsOf(image).find(({ type }) => type === PT_DYNAMIC);
+  if (!dynamic) throw new Error("the vDSO has no dynamic segment");
   const entries = new Map<number, number>();
   for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16) entries.set(offset(image, at), offset(image, at + 8));
-  const [symbols, names] = [entries.get(DT_SYMTAB)!, entries.get(DT_STRTAB)!];
+  const symbols = entries.get(DT_SYMTAB);
+  const names = entries.get(DT_STRTAB);
+  if (symbols === undefined || names === undefined) throw new Error("the vDSO has no symbol table");
   const found = new Map<string, number>();
-  // Linkers put the names behind the symbols.
+  // Linkers put the string table right after the symbol table.
   for (let at = symbols; at + SYMBOL_BYTES <= names; at += SYMBOL_BYTES) {
     const name = names + image.readUInt32LE(at);
     found.set(image.toString("latin1", name, image.indexOf(0, name)), offset(image, at + 8));
@@ -52,7 +59,7 @@ function functionsOf(image: Buffer): Map<string, number> {
   return found;
 }
 
-/** Returns the length of the library, with the table of sections at its end. */
+/** Returns the length of the library, including the section header table at its end. */
 function lengthOf(image: Buffer): number {
   const sections = offset(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60);
   const segments = segmentsOf(image).filter(({ type }) => type === PT_LOAD);

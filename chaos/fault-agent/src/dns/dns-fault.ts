@@ -1,35 +1,36 @@
 import type { DnsTask } from "@flotilla/rpc/control/agent";
-import type { FaultPorts, RunningFault } from "../agent.ts";
-import { openDetours, type Way } from "../link/detour.ts";
-import { wrongAnswers } from "./answer.ts";
-import { answerFrame, readQuestion } from "./packet.ts";
+import type { FaultDeps, RunningFault } from "../agent.ts";
+import { type Diversion, divertAll } from "../link/divert.ts";
+import { readQuery, responseFrame } from "./packet.ts";
+import { faultyResponder } from "./responder.ts";
 
-/** Answers some of a pod's DNS questions itself, and lets the others pass. Only questions by UDP come here. */
-export async function startDnsFault(ports: FaultPorts, task: DnsTask): Promise<RunningFault> {
-  const answer = wrongAnswers(task.fault!, ports.random);
-  const { random } = task.fault!;
+/** Intercepts some of a pod's DNS queries and forwards the rest. Only UDP queries are affected. */
+export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<RunningFault> {
+  if (!task.fault || !task.questions || !task.answers) throw new Error("the DNS task is incomplete");
+  const answer = faultyResponder(task.fault, deps.random);
+  const { random } = task.fault;
   let struck = 0;
   let respond: (frame: Buffer) => void = () => {};
-  const questions: Way = {
-    card: task.questions!,
+  const questions: Diversion = {
+    card: task.questions,
     receive: (pass) => (frame) => {
-      const question = readQuestion(frame);
+      const question = readQuery(frame);
       const message = question && answer(question.message);
       if (!question || !message) return pass(frame);
       struck += 1;
-      respond(answerFrame(question, message));
+      respond(responseFrame(question, message));
     },
   };
-  const answers: Way = {
-    card: task.answers!,
+  const answers: Diversion = {
+    card: task.answers,
     receive: (write) => {
       respond = write;
       return () => {};
     },
   };
-  const detours = await openDetours(ports.id, [questions, answers], ports.workDir);
+  const diverted = await divertAll(deps.id, [questions, answers], deps.workDir);
   return {
     effect: () => ({ struck, text: `queries answered with ${random ? "a random address" : "an error"}: ${struck}` }),
-    stop: async () => void (await Promise.all(detours.map((detour) => detour.release()))),
+    stop: async () => void (await Promise.all(diverted.map((diversion) => diversion.release()))),
   };
 }

@@ -1,7 +1,7 @@
-/** A DNS question in an Ethernet frame, and where it came from. */
-export interface Question {
+/** A DNS query and the Ethernet frame that carried it. */
+export interface Query {
   frame: Buffer;
-  /** Where the UDP header begins, and the message after it. */
+  /** The offset of the UDP header in the frame. */
   udp: number;
   message: Buffer;
 }
@@ -15,35 +15,35 @@ const UDP = 17;
 const MORE_FRAGMENTS_AND_OFFSET = 0x3fff;
 const TTL = 64;
 
-/** Returns the message in a frame, or undefined if the frame has no whole UDP packet. */
-export function readQuestion(frame: Buffer): Question | undefined {
-  const udp = frame.length < ETHERNET_BYTES + 20 + UDP_BYTES ? undefined : beginOfUdp(frame);
+/** Extracts the UDP payload of a frame. Returns undefined if the frame has no unfragmented UDP datagram. */
+export function readQuery(frame: Buffer): Query | undefined {
+  const udp = frame.length < ETHERNET_BYTES + 20 + UDP_BYTES ? undefined : udpOffset(frame);
   if (udp === undefined || frame.length < udp + UDP_BYTES) return undefined;
   return { frame, udp, message: frame.subarray(udp + UDP_BYTES, udp + frame.readUInt16BE(udp + 4)) };
 }
 
-/** Returns where the UDP header begins. IPv6 packets with further headers, such as fragments, have none for us. */
-function beginOfUdp(frame: Buffer): number | undefined {
+/** Returns the offset of the UDP header. IPv6 packets with extension headers, such as fragments, are not supported. */
+function udpOffset(frame: Buffer): number | undefined {
   const type = frame.readUInt16BE(12);
   if (type === IPV6) return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
-  const isWhole = (frame.readUInt16BE(ETHERNET_BYTES + 6) & MORE_FRAGMENTS_AND_OFFSET) === 0;
-  if (type !== IPV4 || frame[ETHERNET_BYTES + 9] !== UDP || !isWhole) return undefined;
+  const isUnfragmented = (frame.readUInt16BE(ETHERNET_BYTES + 6) & MORE_FRAGMENTS_AND_OFFSET) === 0;
+  if (type !== IPV4 || frame[ETHERNET_BYTES + 9] !== UDP || !isUnfragmented) return undefined;
   return ETHERNET_BYTES + (frame.readUInt8(ETHERNET_BYTES) & 15) * 4;
 }
 
-/** Makes the frame with the answer, which seems to come from the server that was asked (RFC 791, RFC 8200, RFC 768). */
-export function answerFrame({ frame, udp }: Question, message: Buffer): Buffer {
+/** Builds the response frame, with the queried server as its spoofed source (RFC 791, RFC 8200, RFC 768). */
+export function responseFrame({ frame, udp }: Query, message: Buffer): Buffer {
   const datagram = Buffer.alloc(UDP_BYTES + message.length);
   datagram.writeUInt16BE(frame.readUInt16BE(udp + 2), 0);
   datagram.writeUInt16BE(frame.readUInt16BE(udp), 2);
   datagram.writeUInt16BE(datagram.length, 4);
   message.copy(datagram, UDP_BYTES);
   const header = (frame.readUInt16BE(12) === IPV6 ? headerIPv6 : headerIPv4)(frame, datagram);
-  // The sender's hardware address becomes the receiver's.
+  // Swap the source and destination MAC addresses.
   return Buffer.concat([frame.subarray(6, 12), frame.subarray(0, 6), frame.subarray(12, ETHERNET_BYTES), header, datagram]);
 }
 
-/** The datagram needs no checksum of its own: 0 means that there is none. */
+/** The UDP checksum is optional in IPv4, so it stays 0. */
 function headerIPv4(frame: Buffer, datagram: Buffer): Buffer {
   const header = Buffer.alloc(20);
   header[0] = 0x45; // version 4, a header of 5 words
@@ -56,7 +56,7 @@ function headerIPv4(frame: Buffer, datagram: Buffer): Buffer {
   return header;
 }
 
-/** Also writes the checksum of the datagram, which IPv6 demands. It includes the addresses, the length and the protocol. */
+/** Also writes the UDP checksum, which IPv6 requires. It covers a pseudo-header with the addresses, length and protocol. */
 function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   const header = Buffer.alloc(IPV6_BYTES);
   header[0] = 0x60;

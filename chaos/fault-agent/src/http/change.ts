@@ -5,7 +5,7 @@ import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 /** Headers in the order in which they are sent. The same name may occur several times. */
 export type HeaderList = readonly (readonly [name: string, value: string])[];
 
-/** Node lists names and values one after another. */
+/** Node's raw headers are a flat list of alternating names and values. */
 export const headerList = (raw: readonly string[]): HeaderList =>
   raw.flatMap((name, i) => (i % 2 === 0 ? [[name, raw[i + 1] ?? ""] as const] : []));
 
@@ -18,7 +18,7 @@ export function changeHeaders(headers: HeaderList, { replace, patch }: Pick<Http
 
 const pair = ({ name, value }: NameValue) => [name, value] as const;
 
-/** Replaces the path and single queries of a URL, and then adds the queries of the patch. */
+/** Replaces the path and individual query parameters of a URL, and then appends those of the patch. */
 export function changeUrl(url: string, { replace, patch }: Pick<HttpFault, "replace" | "patch">): string {
   if (!replace?.path && !replace?.queries.length && !patch?.queries.length) return url;
   const [path = "", ...rest] = url.split("?");
@@ -42,7 +42,7 @@ function mergeInto(body: Buffer, { body: patch }: HttpChange): Buffer {
   try {
     return Buffer.from(JSON.stringify(applyMergePatch(readJson(body.toString("utf8")), readJson(patch))));
   } catch {
-    // Whatever keeps the body from being parsed or patched, such as its depth, the message must still be delivered.
+    // The message must be delivered even if its body can't be parsed or patched, for example because it is nested too deeply.
     return body;
   }
 }

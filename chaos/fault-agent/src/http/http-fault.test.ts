@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process/system-clock.ts";
-import { cannot, TwoNetworks } from "../testing/two-networks.ts";
+import { skipReason, TwoNetworks } from "../testing/two-networks.ts";
 import { startHttpFault } from "./http-fault.ts";
 
 const SERVER = `require("node:http").createServer((_, response) => response.end("hello")).listen(80, () => console.log("ready"))`;
-/** Asks for each line on its standard input, and prints the answer or the error. */
+/** Sends a request for each line on stdin, and prints the response or the error. */
 const CLIENT = `
 console.log("ready");
 process.stdin.on("data", () => {
@@ -15,7 +15,7 @@ process.stdin.on("data", () => {
   request.on("error", (error) => console.log(error.code));
 });`;
 
-test("a client that waits when the fault ends is told so, and the next one gets its answer", { skip: cannot }, async (t) => {
+test("an in-flight request fails when the fault is healed, and the next one succeeds", { skip: skipReason }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [a, b] = await networks.create();
@@ -24,8 +24,8 @@ test("a client that waits when the fault ends is told so, and the next one gets 
   const said = async () => String((await once(client.stdout!, "data"))[0]).trim();
   const fault = { pod: undefined, port: 80, responses: false, path: "", method: "", code: 0, requestHeaders: {}, responseHeaders: {} };
   const never = { abort: false, delayMs: 3_600_000, replace: undefined, patch: undefined, tls: undefined };
-  const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
-  const running = await startHttpFault(ports, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
+  const running = await startHttpFault(deps, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
   client.stdin!.write("\n");
   while (running.effect().struck === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
   const answer = said();

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { HttpTask } from "@flotilla/rpc/control/agent";
-import type { FaultPorts, RunningFault } from "../agent.ts";
+import type { FaultDeps, RunningFault } from "../agent.ts";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 import { connectIn, listenIn } from "../network/sockets.ts";
 import { HttpProxy } from "./proxy.ts";
@@ -10,19 +10,20 @@ interface Interception {
   proxy: HttpProxy;
   tls: HttpTask["tls"];
   rules: Promise<HeldRules>;
-  /** Set when the last fault has ended. Resolves when the rules are gone. */
+  /** Set when the last fault was healed. Resolves when the rules are removed. */
   closing?: Promise<void>;
 }
 
 /** By network namespace and port. The kernel redirects a connection only once, so all faults of a port must share one proxy. */
 const interceptions = new Map<string, Interception>();
 
-/** Applies a fault to the HTTP messages at a port of a pod. Several faults of one port apply in the order in which they began. */
-export async function startHttpFault(ports: FaultPorts, task: HttpTask): Promise<RunningFault> {
-  const fault = task.fault!;
+/** Applies a fault to the HTTP messages on a pod's port. Faults on the same port apply in the order of injection. */
+export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<RunningFault> {
+  const { fault } = task;
+  if (!fault) throw new Error("the HTTP task has no fault");
   const key = `${task.network} ${fault.port}`;
   while (interceptions.get(key)?.closing) await interceptions.get(key)?.closing;
-  const interception = interceptions.get(key) ?? intercept(ports, task);
+  const interception = interceptions.get(key) ?? intercept(deps, task, fault.port);
   interceptions.set(key, interception);
   if (!isDeepStrictEqual(interception.tls, task.tls)) {
     throw new Error(`another HTTPChaos with different tls settings is active on port ${fault.port} of the pod`);
@@ -32,10 +33,10 @@ export async function startHttpFault(ports: FaultPorts, task: HttpTask): Promise
   const stop = async () => {
     proxy.remove(applied);
     if (!proxy.isIdle) return;
-    // The rules must still be there when the connections are closed. The kernel would otherwise no longer translate their packets,
-    // and clients would never hear of it.
+    // Close the connections before removing the rules. Otherwise the kernel would stop translating their packets, and clients would never
+    // see the close.
     proxy.close();
-    // If the rules could not be set, there are none to release, and the start of the fault reports why.
+    // If installing the rules failed, there are none to release, and the error is thrown below.
     const released = Promise.allSettled([interception.rules.then((rules) => rules.release())]);
     interception.closing = released.then(() => void interceptions.delete(key));
     await interception.closing;
@@ -53,12 +54,10 @@ export async function startHttpFault(ports: FaultPorts, task: HttpTask): Promise
 }
 
 /**
- * Leads connections to a port of a pod through a proxy, whose sockets are in the pod's network. Connections that are open already
- * can't change their way. They are reset, and clients connect again. The rules don't apply to connections from inside of the pod,
- * such as those of the proxy.
+ * Redirects connections to a pod's port through a proxy whose sockets are in the pod's network namespace. Established connections can't be
+ * redirected, so they are reset and clients reconnect. Connections from inside the pod, such as the proxy's, are exempt.
  */
-function intercept({ clock, id, workDir }: FaultPorts, { network, tls, fault }: HttpTask): Interception {
-  const { port } = fault!;
+function intercept({ clock, id, workDir }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
   const proxy = new HttpProxy(port, clock, tls, connectIn(network, workDir));
   const rules = listenIn(network, workDir, proxy.server).then((proxyPort) => {
     const lead = `chain lead { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;

@@ -28,7 +28,7 @@ const FAULT: HttpFault = {
   tls: undefined,
 };
 
-/** Runs a server that repeats requests as JSON behind a proxy with this fault. */
+/** Runs a JSON echo server behind a proxy with this fault. */
 async function behind(
   fault: Partial<HttpFault>,
   use: (url: string, applied: AppliedFault, proxy: HttpProxy) => Promise<void>,
@@ -61,7 +61,7 @@ const ask = async (url: string, init?: RequestInit) => {
   return { status: response.status, headers: response.headers, body: await response.text() };
 };
 
-test("matching requests are changed, and others pass as they are", async () => {
+test("matching requests are modified, and others pass through unchanged", async () => {
   const replace = {
     ...CHANGE,
     path: "/new",
@@ -89,7 +89,7 @@ test("responses get another code and body, if they match", async () => {
   await behind({ responses: true, code: 404, replace }, async (url) => assert.equal((await ask(url)).status, 200));
 });
 
-test("several faults of one port all work, and each ends by itself", async () => {
+test("several faults on one port all apply, and are healed independently", async () => {
   const patching = (body: string) => ({ responses: true, patch: { ...CHANGE, body, hasBody: true } });
   await behind(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
     proxy.add({ ...FAULT, ...patching('{"second":2}') });
@@ -103,7 +103,7 @@ test("several faults of one port all work, and each ends by itself", async () =>
   });
 });
 
-test("requests are aborted, or wait", async () => {
+test("requests are aborted or delayed", async () => {
   await behind({ abort: true }, async (url) => assert.rejects(ask(url)));
   await behind({ delayMs: 100 }, async (url) => {
     const start_ms = systemClock.monotonic();
@@ -112,7 +112,7 @@ test("requests are aborted, or wait", async () => {
   });
 });
 
-test("connections that don't speak HTTP/1 pass unread", async () => {
+test("connections that don't use HTTP/1 are tunneled", async () => {
   const app = createTcpServer((socket) => socket.pipe(socket));
   app.listen(0, "127.0.0.1");
   await once(app, "listening");
@@ -129,7 +129,7 @@ test("connections that don't speak HTTP/1 pass unread", async () => {
   app.close();
 });
 
-test("TLS is ended by the proxy and begun again, if the pod's certificate is good", async (t) => {
+test("the proxy terminates TLS and re-encrypts, if the pod's certificate is valid", async (t) => {
   const env = { now_ms: systemClock.now(), random: seededRandom(1) };
   const [front, inner] = [createCa("front", env), createCa("inner", env)];
   const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };

@@ -9,7 +9,7 @@ import type { Connect } from "../network/sockets.ts";
 import { changeBody, changeHeaders, changesBody, changeUrl, type HeaderList, headerList } from "./change.ts";
 import { matchesResponse, requestRule } from "./rule.ts";
 
-/** A request of HTTP/1 begins with a method. Everything else, such as TLS or HTTP/2, passes unread. */
+/** An HTTP/1 request starts with a method. Everything else, such as TLS or HTTP/2, is tunneled. */
 const HTTP_1 = /^[A-Z]+ [^\r\n]*(HTTP\/1|$)/;
 const HTTP_2 = /^PRI /;
 const LENGTH = /^(content-length|transfer-encoding)$/i;
@@ -27,7 +27,7 @@ export interface AppliedFault {
   struck: number;
 }
 
-/** A proxy in front of a pod's port that makes some requests, or the responses to them, fail, wait or change. */
+/** A proxy in front of a pod's port that aborts, delays or modifies matching requests or responses. */
 export class HttpProxy {
   readonly server: TcpServer;
   private readonly port: number;
@@ -41,14 +41,14 @@ export class HttpProxy {
   private readonly sockets = new Set<Socket>();
 
   /**
-   * @param tls ends TLS here, and begins it again on the way to the pod. Clients then speak HTTP/1, also if they know HTTP/2
+   * @param tls terminates TLS here and re-encrypts to the pod. Clients then use HTTP/1, even if they support HTTP/2
    * @param open connects to the pod
    */
   constructor(port: number, clock: Clock, tls?: TlsFiles, open: Connect = connect) {
     this.port = port;
     this.clock = clock;
     this.hasTls = tls !== undefined;
-    // The proxy knows that it connects to the pod, whatever name the pod's certificate has.
+    // Skip hostname verification, since the proxy always connects to the pod.
     const options = { ...(tls?.ca ? { ca: tls.ca } : {}), checkServerIdentity: () => undefined };
     this.connect = tls ? (to) => connectTls({ ...options, socket: open(to) }) : open;
     this.agent = new Agent({ keepAlive: true });
@@ -56,7 +56,7 @@ export class HttpProxy {
     this.http = createServer({ requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
       this.forward(request, response).catch((error: Error) => {
         if (this.hasTls && !response.headersSent && !response.destroyed) response.writeHead(502).end(`${error.message}\n`);
-        else response.socket?.destroy(); // one of the two sides has gone
+        else response.socket?.destroy(); // the client or the upstream has disconnected
       });
     });
     this.http.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
@@ -91,7 +91,7 @@ export class HttpProxy {
     for (const socket of this.sockets) socket.destroy();
   }
 
-  /** Finds out by the first bytes whether a connection speaks HTTP/1. */
+  /** Sniffs the first bytes of a connection to detect HTTP/1. */
   private accept(socket: Socket): void {
     this.sockets.add(socket);
     socket.once("close", () => this.sockets.delete(socket)).on("error", () => {});
@@ -108,7 +108,7 @@ export class HttpProxy {
     });
   }
 
-  /** Passes on a connection without looking at it. */
+  /** Forwards a connection without parsing it. */
   private tunnel(socket: Socket, first: Buffer): void {
     const other = this.connect({ port: this.port, host: socket.localAddress! });
     this.sockets.add(other);
@@ -156,7 +156,7 @@ export class HttpProxy {
     await pipeline(body, outgoing);
   }
 
-  /** Carries out what happens to a whole message. Delays add up. @returns false if the connection was closed */
+  /** Applies aborts and delays to a message. Delays add up. @returns false if the connection was closed */
   private async pass(hits: readonly AppliedFault[], socket: Socket | null): Promise<boolean> {
     for (const applied of hits) {
       if (!socket || socket.destroyed) break;
@@ -187,7 +187,7 @@ async function rewrite(
   };
 }
 
-/** @param discard whether the body is only read to its end, because it will be replaced */
+/** @param discard whether to only drain the body, because it will be replaced */
 async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;

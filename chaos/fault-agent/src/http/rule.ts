@@ -4,7 +4,7 @@ import { wildcard } from "../wildcard.ts";
 
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
-/** Makes the test for the requests that a fault hits, or whose responses it hits. */
+/** Returns a predicate for the requests that a fault matches. */
 export function requestRule({ path, method, requestHeaders }: HttpFault): (request: Message) => boolean {
   const isPath = path === "" ? () => true : wildcard(path);
   return ({ url = "", method: used = "", headers }) =>

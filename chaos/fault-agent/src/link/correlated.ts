@@ -1,12 +1,12 @@
 import type { Random } from "@flotilla/base";
 
-/** Random numbers of which each depends on the one before, as in netem (sch_netem.c, get_crandom). */
+/** Random numbers that are each correlated with the previous one, as in netem (sch_netem.c, get_crandom). */
 export class CorrelatedRandom {
   private readonly random: Random;
   private readonly share: number;
   private last = 0;
 
-  /** @param permille how much of each number comes from the one before */
+  /** @param permille the weight of the previous number */
   constructor(random: Random, permille: number) {
     this.random = random;
     this.share = permille / 1000;
@@ -20,7 +20,7 @@ export class CorrelatedRandom {
     return this.last;
   }
 
-  /** Decides whether something happens that happens to this share of all packets. */
+  /** Returns true with a probability of `permille` / 1000. */
   strikes(permille: number): boolean {
     return permille > 0 && this.next() * 1000 < permille;
   }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { DelayQueue } from "./delay-queue.ts";
 
-test("packets leave in the order of their time, and all at once when the fault ends", () => {
+test("packets are sent in order of their due time, and flushed when the fault is healed", () => {
   const clock = new FakeClock();
   const start_ms = clock.monotonic();
   const left: string[] = [];

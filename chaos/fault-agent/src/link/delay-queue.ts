@@ -1,14 +1,14 @@
 import type { Clock, Timer } from "@flotilla/base";
 import type { DelayedFrame } from "./emulated-link.ts";
 
-/** A full queue loses packets, as every link does. This is a second of traffic at 100 Mbit/s. */
+/** A full queue drops packets. This is one second of traffic at 100 Mbit/s. */
 const PACKETS_MAX = 10_000;
 
-/** Holds packets back until it is time for them to leave. As with netem, none leaves early. */
+/** Holds packets until they are due. As with netem, none is sent early. */
 export class DelayQueue {
   private readonly clock: Clock;
   private readonly write: (frame: Buffer) => void;
-  /** In the order in which they leave. */
+  /** Sorted by due time. */
   private readonly queue: DelayedFrame[] = [];
   private timer: { timer: Timer; at_ms: number } | undefined;
   private isOpen = false;
@@ -18,7 +18,7 @@ export class DelayQueue {
     this.write = write;
   }
 
-  /** @returns false if the queue is full, and the packet lost */
+  /** @returns false if the queue is full and the packet was dropped */
   add(delayed: DelayedFrame): boolean {
     const { at_ms, frame } = delayed;
     if (this.isOpen || (this.queue.length === 0 && at_ms <= this.clock.monotonic())) {
@@ -26,15 +26,14 @@ export class DelayQueue {
       return true;
     }
     if (this.queue.length >= PACKETS_MAX) return false;
-    // Almost every packet leaves after all others, so the search begins at the end.
-    let place = this.queue.length;
-    while (place > 0 && this.queue[place - 1]!.at_ms > at_ms) place--;
-    this.queue.splice(place, 0, delayed);
+    // Most packets are due after all others, so search from the end.
+    const index = this.queue.findLastIndex((queued) => queued.at_ms <= at_ms) + 1;
+    this.queue.splice(index, 0, delayed);
     this.schedule();
     return true;
   }
 
-  /** Sends everything at once, and later packets as they come. */
+  /** Flushes the queue, and stops delaying later packets. */
   open(): void {
     this.isOpen = true;
     this.timer?.timer.cancel();

@@ -20,7 +20,7 @@ const NO_PACKETS: PacketFaults = {
   peakBurstBytes: 0,
 };
 
-/** Sends a packet of 1000 bytes each millisecond, and returns what arrives: the number of the packet and when. */
+/** Sends a 1000-byte packet every millisecond, and returns the sequence number and time of each arrival. */
 function send(count: number, fault: Partial<NetworkFault>, packets: Partial<PacketFaults> = {}) {
   const healthy = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 0, jitterMs: 0 };
   const link = new EmulatedLink({ ...healthy, ...fault, packets: { ...NO_PACKETS, ...packets } }, seededRandom(1));
@@ -34,7 +34,7 @@ function send(count: number, fault: Partial<NetworkFault>, packets: Partial<Pack
   return { arrived, struck: Object.fromEntries(struck) };
 }
 
-test("every packet is late, and jitter keeps the order", () => {
+test("every packet is delayed, and jitter preserves the order", () => {
   const { arrived, struck } = send(1000, { delayMs: 50, jitterMs: 20 });
   const delays = arrived.map(({ n, at_ms }) => at_ms - n);
   assert.ok(Math.min(...delays) >= 30 && Math.max(...delays) <= 70);
@@ -42,7 +42,7 @@ test("every packet is late, and jitter keeps the order", () => {
   assert.deepEqual(struck, { delayed: 1000 });
 });
 
-test("the wished share of packets is lost, doubled and damaged", () => {
+test("the configured fraction of packets is lost, duplicated and corrupted", () => {
   assert.equal(send(100, { lossPermille: 1000 }).arrived.length, 0);
   const near = (value: number, wanted: number) => assert.ok(Math.abs(value - wanted) < wanted / 4, `${value} is not near ${wanted}`);
   near(send(4000, { lossPermille: 100 }).struck["lost"]!, 400);
@@ -59,7 +59,7 @@ test("packets that aren't delayed overtake the others, and at most every third w
   );
 });
 
-test("a limited rate lets packets wait, and loses those that find the queue full", () => {
+test("a rate limit queues packets, and drops them when the queue is full", () => {
   const fast = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 100_000 });
   assert.equal(fast.arrived.length, 100);
   assert.ok(Math.abs(fast.arrived.at(-1)!.at_ms - 196) < 1, "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes");
@@ -67,7 +67,7 @@ test("a limited rate lets packets wait, and loses those that find the queue full
   assert.ok(small.struck["lost"]! > 30);
 });
 
-test("a correlated loss comes in groups", () => {
+test("correlated loss occurs in bursts", () => {
   const longest = (correlation: number) => {
     const { arrived } = send(5000, { lossPermille: 500 }, { lossCorrelationPermille: correlation });
     return Math.max(...arrived.map(({ n }, i) => n - (arrived[i - 1]?.n ?? -1)));

@@ -3,9 +3,9 @@ import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
 import { CorrelatedRandom } from "./correlated.ts";
 import { Shaper } from "./shaper.ts";
 
-/** Without a limit for the queue, packets wait for up to this time. */
+/** Without a queue limit, the queue holds this much traffic. */
 const QUEUE_MS = 250;
-/** Where the packet begins in an Ethernet frame. Damage to the header before would send it somewhere else. */
+/** The length of the Ethernet header, which is never corrupted because that would misdirect the frame. */
 const HEADER_BYTES = 14;
 
 export interface DelayedFrame {
@@ -13,9 +13,9 @@ export interface DelayedFrame {
   frame: Buffer;
 }
 
-export type Strike = "lost" | "delayed" | "duplicated" | "corrupted" | "reordered";
+export type Impairment = "lost" | "delayed" | "duplicated" | "corrupted" | "reordered";
 
-const NOTHING: PacketFaults = {
+const NO_PACKET_FAULTS: PacketFaults = {
   duplicatePermille: 0,
   corruptPermille: 0,
   reorderPermille: 0,
@@ -32,8 +32,8 @@ const NOTHING: PacketFaults = {
 };
 
 /**
- * One direction of a bad link. Decides for each packet whether and when it arrives, in the order of netem: loss, duplication,
- * damage, bandwidth, delay. Unlike with netem, jitter doesn't change the order of packets; only `reorder` does.
+ * One direction of a degraded link. Decides whether and when each packet arrives, in netem's order: loss, duplication, corruption,
+ * bandwidth, delay. Unlike in netem, jitter doesn't reorder packets; only `reorder` does.
  */
 export class EmulatedLink {
   private readonly fault: NetworkFault;
@@ -41,13 +41,13 @@ export class EmulatedLink {
   private readonly random: Random;
   private readonly shaper: Shaper | undefined;
   private readonly correlated: Record<"loss" | "duplicate" | "corrupt" | "delay" | "reorder", CorrelatedRandom>;
-  /** When the last packet arrives, without those that overtake others. Later packets arrive after this time. */
+  /** The arrival time of the last packet that wasn't reordered. Later packets arrive after it. */
   private last_ms = Number.NEGATIVE_INFINITY;
-  /** Packets since the last one that overtook others. */
+  /** Packets since the last reordered one. */
   private sinceReorder = 0;
 
   constructor(fault: NetworkFault, random: Random) {
-    const packets = fault.packets ?? NOTHING;
+    const packets = fault.packets ?? NO_PACKET_FAULTS;
     const { rateBytes } = fault;
     this.fault = fault;
     this.packets = packets;
@@ -63,8 +63,8 @@ export class EmulatedLink {
     this.shaper = rateBytes > 0 ? new Shaper({ ...packets, rateBytes, queueBytes }) : undefined;
   }
 
-  /** Returns the copies of a frame that arrive. @param struck is called for everything that happens to it */
-  send(now_ms: number, frame: Buffer, struck: (strike: Strike) => void): DelayedFrame[] {
+  /** Returns the copies of a frame that arrive. @param struck is called for each impairment */
+  send(now_ms: number, frame: Buffer, struck: (impairment: Impairment) => void): DelayedFrame[] {
     const { correlated, packets } = this;
     if (correlated.loss.strikes(this.fault.lossPermille)) {
       struck("lost");
@@ -76,8 +76,8 @@ export class EmulatedLink {
       copies.push(frame);
     }
     return copies.flatMap((copy) => {
-      const damaged = correlated.corrupt.strikes(packets.corruptPermille);
-      if (damaged) struck("corrupted");
+      const corrupted = correlated.corrupt.strikes(packets.corruptPermille);
+      if (corrupted) struck("corrupted");
       const leaves_ms = this.shaper ? this.shaper.pass(now_ms, copy.length) : now_ms;
       if (leaves_ms === undefined) {
         struck("lost");
@@ -85,11 +85,11 @@ export class EmulatedLink {
       }
       const at_ms = this.arrival(leaves_ms, struck);
       if (at_ms > now_ms) struck("delayed");
-      return [{ at_ms, frame: damaged ? this.damage(copy) : copy }];
+      return [{ at_ms, frame: corrupted ? this.damage(copy) : copy }];
     });
   }
 
-  private arrival(leaves_ms: number, struck: (strike: Strike) => void): number {
+  private arrival(leaves_ms: number, struck: (impairment: Impairment) => void): number {
     const { reorderPermille, reorderGap } = this.packets;
     this.sinceReorder += 1;
     if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.strikes(reorderPermille)) {
@@ -103,11 +103,11 @@ export class EmulatedLink {
     return this.last_ms;
   }
 
-  /** Changes one bit, which the receiver finds by the checksum. */
+  /** Flips one bit, which the receiver detects by the checksum. */
   private damage(frame: Buffer): Buffer {
     const copy = Buffer.from(frame);
     const at = Math.min(copy.length - 1, HEADER_BYTES + Math.floor(this.random.next() * (copy.length - HEADER_BYTES)));
-    copy[at] = copy[at]! ^ (1 << Math.floor(this.random.next() * 8));
+    copy[at] = copy.readUInt8(at) ^ (1 << Math.floor(this.random.next() * 8));
     return copy;
   }
 }

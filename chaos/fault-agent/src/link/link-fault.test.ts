@@ -4,11 +4,11 @@ import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { eventually } from "@flotilla/testing";
-import { cannot, TwoNetworks } from "../testing/two-networks.ts";
+import { skipReason, TwoNetworks } from "../testing/two-networks.ts";
 import { startLinkFault } from "./link-fault.ts";
 
 const SERVER = `require("node:net").createServer((s) => s.pipe(s).on("error", () => {})).listen(7000, () => console.log("ready"))`;
-/** Keeps one connection open. For each line on its standard input it sends a byte, and prints after how many ms that returned. */
+/** Keeps one connection open. For each line on stdin it sends a byte and prints the round-trip time in ms. */
 const CLIENT = `
 const socket = require("node:net").connect(7000, "10.9.9.2", () => console.log("ready"));
 process.stdin.on("data", () => {
@@ -17,7 +17,7 @@ process.stdin.on("data", () => {
   socket.once("data", () => console.log(performance.now() - start));
 });`;
 
-test("an open connection gets slow while the fault lasts, and the network is clean afterwards", { skip: cannot }, async (t) => {
+test("an established connection is delayed during the fault, and the network is clean afterward", { skip: skipReason }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [a, b] = await networks.create();
@@ -29,8 +29,8 @@ test("an open connection gets slow while the fault lasts, and the network is cle
   };
   const cards = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
   const fault = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 300, jitterMs: 0, packets: undefined };
-  const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
-  const running = await startLinkFault(ports, { cards, fault });
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
+  const running = await startLinkFault(deps, { cards, fault });
   assert.ok((await ask()) >= 299);
   assert.ok(running.effect().struck > 0);
   await running.stop();

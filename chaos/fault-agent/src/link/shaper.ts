@@ -1,7 +1,7 @@
-/** Packets are at most this long, and a bucket that is smaller would never let one through. */
+/** The maximum packet size. A smaller bucket would never admit such a packet. */
 const PACKET_BYTES_MAX = 1600;
 
-/** Fills at a steady rate. A packet may leave when its bytes are in the bucket, and takes them out. */
+/** A token bucket with one token per byte. */
 class Bucket {
   private readonly rate_bytes: number;
   private readonly size_bytes: number;
@@ -14,7 +14,7 @@ class Bucket {
     this.level_bytes = this.size_bytes;
   }
 
-  /** Returns from when on the bucket has so many bytes. */
+  /** Returns the earliest time at which the bucket has this many tokens. */
   ready(from_ms: number, bytes: number): number {
     const missing = bytes - this.levelAt(from_ms);
     return missing > 0 ? from_ms + (missing / this.rate_bytes) * 1000 : from_ms;
@@ -35,16 +35,16 @@ export interface ShaperLimits {
   rateBytes: number;
   burstBytes: number;
   queueBytes: number;
-  /** The rate of a burst; 0: no limit. */
+  /** The peak rate during a burst, or 0 for no limit. */
   peakRateBytes: number;
   peakBurstBytes: number;
 }
 
-/** Limits the bandwidth of a link by a token bucket, as tc-tbf(8) does: packets wait in a queue, and those that find it full are lost. */
+/** Limits bandwidth with a token bucket, like tc-tbf(8): packets are queued, and dropped if the queue is full. */
 export class Shaper {
   private readonly buckets: Bucket[];
   private readonly queue_bytes: number;
-  /** Packets that wait, in the order in which they leave. */
+  /** Queued packets, in departure order. */
   private readonly waiting: { leaves_ms: number; bytes: number }[] = [];
   private waiting_bytes = 0;
   private last_ms = Number.NEGATIVE_INFINITY;
@@ -55,9 +55,12 @@ export class Shaper {
     this.queue_bytes = queueBytes;
   }
 
-  /** Returns when a packet leaves the queue, or undefined if there is no room for it. */
+  /** Returns a packet's departure time, or undefined if the queue is full. */
   pass(now_ms: number, bytes: number): number | undefined {
-    while (this.waiting[0] && this.waiting[0].leaves_ms <= now_ms) this.waiting_bytes -= this.waiting.shift()!.bytes;
+    while (this.waiting[0] && this.waiting[0].leaves_ms <= now_ms) {
+      this.waiting_bytes -= this.waiting[0].bytes;
+      this.waiting.shift();
+    }
     const from_ms = Math.max(now_ms, this.last_ms);
     const leaves_ms = Math.max(...this.buckets.map((bucket) => bucket.ready(from_ms, bytes)));
     if (leaves_ms > now_ms) {

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { type AddressInfo, isIPv6, type Server, Socket } from "node:net";
 import { inNetwork } from "@flotilla/linux/netns/namespace.ts";
 
-/** Opens a connection to an address, such as `connect` of node:net. */
+/** Opens a connection, like `connect` in node:net. */
 export type Connect = (to: { host: string; port: number }) => Socket;
 
-/** Listens at any free port of another network namespace. Resolves to the port. */
+/** Listens on an ephemeral port in another network namespace. Resolves to the port. */
 export async function listenIn(network: string, workDir: string, server: Server): Promise<number> {
   inNetwork(network, workDir, () => server.listen(0));
   if (!server.listening) await once(server, "listening");

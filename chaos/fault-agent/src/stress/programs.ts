@@ -9,7 +9,7 @@ const O_WRONLY = 1;
 const PR_SET_PDEATHSIG = 1;
 const SIGKILL = 9;
 const PROT_READ_WRITE = 3;
-/** MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE: the kernel provides all pages at once, so they count as used. */
+/** MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE: all pages are prefaulted, so they count as used. */
 const MAP_FILLED = 0x8022;
 const NO_DESCRIPTOR = -1;
 
@@ -19,10 +19,10 @@ const write = (path: string, value: string): Step[] => [
   call("write", "@result", Buffer.from(value), value.length),
 ];
 
-/** Joins the container's cgroups, so that its limits apply, and dies with the process that has started it. */
+/** Joins the container's cgroups, so that its limits apply, and sets a parent-death signal. */
 const inContainer = ({ cgroups }: StressedContainer, oomScoreAdj: number): Step[] => [
   call("prctl", PR_SET_PDEATHSIG, SIGKILL),
-  ...cgroups.flatMap((folder) => write(`${folder}/cgroup.procs`, "0")),
+  ...cgroups.flatMap((dir) => write(`${dir}/cgroup.procs`, "0")),
   ...write("/proc/self/oom_score_adj", String(oomScoreAdj)),
 ];
 
@@ -36,7 +36,7 @@ export const memoryProgram = (container: StressedContainer, bytes: number, oomSc
 export const cpuProgram = (container: StressedContainer): Step[] => [...inContainer(container, 0), ...execute("/bin/sh", "")];
 export const CPU_ARGUMENTS = ["/bin/sh", "-c", "while :; do :; done"];
 
-/** Starts a program that makes these system calls. Its file is needed only until it has started. */
+/** Builds and runs a binary that makes these system calls. Its file is deleted once it has started. */
 export function startProgram(path: string, steps: readonly Step[], args: readonly string[]): ChildProcess {
   writeFileSync(path, buildProgram(process.arch, steps, NO_DESCRIPTOR), { mode: 0o700 });
   const child = spawn(path, args, { stdio: "ignore" });

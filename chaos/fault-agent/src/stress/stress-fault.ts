@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { StressFault } from "@flotilla/rpc/control";
 import type { StressedContainer, StressTask } from "@flotilla/rpc/control/agent";
-import type { FaultPorts, RunningFault } from "../agent.ts";
+import type { FaultDeps, RunningFault } from "../agent.ts";
 import { CPU_ARGUMENTS, cpuProgram, memoryProgram, startProgram } from "./programs.ts";
 import { Worker } from "./worker.ts";
 
@@ -10,9 +10,10 @@ import { Worker } from "./worker.ts";
 const TICKS_PER_S = 100;
 const PAGE_BYTES = 4096;
 
-/** Uses up CPU time and memory of containers. Their limits apply, and the kernel kills what needs too much memory. */
-export async function startStressFault({ clock, id, workDir }: FaultPorts, task: StressTask): Promise<RunningFault> {
-  const fault = task.fault!;
+/** Consumes CPU and memory in containers. Their limits apply, so workers may be OOM-killed. */
+export async function startStressFault({ clock, id, workDir }: FaultDeps, task: StressTask): Promise<RunningFault> {
+  const { fault } = task;
+  if (!fault) throw new Error("the stress task has no fault");
   const repeat = <T>(count: number, make: (index: number) => T) => Array.from({ length: count }, (_, i) => make(i));
   const workers = task.containers.flatMap((container, c) => {
     const bytes = Math.floor(memoryOf(fault, container) / fault.memoryWorkers);

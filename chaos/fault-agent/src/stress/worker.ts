@@ -2,12 +2,12 @@ import type { ChildProcess } from "node:child_process";
 import type { Clock, Timer } from "@flotilla/base";
 import { readStat } from "@flotilla/process/proc.ts";
 
-/** A worker that was killed, usually for lack of memory, starts again after this time, as those of stress-ng do. */
-const AGAIN_MS = 1000;
-/** A worker with a part of the load runs for this share of each period. */
+/** A killed worker, usually OOM-killed, is restarted after this delay, as in stress-ng. */
+const RESTART_DELAY_MS = 1000;
+/** The duty cycle period of a worker whose load is below 100%. */
 const PERIOD_MS = 100;
 
-/** Keeps a process running that uses up something. */
+/** Supervises a process that consumes CPU or memory. */
 export class Worker {
   kills = 0;
   private readonly clock: Clock;
@@ -18,11 +18,11 @@ export class Worker {
   private rest: Timer | undefined;
   private readonly period: Timer | undefined;
   private isOver = false;
-  /** The processor time of earlier processes, and that of the present one when it was last read. */
+  /** The CPU time of previous processes, and the last reading for the current one. */
   private before_ticks = 0;
   private now_ticks = 0;
 
-  /** @param load the share of the time in which the process may run, from 0 to 1 */
+  /** @param load the fraction of time for which the process runs, from 0 to 1 */
   constructor(clock: Clock, start: () => ChildProcess, load: number) {
     this.clock = clock;
     this.start = start;
@@ -45,7 +45,7 @@ export class Worker {
 
   private begin(): ChildProcess {
     const child = this.start();
-    child.once("error", () => {}); // `exit` doesn't follow, and the missing effect shows it
+    child.once("error", () => {}); // no `exit` event follows; the fault then reports no effect
     child.once("exit", () => {
       if (this.isOver) return;
       this.kills += 1;
@@ -53,7 +53,7 @@ export class Worker {
       this.now_ticks = 0;
       this.again = this.clock.setTimeout(() => {
         this.process = this.begin();
-      }, AGAIN_MS);
+      }, RESTART_DELAY_MS);
     });
     return child;
   }

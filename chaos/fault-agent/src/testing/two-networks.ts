@@ -6,36 +6,36 @@ import { join } from "node:path";
 
 const hasTools = ["nft", "ip", "unshare", "nsenter"].every((tool) => spawnSync(tool, ["--version"]).error === undefined);
 
-/** Why `TwoNetworks` don't work here; false if they do. */
-export const cannot = process.getuid?.() !== 0 || !existsSync("/dev/net/tun") || !hasTools ? "needs root, TUN and nft" : false;
+/** Why `TwoNetworks` is unavailable here, or false if it is available. */
+export const skipReason = process.getuid?.() !== 0 || !existsSync("/dev/net/tun") || !hasTools ? "needs root, TUN and nft" : false;
 
-export interface Place {
-  /** File of the network namespace. */
+export interface NetworkNamespace {
+  /** Path of the network namespace. */
   network: string;
   address: string;
 }
 
-/** Two network namespaces that a cable joins. Their cards are called eth0. */
+/** Two network namespaces connected by a veth pair, with both ends named eth0. */
 export class TwoNetworks {
   readonly workDir = mkdtempSync(join(tmpdir(), "flotilla-networks-"));
   private readonly started: ChildProcess[] = [];
 
-  async create(): Promise<[Place, Place]> {
+  async create(): Promise<[NetworkNamespace, NetworkNamespace]> {
     const [a, b] = [await this.namespace("10.9.9.1"), await this.namespace("10.9.9.2")];
     this.run(a, "ip", "link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", b.network.split("/")[2]!);
-    for (const place of [a, b]) {
-      this.run(place, "ip", "address", "add", `${place.address}/24`, "dev", "eth0");
-      this.run(place, "ip", "link", "set", "eth0", "up");
+    for (const netns of [a, b]) {
+      this.run(netns, "ip", "address", "add", `${netns.address}/24`, "dev", "eth0");
+      this.run(netns, "ip", "link", "set", "eth0", "up");
     }
     return [a, b];
   }
 
-  run({ network }: Place, ...argv: string[]): string {
+  run({ network }: NetworkNamespace, ...argv: string[]): string {
     return execFileSync("nsenter", [`--net=${network}`, ...argv], { encoding: "utf8" });
   }
 
-  /** Runs a program of Node in one of the networks. Resolves when it has printed something. */
-  async program({ network }: Place, text: string): Promise<ChildProcess> {
+  /** Runs a Node.js script in one of the namespaces. Resolves on its first output. */
+  async program({ network }: NetworkNamespace, text: string): Promise<ChildProcess> {
     const child = spawn("nsenter", [`--net=${network}`, process.execPath, "-e", text], { stdio: ["pipe", "pipe", "inherit"] });
     this.started.push(child);
     await once(child.stdout, "data");
@@ -48,7 +48,7 @@ export class TwoNetworks {
   }
 
   /** Starts a process that holds a new namespace. */
-  private async namespace(address: string): Promise<Place> {
+  private async namespace(address: string): Promise<NetworkNamespace> {
     const holder = spawn("unshare", ["--net", "sh", "-c", "echo ready; exec sleep 600"], { stdio: ["ignore", "pipe", "ignore"] });
     this.started.push(holder);
     await once(holder.stdout, "data");

@@ -7,7 +7,10 @@ import { readExperiment } from "../experiment/read.ts";
 import { APP_ACTIONS, findApps } from "./app.ts";
 import { create, type Given } from "./ask.ts";
 
-/** The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet behind the headless Service "db". Nothing makes the pods of "lonely". */
+/**
+ * The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet behind the headless Service "db". No
+ * workload manages the pods of "lonely".
+ */
 async function experiment(given: Given, typed?: string[]) {
   const api = new FakeApiClient(new FakeClock());
   const seed = (type: ResourceType<any>, name: string, spec: object) =>
@@ -37,7 +40,7 @@ test("every way to break an application is a valid experiment", async () => {
   for (const action of APP_ACTIONS) assert.equal((await experiment({ ...web, action })).name, `web-${action}`);
 });
 
-test("an experiment about an application asks its Service, hits one of its pods, and expects that its Deployment recovers", async () => {
+test("an application experiment sends requests to its Service, targets one of its pods, and expects its Deployment to recover", async () => {
   for (const app of ["web", "frontend"]) {
     const { spec } = await experiment({ ...web, app, action: "kill", path: "/cart", gap: "1s" });
     assert.deepEqual(spec.steadyState[0]!.ready, { kind: "Deployment", namespace: "shop", name: "frontend" });
@@ -50,13 +53,13 @@ test("an experiment about an application asks its Service, hits one of its pods,
   }
 });
 
-test("if nothing that Flotilla knows makes the pods of a Service, the pods themselves must be ready", async () => {
+test("if no known workload manages a Service's pods, the pods themselves must be ready", async () => {
   const { spec } = await experiment({ ...web, app: "lonely", action: "kill" });
   assert.deepEqual(spec.steadyState[0]!.ready, { kind: "Pod", namespace: "shop", labelSelector: "app=lonely,tier=y" });
   assert.equal(spec.expect.rescheduling, undefined);
 });
 
-test("the wizard never takes another Service than the one that was named, and sends HTTP only to HTTP ports", async () => {
+test("the wizard only uses the named Service, and sends HTTP only to HTTP ports", async () => {
   const reasons = {
     db: /Service db is headless/,
     sentinel: /26379 is redis/,
@@ -77,7 +80,7 @@ test("the wizard says which Service and port get the requests", async () => {
   assert.equal(spec.load[0]!.http!.url, "http://lonely.shop.svc:9187/metrics");
 });
 
-test("what no flag says about an application is asked", async () => {
+test("the wizard prompts for application settings that no flag provides", async () => {
   const { name, questions, spec } = await experiment({}, ["app", "shop", "web", "", "2", "20s", "", "", ""]);
   assert.match(questions[2]!, /1\. Deployment frontend \(frontend\)\n.*\. Service web \(web\)\n.*\[1\]: $/s);
   assert.deepEqual([name, spec.faults.templates[0]!.deadline, spec.expect.longestGap], ["web-pause", "20s", "5s"]);
@@ -86,7 +89,7 @@ test("what no flag says about an application is asked", async () => {
 test("a script gets an error for an application that doesn't exist, and for flags that would be ignored", async () => {
   await assert.rejects(experiment({ ...web, app: "shop", action: "kill" }), /--app can't be "shop" here; use frontend, backend, db, web/);
   await assert.rejects(experiment({ target: "app", action: "kill" }), /the namespace default has no workload/);
-  await assert.rejects(experiment({ ...web, action: "kill", load: "store" }), /--load cannot be used with --break app/);
+  await assert.rejects(experiment({ ...web, action: "kill", load: "etcd" }), /--load cannot be used with --break app/);
   await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace cannot be used with --break api-server/);
   await assert.rejects(
     experiment({ ...web, action: "kill", lasting: "5s" }),

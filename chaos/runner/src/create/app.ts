@@ -8,10 +8,10 @@ interface Workload {
   name: string;
 }
 
-/** An application of the user's own: a Service and the workloads behind it, or a single workload. */
+/** A user's application: a Service and the workloads behind it, or a single workload. */
 export interface App {
   name: string;
-  /** How it was found, for people. */
+  /** A human-readable description, such as "Service web". */
   text: string;
   namespace: string;
   /** The labels of the pods to hit. */
@@ -28,15 +28,15 @@ interface HttpPort {
   isDefault: boolean;
 }
 
-/** What `flotilla chaos new` asks for if an application is to be broken. */
+/** The answers to `flotilla chaos new` when the target is an application. */
 export interface AppAnswers {
   name: string;
   app: App;
-  /** What the requests ask for. */
+  /** The HTTP path to request. */
   path: string;
   action: string;
   lasting: string;
-  /** For how long customers may get no answer. */
+  /** The longest acceptable outage for clients. */
   gap: string;
   recovery: string;
 }
@@ -97,7 +97,7 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
   const services = items.flatMap((service): App[] => {
     const name = service.metadata.name;
     const selector = service.spec?.selector ?? {};
-    // Without a selector nobody knows its pods.
+    // A Service without a selector has no known pods.
     if (Object.keys(selector).length === 0) return [];
     const behind = workloads.filter(({ labels }) => matchesLabels(selector, labels)).map(({ workload }) => workload);
     return [{ name, text: `Service ${name}`, namespace, labels: selector, workloads: behind, http: httpPortOf(service) }];

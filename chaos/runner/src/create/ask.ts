@@ -35,8 +35,9 @@ export type Given = Partial<Record<keyof typeof FLAGS, string>>;
 export async function create(given: Given, ask: Ask, findApps: (namespace: string) => Promise<Record<string, App>>) {
   const targets = { ...TARGETS, app: { text: "your own application" } };
   const target = await choose("What do you want to break?", FLAGS.target, given.target, targets, ask);
-  const useless = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
-  for (const name of useless) if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
+  const unsupported = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
+  for (const name of unsupported)
+    if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
   if (target !== "app") {
     const answers = await complete({ ...given, target }, ask);
     return { name: answers.name, text: compose(answers), note: "" };
@@ -63,7 +64,7 @@ async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof c
   return { app, path, action, lasting, gap, ...end };
 }
 
-/** Completes the answers about a part of the cluster. @throws AnswerError */
+/** Completes the answers for a cluster component. @throws AnswerError */
 export async function complete(given: Partial<Answers>, ask: Ask): Promise<Answers> {
   const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, ask);
   const fault = await completeFault(given, TARGETS[target]!.actions, "How?", ask);
@@ -86,9 +87,9 @@ async function completeFault(given: Given, actions: readonly string[], question:
   return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, given.lasting, "10s", DURATION, ask) : "" };
 }
 
-async function completeEnd(given: Given, usualName: string, ask: Ask) {
+async function completeEnd(given: Given, defaultName: string, ask: Ask) {
   const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, given.recovery, "1m", DURATION, ask);
-  return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, usualName, NAME, ask) };
+  return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, defaultName, NAME, ask) };
 }
 
 async function choose(
@@ -112,9 +113,16 @@ async function choose(
   }
 }
 
-async function text(question: string, flag: string, given: string | undefined, usual: string, form: RegExp, ask: Ask): Promise<string> {
-  const value = given ?? (ask ? (await ask(`${question} [${usual}]: `)).trim() || usual : usual);
+async function text(
+  question: string,
+  flag: string,
+  given: string | undefined,
+  defaultValue: string,
+  form: RegExp,
+  ask: Ask,
+): Promise<string> {
+  const value = given ?? (ask ? (await ask(`${question} [${defaultValue}]: `)).trim() || defaultValue : defaultValue);
   if (form.test(value)) return value;
   if (given !== undefined || !ask) throw new AnswerError(`${flag} can't be "${value}"`);
-  return text(question, flag, undefined, usual, form, ask);
+  return text(question, flag, undefined, defaultValue, form, ask);
 }

@@ -1,12 +1,12 @@
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { stringify } from "yaml";
 
-/** What `flotilla chaos new` asks for if a part of the cluster is to be broken. */
+/** The answers to `flotilla chaos new` when the target is a cluster component. */
 export interface Answers {
   name: string;
   target: string;
   action: string;
-  /** How long the fault lasts, or "" if it is over at once. */
+  /** The fault's duration, or "" if it is instantaneous. */
   lasting: string;
   load: string;
   /** How long the cluster may take to recover. */
@@ -14,7 +14,7 @@ export interface Answers {
 }
 
 interface Choice {
-  /** The answer for people. */
+  /** The label shown in the prompt. */
   text: string;
 }
 
@@ -29,7 +29,7 @@ const PROCESS = ["kill", "pause", "cut-off"];
 
 export const TARGETS: Readonly<Record<string, Target>> = {
   "etcd-leader": { text: "the etcd leader", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd", ...LEADER } },
-  "store-member": { text: "any etcd member", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
+  "etcd-member": { text: "any etcd member", actions: [...PROCESS, "slow-disk"], labels: { component: "etcd" } },
   "api-server": { text: "an API server", actions: PROCESS, labels: { component: "kube-apiserver" } },
   "scheduler-leader": { text: "the active scheduler", actions: PROCESS, labels: { component: "kube-scheduler", ...LEADER } },
   "controller-manager-leader": {
@@ -57,9 +57,9 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
 
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
-  store: {
+  etcd: {
     text: "etcd clients, with a linearizability check",
-    load: { name: "store", store: {}, clients: 4, perSecond: 50 },
+    load: { name: "etcd", store: {}, clients: 4, perSecond: 50 },
     expect: { linearizable: true, watches: "complete" },
   },
 };
@@ -86,7 +86,7 @@ export function compose(answers: Answers): string {
 export const writeExperiment = (name: string, spec: object): string =>
   stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name }, spec }, KUBERNETES_YAML);
 
-/** A workflow with a single fault. @param lasting "" for a fault that is over at once */
+/** A workflow with a single fault. @param lasting "" for an instantaneous fault */
 const workflow = (lasting: string, templateType: string, field: string, spec: object) => ({
   entry: "break",
   templates: [{ name: "break", templateType, ...(lasting ? { deadline: lasting } : {}), [field]: spec }],

@@ -15,17 +15,17 @@ test("every combination of answers is a valid experiment", async () => {
   }
 });
 
-test("a name that YAML could take for a boolean stays a text", async () => {
+test("a name that YAML could parse as a boolean stays a string", async () => {
   const answers = await complete({ target: "worker1", action: "pause", name: "off" }, undefined);
   assert.equal(readExperiment(compose(answers), "new.yaml").metadata.name, "off");
 });
 
-test("a script only has to say what to break and how", async () => {
+test("only --break and --how are required without a terminal", async () => {
   const answers = await complete({ target: "etcd-leader", action: "kill" }, undefined);
   assert.equal(answers.load, "writes");
 });
 
-test("what no flag says is asked, and wrong answers are asked again", async () => {
+test("the wizard prompts for missing values, and repeats the prompt after an invalid answer", async () => {
   const typed = ["9", "scheduler-leader", "2", "soon", "20s", "", "", ""];
   const answers = await complete({}, async () => typed.shift()!);
   assert.deepEqual(answers, {
@@ -38,7 +38,7 @@ test("what no flag says is asked, and wrong answers are asked again", async () =
   });
 });
 
-test("a script gets an error that says what is possible", async () => {
+test("without a terminal, the error lists the valid values", async () => {
   await assert.rejects(complete({}, undefined), /specify --break with one of etcd-leader/);
   await assert.rejects(
     complete({ target: "api-server", action: "slow-disk" }, undefined),

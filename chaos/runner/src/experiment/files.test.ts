@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { filesIn } from "./files.ts";
 
-test("a folder stands for its experiments, and without any it is an error", () => {
-  const folder = mkdtempSync(join(tmpdir(), "experiments-"));
-  assert.throws(() => filesIn(folder), /contains no experiment files/);
-  assert.throws(() => filesIn(join(folder, "a.yaml")), /a\.yaml: no such file/);
-  for (const name of ["b.yaml", "a.yml", "README.md"]) writeFileSync(join(folder, name), "");
-  assert.deepEqual(filesIn(folder), [join(folder, "a.yml"), join(folder, "b.yaml")]);
+test("a directory expands to its experiment files, and an empty one is an error", () => {
+  const dir = mkdtempSync(join(tmpdir(), "experiments-"));
+  assert.throws(() => filesIn(dir), /contains no experiment files/);
+  assert.throws(() => filesIn(join(dir, "a.yaml")), /a\.yaml: no such file/);
+  for (const name of ["b.yaml", "a.yml", "README.md"]) writeFileSync(join(dir, name), "");
+  assert.deepEqual(filesIn(dir), [join(dir, "a.yml"), join(dir, "b.yaml")]);
 });

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-/** Returns the experiment files that a path stands for: itself, or all that are in it. @throws Error if there is none */
+/** Expands a path to experiment files: the file itself, or the YAML files in a directory. @throws Error if there are none */
 export function filesIn(path: string): string[] {
   if (!existsSync(path)) throw new Error(`${path}: no such file`);
   if (!statSync(path).isDirectory()) return [path];

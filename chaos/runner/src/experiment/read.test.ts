@@ -30,7 +30,7 @@ const experiment = (templates: object[], spec: object = {}) =>
 const podChaos = { action: "pod-kill", mode: "one", selector: {} };
 const kill = { name: "a", templateType: "PodChaos", podChaos };
 
-test("what a file leaves out has defaults", () => {
+test("omitted fields are defaulted", () => {
   const { spec } = readExperiment(experiment([kill]), "x.yaml");
   assert.equal(spec.runs, 1);
   assert.equal(spec.expect.recovery, "2m");
@@ -109,4 +109,4 @@ const WRONG: [string, string, RegExp][] = [
   ],
 ];
 
-for (const [what, text, message] of WRONG) test(`${what} is refused`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));
+for (const [what, text, message] of WRONG) test(`${what} is rejected`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));

@@ -7,7 +7,7 @@ import type { Experiment, Load, Probe } from "./types.ts";
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "store"] as const;
 
-/** Reads an experiment file. @param name of the file, for messages @throws ConfigFileError with every fault */
+/** Parses and validates an experiment file. @param name of the file, for messages @throws ConfigFileError with all validation errors */
 export function readExperiment(text: string, name: string): Experiment {
   const experiment = readConfigFile<Experiment>(text, EXPERIMENT_SCHEMA, name);
   const errors = new FieldErrors();

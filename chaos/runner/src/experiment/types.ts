@@ -1,6 +1,6 @@
 import type { Workflow } from "../flow/types.ts";
 
-/** What an experiment file says (kind Experiment of flotilla.dev/v1alpha1), with defaults filled in. docs/guides/chaos.md explains it. */
+/** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
 export interface Experiment {
   metadata: { name: string };
   spec: {
@@ -11,17 +11,17 @@ export interface Experiment {
     faults: Workflow;
     expect: Expectations;
     abortWhen?: { failingFor: string; probes?: string[] };
-    /** With "none", kubelets start containers again at once during the experiment, however often they end. */
+    /** With "none", kubelets restart containers without backoff during the experiment. */
     restartBackOff: "default" | "none";
     runs: number;
     seed?: number;
   };
 }
 
-/** When a probe must work. It is repeated all the time in any case. */
+/** When a probe must succeed. It runs continuously in any case. */
 export type Phase = "before" | "after" | "continuous";
 
-/** A check that is repeated all the time. Exactly one of the fields below `when` is set. */
+/** A periodic check. Exactly one of the fields below `when` is set. */
 export interface Probe {
   name: string;
   interval: string;
@@ -31,7 +31,7 @@ export interface Probe {
   tcp?: { host: string; port: number };
   command?: string[];
   ready?: { kind: "Node" | "Pod" | "Deployment" | "StatefulSet" | "DaemonSet"; namespace: string; name?: string; labelSelector?: string };
-  /** Asks the cluster's DNS, or another server. */
+  /** Queries the cluster DNS, or another server. */
   dns?: { name: string; type: "A" | "AAAA" | "SRV"; server?: string };
   /** A condition of objects, as `kubectl wait` checks it. `resource` is written as "deployments.v1.apps". */
   condition?: { resource: string; namespace?: string; name?: string; labelSelector?: string; type: string; status: string };
@@ -45,10 +45,10 @@ export interface Load {
   perSecond: number;
   clients: number;
   timeout: string;
-  /** Reads with the resourceVersion "0" accept old data, and their age is measured. */
+  /** Reads with resourceVersion "0" accept stale data, whose staleness is measured. */
   api?: { verb: "read" | "write"; resourceVersion?: "0" };
   http?: HttpTarget;
-  /** Clients of the store itself, whose history is judged. */
+  /** etcd clients whose history is checked. */
   store?: { reads: "linearizable" | "serializable" };
 }
 
@@ -58,14 +58,14 @@ export interface HttpTarget {
   status: number;
 }
 
-/** A service that is reached from this machine, as `flotilla service NAME --url` does it. */
+/** A Service that is reached from the host, as with `flotilla service NAME --url`. */
 export interface ServicePort {
   namespace: string;
   name: string;
   path: string;
 }
 
-/** Limits that every run must keep. `measure/metrics.ts` explains what is measured. */
+/** Limits that every run must meet. See `measure/metrics.ts` for the metrics. */
 export interface Limits {
   detection?: string;
   endpoints?: string;
@@ -80,8 +80,8 @@ export interface Limits {
 }
 
 export interface Expectations extends Limits {
-  /** The answers that the clients of `store` loads got must be possible for a store without faults. */
+  /** The history of the etcd clients must be linearizable. */
   linearizable?: true;
-  /** Watches of the store and of the API servers must show every change, once and in order. */
+  /** Watches on etcd and on the API servers must deliver every change, once and in order. */
   watches?: "complete";
 }

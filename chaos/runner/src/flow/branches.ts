@@ -1,17 +1,17 @@
 import { CompileError, compile, EvaluationError, INT, type Program, STRING } from "@flotilla/cel";
 import type { Branch } from "./types.ts";
 
-/** What a task leaves behind for the expressions of its branches. */
+/** The variables available to the expressions of a task's branches. */
 export interface TaskResult {
   exitCode: number;
-  /** The log of the container, without blanks at both ends. */
+  /** The container's log, trimmed. */
   stdout: string;
 }
 
 /** Chaos Mesh's expressions look like CEL, and those in its documentation mean the same in both. */
 const compileExpression = (expression: string): Program => compile(expression, { variables: { exitCode: INT, stdout: STRING } });
 
-/** Returns what is wrong with an expression, or undefined if it can be used. */
+/** Returns why an expression is invalid, or undefined if it is valid. */
 export function expressionError(expression: string | undefined): string | undefined {
   if (!expression) return undefined;
   try {

@@ -31,7 +31,7 @@ const schedule = (spec: Partial<ScheduleSpec>): ScheduleSpec => ({
   ...spec,
 });
 
-test("a schedule starts what is due, unless it is too late", () => {
+test("a schedule starts a due run, unless it has missed its starting deadline", () => {
   const plan = (spec: Partial<ScheduleSpec>) => planSchedule(schedule(spec), at("00:30:00"), at("02:10:00"));
   assert.deepEqual(plan({}), { due_ms: at("02:00:00"), next_ms: at("03:00:00"), tooMany: false });
   assert.deepEqual(plan({ startingDeadlineSeconds: 60 }), { late_ms: at("02:00:00"), next_ms: at("03:00:00"), tooMany: false });
@@ -64,7 +64,7 @@ function play(spec: Partial<StatusCheckSpec>, outcomes: string): [string, number
   return [end.reason, status.count];
 }
 
-test("a status check ends by its thresholds or its duration", () => {
+test("a status check completes at a threshold or after its duration", () => {
   assert.deepEqual(play({}, "--+++"), ["StatusCheckSuccessThresholdExceed", 3]);
   assert.deepEqual(play({}, "---+"), ["StatusCheckFailureThresholdExceed", 3]);
   assert.deepEqual(play({ successThreshold: 2 }, "+-+++"), ["StatusCheckSuccessThresholdExceed", 4]);
@@ -73,7 +73,7 @@ test("a status check ends by its thresholds or its duration", () => {
   assert.deepEqual(play({ recordsHistoryLimit: 1 }, "---"), ["StatusCheckFailureThresholdExceed", 3]);
 });
 
-test("a duration also ends while nothing is checked", () => {
+test("the duration also expires between checks", () => {
   const status = advance(check({ duration: "5s" }), begin(at("00:00:00")), undefined, at("00:00:05"));
   assert.ok(isTrue(status, "Completed") && !isTrue(status, "SuccessThresholdExceed"));
 });

@@ -2,7 +2,7 @@ import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
 import type { ScheduleSpec } from "./types.ts";
 
 export interface SchedulePlan {
-  /** The latest start that is due. Earlier ones that were missed don't count any more. */
+  /** The latest due start time. Earlier missed ones are dropped. */
   due_ms?: number;
   /** The first start after now, if there is one. */
   next_ms?: number;
@@ -16,7 +16,7 @@ export interface SchedulePlan {
 export function planSchedule(spec: ScheduleSpec, last_ms: number, now_ms: number): SchedulePlan {
   const schedule = new Schedule(spec.schedule, undefined, { seconds: true });
   const { due_ms, tooMany } = schedule.latest(last_ms, now_ms);
-  // "@every 5m" counts from the start before, and not from now.
+  // "@every 5m" counts from the previous start, not from now.
   const next_ms = schedule.next_ms(due_ms ?? last_ms);
   const limit_ms = (spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1000;
   const plan = {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type End, planWorkflow, type Step, type Work } from "./plan.ts";
 import type { Template } from "./types.ts";
 
-/** A workflow whose plans are carried out at once. Deadlines are in seconds. */
+/** A workflow whose plans are applied immediately. Deadlines are in seconds. */
 class Play {
   now = 0;
   isAborted = false;
@@ -15,7 +15,7 @@ class Play {
     this.templates = templates;
   }
 
-  /** Lets time pass, and carries out plans until nothing changes. */
+  /** Advances time, and applies plans until nothing changes. */
   pass(seconds: number): this {
     this.now += seconds;
     for (let rounds = 0; rounds < 20; rounds++) {
@@ -44,7 +44,7 @@ class Play {
     return this.steps.filter(({ end }) => !end).map(({ template }) => template);
   }
 
-  /** How many faults last. */
+  /** The number of active faults. */
   get faults(): number {
     return [...this.work.values()].filter(({ isThere }) => isThere).length;
   }
@@ -56,7 +56,7 @@ class Play {
 
 const fault = (name: string, deadline?: string): Template => ({ name, templateType: "PodChaos", ...(deadline ? { deadline } : {}) });
 
-test("steps of Serial run one after another, and each fault is taken back at its deadline", () => {
+test("steps of Serial run sequentially, and each fault is healed at its deadline", () => {
   const play = new Play([
     { name: "all", templateType: "Serial", children: ["a", "wait", "b"] },
     fault("a", "10s"),
@@ -69,7 +69,7 @@ test("steps of Serial run one after another, and each fault is taken back at its
   assert.deepEqual([play.pass(10).running, play.faults, play.end], [[], 0, "Accomplished"]);
 });
 
-test("steps of Parallel run together, and end with the step that contains them", () => {
+test("steps of Parallel run concurrently, and end with their parent", () => {
   const play = new Play([{ name: "all", templateType: "Parallel", children: ["a", "b"], deadline: "10s" }, fault("a"), fault("b", "5s")]);
   assert.deepEqual([play.pass(0).running, play.faults], [["all", "a", "b"], 2]);
   assert.deepEqual([play.pass(5).running, play.faults], [["all", "a"], 1]);
@@ -77,7 +77,7 @@ test("steps of Parallel run together, and end with the step that contains them",
   assert.equal(play.step("a").end, "DeadlineExceed");
 });
 
-test("a fault whose work is over ends before its deadline", () => {
+test("a fault that has finished completes before its deadline", () => {
   const play = new Play([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).pass(0);
   Object.assign(play.work.get(play.step("a").name)!, { end: "Accomplished" });
   assert.deepEqual(play.pass(0).running, ["all", "b"]);
@@ -91,7 +91,7 @@ test("the outcome of a task decides what follows", () => {
   assert.deepEqual([play.pass(1).running, play.end], [[], "Accomplished"]);
 });
 
-test("an abort ends everything, and nothing else begins", () => {
+test("an abort stops all steps, and no new ones start", () => {
   const parallel = { name: "two", templateType: "Parallel", children: ["a", "b"] };
   const play = new Play([{ name: "all", templateType: "Serial", children: ["two", "c"] }, parallel, fault("a"), fault("b"), fault("c")]);
   assert.equal(play.pass(0).faults, 2);

@@ -4,34 +4,34 @@ import type { Workflow } from "./types.ts";
 /** Why a step has ended. The names are those of Chaos Mesh. */
 export type End = "Accomplished" | "DeadlineExceed" | "Aborted";
 
-/** A step of a workflow that has begun. `run/workflow.ts` keeps steps in memory, and `objects/workflow/` as WorkflowNodes. */
+/** A workflow step that has started. `run/workflow.ts` keeps steps in memory, and `objects/workflow/` stores them as WorkflowNodes. */
 export interface Step {
-  /** Follows from the place of the step in its workflow, so that no step begins twice. */
+  /** Derived from the step's position in its workflow, so that no step starts twice. */
   name: string;
-  /** Tells the step from one with the same name in an earlier workflow. */
+  /** Distinguishes the step from one with the same name in an earlier workflow. */
   uid: string;
   template: string;
   type: string;
-  /** The templates of the steps in it. */
+  /** The templates of its child steps. */
   children: readonly string[];
-  /** When it has to end, on the clock of `now_ms`. */
+  /** Its deadline, on the same clock as `now_ms`. */
   deadline_ms: number | undefined;
-  /** Set once the step has ended, and its work is taken back. */
+  /** Set once the step has ended and its work is cleaned up. */
   end: End | undefined;
 }
 
 /** What a step does apart from containing others: a fault, a schedule, a status check or a task. */
 export interface Work {
-  /** Whether something is left that has to be taken back when the step ends. */
+  /** Whether anything remains to be cleaned up when the step ends. */
   isThere: boolean;
-  /** Set if the work has ended by itself. "Aborted" ends the whole workflow. */
+  /** Set if the work has completed on its own. "Aborted" aborts the whole workflow. */
   end?: "Accomplished" | "Aborted";
   /** The templates that follow a task, which are known when it has ended. */
   next?: readonly string[];
 }
 
-/** The place of a step in a workflow, whether it has begun or not. */
-export interface Place {
+/** A position in the workflow tree. `step` is set once its step has started. */
+export interface StepSlot {
   name: string;
   template: string;
   parent: Step | undefined;
@@ -40,47 +40,47 @@ export interface Place {
 
 export interface Observed {
   workflow: Workflow;
-  /** Tells the workflow from an earlier one with the same name. */
+  /** Distinguishes the workflow from an earlier one with the same name. */
   uid: string;
   steps: readonly Step[];
   /** The work that was started, by the name of its step. */
   work: ReadonlyMap<string, Work | undefined>;
-  /** Whether everything has to end now. */
+  /** Whether the workflow was aborted. */
   isAborted: boolean;
   now_ms: number;
 }
 
 export interface WorkflowPlan {
-  /** The step that contains all others. */
-  entry: Place;
-  begin: Place[];
+  /** The root step. */
+  entry: StepSlot;
+  begin: StepSlot[];
   /** Steps whose work has to start. */
   start: Step[];
-  /** Steps whose work has to be taken back. */
+  /** Steps whose work has to be stopped. */
   stop: Step[];
-  /** All steps that have begun, each before those in it. `end` is set if the step has ended or has to end now. */
-  steps: { step: Step; children: readonly Place[]; end: End | undefined }[];
-  /** When the next deadline ends something. */
+  /** All started steps, parents first. `end` is set if the step has ended or has to end now. */
+  steps: { step: Step; children: readonly StepSlot[]; end: End | undefined }[];
+  /** The next deadline. */
   next_ms: number | undefined;
 }
 
 /**
- * Decides what a workflow needs next. Both `flotilla chaos run` and the controller of Workflow objects carry out these plans. What a
- * plan asks for is asked for again until it is done.
+ * Plans a workflow's next actions, for both `flotilla chaos run` and the Workflow controller. It is level-based: an action is planned again
+ * until it is observed as done.
  */
 export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: Observed): WorkflowPlan {
   const byName = new Map(steps.map((step) => [step.name, step]));
-  const placeOf = (template: string, parent: Step | undefined, index: number): Place => {
+  const slotOf = (template: string, parent: Step | undefined, index: number): StepSlot => {
     const name = `${template}-${shortHash(`${parent?.uid ?? uid} ${index}`)}`;
     return { name, template, parent, step: byName.get(name) };
   };
-  const entry = placeOf(workflow.entry, undefined, 0);
+  const entry = slotOf(workflow.entry, undefined, 0);
   const plan: WorkflowPlan = { entry, begin: [], start: [], stop: [], steps: [], next_ms: undefined };
   if (!entry.step) return { ...plan, begin: [entry] };
   const allEnd = isAborted || steps.some(({ end }) => end === "Aborted");
   const visit = (step: Step, above: End | undefined) => {
     const own = work.get(step.name);
-    const children = (own?.next ?? step.children).map((template, i) => placeOf(template, step, i));
+    const children = (own?.next ?? step.children).map((template, i) => slotOf(template, step, i));
     const end = step.end ?? above ?? (allEnd ? "Aborted" : endOf(step, own, children, now_ms));
     plan.steps.push({ step, children, end });
     if (end) {
@@ -98,14 +98,14 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
 
 export const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
 
-function endOf(step: Step, work: Work | undefined, children: readonly Place[], now_ms: number): End | undefined {
+function endOf(step: Step, work: Work | undefined, children: readonly StepSlot[], now_ms: number): End | undefined {
   if (step.deadline_ms !== undefined && now_ms >= step.deadline_ms) return "DeadlineExceed";
   if (step.type === "Suspend" || !children.every((child) => child.step?.end)) return undefined;
   return hasWork(step) ? work?.end : "Accomplished";
 }
 
-/** The steps in another one that may begin now. */
-function nextOf({ type }: Step, children: readonly Place[]): Place[] {
+/** The child steps that may start now. */
+function nextOf({ type }: Step, children: readonly StepSlot[]): StepSlot[] {
   const missing = children.filter(({ step }) => !step);
   if (type !== "Serial") return missing;
   return children.some(({ step }) => step && !step.end) ? [] : missing.slice(0, 1);

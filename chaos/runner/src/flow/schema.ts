@@ -1,6 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
-import { needs, refuses } from "../kinds/rules.ts";
+import { forbids, requires } from "../kinds/rules.ts";
 import { choice, described, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
 
 const count = (minimum: number, value: number, maximum?: number): JsonSchema => ({
@@ -9,7 +9,7 @@ const count = (minimum: number, value: number, maximum?: number): JsonSchema => 
   default: value,
   ...(maximum === undefined ? {} : { maximum }),
 });
-/** The API server checks these parts when a pod is made from them. */
+/** The API server validates these fields when the pod is created. */
 const anyObject: JsonSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
 export const STATUS_CHECK: JsonSchema = object(
@@ -59,7 +59,7 @@ const faults = (more: Record<string, JsonSchema> = {}): Record<string, JsonSchem
     FAULT_KINDS.map(({ field, schema }) => [field, { ...schema, properties: { ...(schema["properties"] as object), ...more } }]),
   );
 
-/** `validateSchedule` reads the fields themselves, which says more exactly what is wrong with them. */
+/** A coarse check. `validateSchedule` parses the fields and gives more precise errors. */
 const CRON: Rule = {
   rule: "self.schedule.matches('^ *(@[a-z]+.*|([^ ]+ +){4,6}[^ ]+) *$')",
   message: "must be a cron expression with five fields (six with seconds), or a descriptor such as @hourly or @every 5m",
@@ -89,8 +89,8 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
       ...types.flatMap((type) => {
         const field = FAULT_KINDS.find(({ name }) => name === type)?.field ?? "workflow";
         return [
-          needs(field, `self.type == '${type}'`, `for ${type}`),
-          refuses(field, `self.type != '${type}'`, "does not apply to this type"),
+          requires(field, `self.type == '${type}'`, `for ${type}`),
+          forbids(field, `self.type != '${type}'`, "does not apply to this type"),
         ];
       }),
     ],
@@ -98,10 +98,10 @@ const schedule = (items: Record<string, JsonSchema>, types: readonly string[]): 
 
 const KIND_NAMES = FAULT_KINDS.map(({ name }) => name);
 
-/** The API server only takes rules whose cost has a limit, so lists and texts that rules read must have one, too. */
+/** The API server only accepts rules with a bounded cost, so the lists and strings that rules read need limits. */
 const TEMPLATES_MAX = 300;
 const CHILDREN_MAX = 100;
-/** The objects of a step are named after its template, so the name has the form of theirs. Five letters and digits are added to it. */
+/** A step's objects are named after its template plus a five-character suffix, so this must be a valid object name. */
 const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$" };
 
 /** What a step of a workflow has, besides its name and type. */
@@ -166,19 +166,19 @@ export const TEMPLATE: JsonSchema = object(
   },
   ["name", "templateType"],
   [
-    needs("deadline", "self.templateType == 'Suspend'", "for Suspend"),
+    requires("deadline", "self.templateType == 'Suspend'", "for Suspend"),
     ...FIELDS_OF_TYPES.flatMap(({ field, types, optional }) => {
       const isOne = `self.templateType in [${types.map((type) => `'${type}'`).join(", ")}]`;
-      const refusal = refuses(field, `!(${isOne})`, `the templateType isn't ${types.join(" or ")}`);
-      return optional ? [refusal] : [needs(field, isOne, `for ${types.join(" and ")}`), refusal];
+      const refusal = forbids(field, `!(${isOne})`, `the templateType isn't ${types.join(" or ")}`);
+      return optional ? [refusal] : [requires(field, isOne, `for ${types.join(" and ")}`), refusal];
     }),
   ],
 );
 
 /**
- * Names in a field of templates must belong to a template. Those of all templates are the keys of a map, because the API server would
- * consider it too expensive to look through a list of them for each name.
- * @param name finds the name in an item of the field, which is called `step`
+ * Requires the names in a template field to refer to existing templates. The known names are map keys, because searching a list for each
+ * name would exceed the API server's cost limit.
+ * @param name extracts the name from an item of the field, which is bound to `step`
  */
 function mustExist(field: string, name: string): Rule {
   const known = "[self.templates.map(t, t.name).distinct().transformMapEntry(i, name, {name: true})]";

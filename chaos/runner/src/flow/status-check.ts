@@ -26,7 +26,7 @@ export const begin = (now_ms: number): StatusCheckStatus => ({ startTime: rfc333
 export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondition["type"]): boolean =>
   conditions.some((condition) => condition.type === type && condition.status === "True");
 
-/** Returns when the duration of a check is over (Unix time); Infinity if it has none. */
+/** Returns when a check's duration expires (Unix time), or Infinity if it has none. */
 export const durationEnd_ms = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
   duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + parseDuration(duration)!;
 
@@ -38,9 +38,9 @@ export function nextCheck_ms({ intervalSeconds }: StatusCheckSpec, status: Statu
 }
 
 /**
- * Adds the outcome of a check, or only looks at the time if there is none. A check is completed when its duration is over, when it
- * has failed too often in a row, or, if it is synchronous, when it has succeeded often enough in a row.
- * @param started_ms when the check began (Unix time)
+ * Records the outcome of a check, or only evaluates the time if there is none. A status check completes when its duration expires, when it
+ * reaches the failure threshold, or, if it is synchronous, when it reaches the success threshold.
+ * @param started_ms when the check started (Unix time)
  */
 export function advance(
   spec: StatusCheckSpec,
@@ -49,7 +49,7 @@ export function advance(
   now_ms: number,
 ): StatusCheckStatus {
   const made = check ? [{ startTime: rfc3339(check.started_ms), outcome: check.outcome }] : [];
-  // The thresholds look at the end of the list, so it keeps at least that many.
+  // The thresholds apply to the latest records, so keep at least that many.
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
   const records = [...status.records, ...made].slice(-kept);
   const inRow = (outcome: Outcome, wanted: number) =>

@@ -26,7 +26,7 @@ export interface StepFields {
   [field: string]: unknown;
 }
 
-/** A pod that runs to its end. */
+/** A pod that runs to completion. */
 export interface Task {
   container: PodSpec["containers"][number];
   volumes?: PodSpec["volumes"];

@@ -8,7 +8,7 @@ import { SCHEDULE, TEMPLATE } from "./schema.ts";
 import type { ScheduleSpec, Template, Workflow } from "./types.ts";
 
 export interface WorkflowRules {
-  /** Whether a fault needs an end of its own. In Chaos Mesh it may last as long as the step that contains it. */
+  /** Whether a fault needs its own deadline. In Chaos Mesh it may last as long as its parent step. */
   faultsNeedEnd: boolean;
 }
 
@@ -28,8 +28,8 @@ export function validateWorkflow({ entry, templates }: Workflow, path: string, e
     });
     validateTemplate(template, at, errors, rules);
   });
-  const circle = findCircle(templates, entry, [], new Set());
-  if (circle) errors.invalid(`${path}.templates`, circle.join(" -> "), "templates must not contain themselves");
+  const cycle = findCycle(templates, entry, [], new Set());
+  if (cycle) errors.invalid(`${path}.templates`, cycle.join(" -> "), "templates must not contain themselves");
 }
 
 function validateTemplate(template: Template, path: string, errors: FieldErrors, { faultsNeedEnd }: WorkflowRules): void {
@@ -81,13 +81,13 @@ const kindOf = (name: string) => FAULT_KINDS.find((kind) => kind.name === name);
  * Finds a path from a template to itself.
  * @param acyclic the templates that have been searched already. Without it, templates that share children take exponential time
  */
-function findCircle(templates: readonly Template[], name: string, way: readonly string[], acyclic: Set<string>): string[] | undefined {
+function findCycle(templates: readonly Template[], name: string, ancestors: readonly string[], acyclic: Set<string>): string[] | undefined {
   if (acyclic.has(name)) return undefined;
-  if (way.includes(name)) return [...way.slice(way.indexOf(name)), name];
+  if (ancestors.includes(name)) return [...ancestors.slice(ancestors.indexOf(name)), name];
   const template = templates.find((each) => each.name === name);
   for (const next of [...(template?.children ?? []), ...(template?.conditionalBranches ?? []).map(({ target }) => target)]) {
-    const circle = findCircle(templates, next, [...way, name], acyclic);
-    if (circle) return circle;
+    const cycle = findCycle(templates, next, [...ancestors, name], acyclic);
+    if (cycle) return cycle;
   }
   acyclic.add(name);
   return undefined;

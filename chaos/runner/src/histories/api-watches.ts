@@ -4,17 +4,17 @@ import { checkWatch, EtcdWatcher, execute, Recording, type WatchedEvent, type Wa
 import type { ApiClient } from "@flotilla/client";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { EXPERIMENT_LABEL, NAMESPACE } from "../watch/loads.ts";
-import type { StoreMembers } from "./store-members.ts";
+import type { EtcdMembers } from "./etcd-members.ts";
 
 const WATCHERS = 2;
 const RETRY_MS = 50;
-const LOOK_MS = 50;
-const LIMIT_MS = 20_000;
+const POLL_INTERVAL_MS = 50;
+const CATCH_UP_TIMEOUT_MS = 20_000;
 const KEYS = `/registry/configmaps/${NAMESPACE}/`;
 
 /**
- * Watches the ConfigMaps of an experiment at the API servers and in the store. The store knows every change, so it shows whether an
- * API server has left one out, repeated one, or shown them in the wrong order.
+ * Watches an experiment's ConfigMaps on the API servers and in etcd. The etcd watch is the source of truth for detecting missing, duplicate
+ * or reordered events.
  */
 export class ApiWatches {
   private readonly clock: Clock;
@@ -23,13 +23,13 @@ export class ApiWatches {
   private readonly labelSelector: string;
   private readonly prefix: string;
   private readonly truth: Recording;
-  private readonly members: StoreMembers;
+  private readonly members: EtcdMembers;
   private store: EtcdWatcher | undefined;
   private readonly streams: WatchStream[][] = [];
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
 
-  constructor(ports: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: StoreMembers }, experiment: string) {
+  constructor(ports: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: EtcdMembers }, experiment: string) {
     this.clock = ports.clock;
     this.log = ports.log;
     this.connectApi = ports.connectApi;
@@ -39,7 +39,7 @@ export class ApiWatches {
     this.truth = new Recording(ports.clock);
   }
 
-  /** Call it before the first ConfigMap is made. */
+  /** Call before the first ConfigMap is created. */
   async start(): Promise<void> {
     const client = this.members.connect(0);
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
@@ -55,16 +55,16 @@ export class ApiWatches {
     this.running = [this.store.run(), ...this.streams.map((streams, i) => this.follow(`API watch ${i + 1}`, streams))];
   }
 
-  /** Call it when nobody writes any more. */
+  /** Call after all writes have stopped. */
   async judge(): Promise<HistoryResult> {
-    const store = this.store!;
-    const end_ms = this.clock.monotonic() + LIMIT_MS;
-    await sleep(this.clock, RETRY_MS); // the last events may be on their way
-    while (!haveCaughtUp(store.shown, this.streams) && this.clock.monotonic() < end_ms) await sleep(this.clock, LOOK_MS);
+    const etcd = this.store!;
+    const end_ms = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
+    await sleep(this.clock, RETRY_MS); // the last events may be in flight
+    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);
     this.stopped.abort();
-    store.stop();
+    etcd.stop();
     await Promise.all(this.running);
-    const until = store.shown;
+    const until = etcd.shown;
     const history = this.truth.streams.flatMap(({ responses }) => responses).flatMap(({ events }) => events.map(withoutValue));
     const all = this.streams.flatMap((streams) => streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)));
     const watches = [
@@ -74,7 +74,7 @@ export class ApiWatches {
     return { name: "API server watches", operations: 0, events: history.length, violations: [], watches };
   }
 
-  /** Watches without a gap, and begins with a list only if the API server has forgotten the events since then. */
+  /** Resumes the watch from its last resourceVersion, and only relists if that has expired. */
   private async follow(name: string, streams: WatchStream[]): Promise<void> {
     const { signal } = this.stopped;
     const options = { namespace: NAMESPACE, labelSelector: this.labelSelector, signal };
@@ -95,7 +95,7 @@ export class ApiWatches {
           next = revision + 1;
         }
       } catch (error) {
-        // Faults break watches. What a watch misses because of that is found by `judge`.
+        // Faults break watches. `judge` detects any missed events.
         this.log.debug("watch failed", { name, error: errorMessage(error) });
         if (isExpired(error)) next = undefined;
       } finally {
@@ -107,17 +107,19 @@ export class ApiWatches {
 }
 
 /**
- * Whether all watches have shown the same changes, so that they can be compared. Each of them may be the last one: the store's watch
- * has to find another member if its own was killed.
- * @param store the newest revision that the store's watch has shown
- * @param watchers the streams of each watcher of the API
+ * Whether all watches have caught up with each other, so that they can be compared. Any of them may lag, including the etcd watch, which
+ * must fail over if its member was killed.
+ * @param etcdRevision the latest revision delivered by the etcd watch
+ * @param watchers the streams of each API watcher
  */
-export function haveCaughtUp(store: number, watchers: readonly (readonly WatchStream[])[]): boolean {
-  const told = (streams: readonly WatchStream[]) => streams.flatMap(({ responses, start }) => responses.at(-1)?.revision ?? start - 1);
+export function haveCaughtUp(etcdRevision: number, watchers: readonly (readonly WatchStream[])[]): boolean {
+  const revisions = (streams: readonly WatchStream[]) => streams.flatMap(({ responses, start }) => responses.at(-1)?.revision ?? start - 1);
   const changed = (streams: readonly WatchStream[]) =>
     streams.flatMap(({ responses }) => responses.findLast(({ events }) => events.length > 0)?.revision ?? 0);
-  return watchers.every((streams) => Math.max(0, ...told(streams)) >= store && Math.max(0, ...changed(streams)) <= store);
+  return watchers.every(
+    (streams) => Math.max(0, ...revisions(streams)) >= etcdRevision && Math.max(0, ...changed(streams)) <= etcdRevision,
+  );
 }
 
-/** API servers store objects in a form of their own, so only the place and the kind of a change can be compared. */
+/** API servers store objects in their own encoding, so only the type, key and revision of an event are compared. */
 const withoutValue = ({ type, key, mod }: WatchedEvent): WatchedEvent => ({ type, key, mod });

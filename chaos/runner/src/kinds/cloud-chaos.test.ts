@@ -18,7 +18,7 @@ test("each action has its own fields", () => {
   assert.deepEqual(problems({ action: "stuck-detach", zone: "a" }), ["spec.zone: Forbidden: does not apply to this action"]);
 });
 
-test("an outage switches off the machines of a zone that run", () => {
+test("a zone outage powers off the running nodes of the zone", () => {
   const machine = (name: string, state = "running") => ({ name, state });
   const node = (name: string, zone: string) => ({ metadata: { name, labels: { "topology.kubernetes.io/zone": zone } } });
   const context = {

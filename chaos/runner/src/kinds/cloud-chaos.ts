@@ -1,7 +1,7 @@
 import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { hitsOf, stop } from "./machine-chaos.ts";
-import { needs, refuses } from "./rules.ts";
+import { forbids, requires } from "./rules.ts";
 import { choice, described, object, text } from "./schema.ts";
 
 interface CloudChaos {
@@ -16,8 +16,8 @@ const ZONE = "topology.kubernetes.io/zone";
 const FIELDS = { zone: "zone-outage", requestsPerMinute: "throttle", volume: "stuck-detach" } as const;
 
 /**
- * Faults of the pretended cloud (`flotilla up --cloud`). Chaos Mesh has kinds for certain clouds (AWSChaos and others), which need an
- * account there. This kind is Flotilla's own.
+ * Faults of the simulated cloud (`flotilla up --cloud`). This kind is Flotilla's own: Chaos Mesh only has provider-specific kinds, such as
+ * AWSChaos, which need a cloud account.
  */
 export const cloudChaos: FaultKind<CloudChaos> = {
   name: "CloudChaos",
@@ -36,15 +36,15 @@ export const cloudChaos: FaultKind<CloudChaos> = {
       },
       ["action"],
       [
-        needs("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
-        needs("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
-        ...Object.entries(FIELDS).map(([field, action]) => refuses(field, `self.action != '${action}'`, "does not apply to this action")),
+        requires("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
+        requires("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
+        ...Object.entries(FIELDS).map(([field, action]) => forbids(field, `self.action != '${action}'`, "does not apply to this action")),
       ],
     ),
   ),
   isInstant: () => false,
   strikes(spec, context) {
-    if (spec.action === "zone-outage") return withoutPower(spec.zone!, context);
+    if (spec.action === "zone-outage") return zoneOutage(spec.zone!, context);
     const isThrottled = spec.action === "throttle";
     const value = {
       kind: isThrottled ? CloudFault_Kind.THROTTLED : CloudFault_Kind.STUCK_DETACH,
@@ -56,8 +56,8 @@ export const cloudChaos: FaultKind<CloudChaos> = {
   },
 };
 
-/** Switches off all machines of a zone at the same time. */
-function withoutPower(zone: string, context: FaultContext): Strike[] {
+/** Powers off all nodes of a zone at once. */
+function zoneOutage(zone: string, context: FaultContext): Strike[] {
   const zoneOf = new Map(context.nodes.map(({ metadata }) => [metadata.name, metadata.labels?.[ZONE]]));
   const found = context.machines.filter(({ name, state }) => zoneOf.get(name) === zone && state === "running");
   if (found.length === 0) {

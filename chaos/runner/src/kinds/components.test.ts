@@ -8,7 +8,7 @@ import type { FaultContext } from "./fault-kind.ts";
 
 const pod = (name: string, phase: string): Stored<Pod> => asStored({ metadata: { name, namespace: "a" }, status: { phase } } as Pod);
 
-test("a pod that is just starting or has ended isn't hit, and doesn't save the others", () => {
+test("pending and terminated pods are not targeted, and don't shield the others", () => {
   const pods = [pod("starting", "Pending"), pod("done", "Succeeded"), pod("web", "Running")];
   const context = { random: seededRandom(1), namespace: "a", nodes: [], components: [], pods } as unknown as FaultContext;
   const all = { mode: "all", selector: {} } as const;

@@ -4,7 +4,7 @@ import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type Selector
 import type { Choice, PodSelector } from "./selector.ts";
 import { choose, namespacesOf, selectPods } from "./selector.ts";
 
-/** This label finds the pods of the leading member of the store, scheduler and controller manager. */
+/** A virtual label that selects the leader's pod for etcd, the scheduler and the controller manager. */
 export const LEADER_LABEL = "flotilla.dev/leader";
 
 const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
@@ -15,7 +15,7 @@ export interface PodTarget {
   component: Component | undefined;
 }
 
-/** Selects pods that run, and chooses some of them. The others have nothing that could be hit. @throws NoTargetError if none is found */
+/** Selects running pods and samples them according to the mode. @throws NoTargetError if there are none */
 export function runningTargets(targets: Choice & { selector: PodSelector }, context: FaultContext, key: SelectorKey = "."): PodTarget[] {
   return podTargets(targets, context, "Running", key);
 }
@@ -33,7 +33,7 @@ export function podTargets(
   const selected = context.chosen
     ? chosenPods(targets.selector, context, key)
     : selectPods(labelled, context.nodes, targets.selector, context.namespace);
-  // What the API says of a component may be old, since the fault before may have hit the API.
+  // A component's pod status may be stale, since a previous fault may have hit the API server.
   const usable = phase
     ? selected.filter((pod) => componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp))
     : selected;
@@ -50,19 +50,19 @@ function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: Fau
 }
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
-export const placeOf = (pod: Stored<Pod>): PodRef => ({
+export const locatePod = (pod: Stored<Pod>): PodRef => ({
   machine: pod.spec?.nodeName ?? "",
   uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid,
 });
 
 /**
- * Whether this is the mirror of a static pod. Anybody who can create pods can write the annotation, and so name the UID of a foreign pod
- * in it. So it only counts in kube-system, where only administrators create pods.
+ * Whether this is the mirror of a static pod. Anyone who can create pods can forge the annotation to name another pod's UID, so it is only
+ * trusted in kube-system, where only administrators create pods.
  */
 export const isStaticPod = ({ metadata }: Pod): boolean =>
   metadata.namespace === "kube-system" && metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
-/** Selects pods with a network of their own. @param why says why components of the control plane can't be hit @throws NoTargetError */
+/** Selects pods with their own network namespace. @param why the error message for control plane components @throws NoTargetError */
 export function ordinaryPods(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
@@ -72,7 +72,7 @@ export function ordinaryPods(
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
     if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
-    return { id, place: placeOf(pod) };
+    return { id, place: locatePod(pod) };
   });
 }
 

@@ -8,7 +8,7 @@ interface DnsChaos extends PodTargets {
   patterns?: string[];
 }
 
-/** Lets pods get errors or wrong addresses from the DNS. */
+/** Makes the DNS queries of pods return errors or random addresses. */
 export const dnsChaos: FaultKind<DnsChaos> = {
   name: "DNSChaos",
   field: "dnsChaos",

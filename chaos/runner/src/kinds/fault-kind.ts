@@ -6,10 +6,10 @@ import type { Component, Fault, Machine } from "@flotilla/rpc/control";
 import { checkRules } from "./rules.ts";
 import type { ServiceAddresses } from "./services.ts";
 
-/** What a fault can look at and act on. */
+/** The cluster state and operations available to a fault. */
 export interface FaultContext {
   random: Random;
-  /** The namespace in which to look if a selector names none. */
+  /** The default namespace for selectors. */
   namespace: string;
   /** The targets that were chosen when the fault began. If set, no others are chosen, whatever the selectors find now. */
   chosen?: readonly { id: string; selectorKey: string }[];
@@ -27,14 +27,14 @@ export interface FaultContext {
   now(): number;
 }
 
-/** Chaos Mesh's names for the selector of a fault, and for the second one in its field `target`. */
+/** Chaos Mesh's keys for a fault's own selector and for the one in its `target` field. */
 export type SelectorKey = "." | ".Target";
 
 /** What a strike will hit. The measurements depend on it: only a killed leader is followed by an election. */
 export interface Hits {
   /** Components whose leader is hit, such as "etcd". */
   leaders: string[];
-  /** Machines that are hit as a whole. */
+  /** Nodes that are hit as a whole. */
   machines: string[];
   /** UIDs of pods that are deleted. */
   pods: string[];
@@ -47,11 +47,11 @@ export interface Done {
   atMs: number;
 }
 
-/** What happens to one target. */
+/** The injection of a fault into one target. */
 export type Strike = {
-  /** Identifies the target, as "namespace/pod" or by the name of a machine. */
+  /** Identifies the target, as "namespace/pod" or a node name. */
   id: string;
-  /** The target for people. */
+  /** A human-readable description of the target. */
   what: string;
   hits: Hits;
   /** Identifies the pods at the other end, which the selector in `target` has chosen. */
@@ -59,7 +59,7 @@ export type Strike = {
 } & (
   | {
       kind: "once";
-      /** Resolves to what it did and when (Unix time), once that is proven. @throws Error if it had no effect */
+      /** Resolves to what it did and when (Unix time), once the effect is verified. @throws Error if it had no effect */
       run: () => Promise<Done>;
     }
   | { kind: "lasting"; fault: Fault }
@@ -72,15 +72,15 @@ export interface FaultKind<S> {
   /** Name of the field that has its spec in a template, such as "podChaos". */
   readonly field: string;
   readonly schema: JsonSchema;
-  /** Finds what is wrong with a spec that matches the schema and its rules, if rules can't say everything. */
+  /** Additional validation that the schema and its CEL rules can't express. Only called if those pass. */
   validate?(spec: S, path: string, errors: FieldErrors): void;
-  /** Whether the fault is over at once, so that it needs no end. */
+  /** Whether the fault is instantaneous, and so needs no deadline. */
   isInstant(spec: S): boolean;
   /** Chooses the targets. @throws NoTargetError if there are none */
   strikes(spec: S, context: FaultContext): Strike[];
 }
 
-/** Finds everything that is wrong with a spec that matches the schema. */
+/** Runs the CEL rules and the additional validation on a spec that matches the schema. */
 export function checkSpec(kind: FaultKind<unknown>, spec: unknown, path: string, errors: FieldErrors): void {
   const known = errors.list.length;
   checkRules(kind.schema, spec, path, errors);

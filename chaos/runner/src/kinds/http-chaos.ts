@@ -4,7 +4,7 @@ import { parseDuration } from "@flotilla/base";
 import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 import { ordinaryPods } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
-import { refuses } from "./rules.ts";
+import { forbids } from "./rules.ts";
 import { choice, described, duration, list, object, text, textMap } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
@@ -33,7 +33,7 @@ interface HttpChaos extends PodTargets {
 const code = { type: "integer", minimum: 100, maximum: 599 };
 const pairs = list({ type: "array", items: { type: "string" }, minItems: 2, maxItems: 2 });
 
-/** Refuses a field of `replace` or `patch` that messages of this kind don't have. */
+/** Forbids a field of `replace` or `patch` that doesn't apply to the target message type. */
 const inner = (change: "replace" | "patch", field: string, target: HttpChaos["target"]): Rule => ({
   rule: `self.target != '${target}' || !has(self.${change}) || !has(self.${change}.${field})`,
   message: `the target is ${target}`,
@@ -41,7 +41,7 @@ const inner = (change: "replace" | "patch", field: string, target: HttpChaos["ta
   reason: "FieldValueForbidden",
 });
 
-/** Lets HTTP requests to a port of a pod, or the responses to them, fail, wait or change. */
+/** Aborts, delays or modifies HTTP requests to a pod's port, or their responses. */
 export const httpChaos: FaultKind<HttpChaos> = {
   name: "HTTPChaos",
   field: "httpChaos",
@@ -107,7 +107,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
           reason: "FieldValueRequired",
         },
         // For example, requests have no status code, so a fault of requests that names one would never match.
-        ...["code", "response_headers"].map((field) => refuses(field, "self.target == 'Request'", "only applies to responses")),
+        ...["code", "response_headers"].map((field) => forbids(field, "self.target == 'Request'", "only applies to responses")),
         ...[inner("replace", "code", "Request"), inner("replace", "path", "Response"), inner("replace", "method", "Response")],
         ...[inner("replace", "queries", "Response"), inner("patch", "queries", "Response")],
       ],

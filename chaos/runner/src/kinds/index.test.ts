@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { FAULT_KINDS } from "./index.ts";
 
-test("the page for users explains every kind of fault", () => {
+test("the user guide documents every kind of fault", () => {
   const page = readFileSync(join(import.meta.dirname, "../../../../docs/guides/chaos.md"), "utf8");
   const explained = [...page.matchAll(/^\| `(\w+Chaos)` \|/gm)].map(([, name]) => name);
   assert.deepEqual(explained.toSorted(), FAULT_KINDS.map(({ name }) => name).toSorted());

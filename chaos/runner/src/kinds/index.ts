@@ -9,7 +9,7 @@ import { podChaos } from "./pod-chaos.ts";
 import { stressChaos } from "./stress-chaos.ts";
 import { timeChaos } from "./time-chaos.ts";
 
-/** All kinds of faults. A new one is a file beside this one and a line here; docs/guides/adding-a-fault.md explains it. */
+/** All kinds of faults. To add one, see docs/guides/adding-a-fault.md. */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export const FAULT_KINDS: readonly FaultKind<any>[] = [
   podChaos,

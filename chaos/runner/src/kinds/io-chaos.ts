@@ -1,17 +1,17 @@
 import { parseDuration } from "@flotilla/base";
 import { describe, hitsOf, idOf, podTargets } from "./components.ts";
 import { type FaultKind, NoTargetError } from "./fault-kind.ts";
-import { needs } from "./rules.ts";
+import { requires } from "./rules.ts";
 import { choice, described, duration, object, text, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
 const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 const EIO = 5;
 const ENOSPC = 28;
-/** FUSE has fewer methods. The API server only takes rules whose cost has a limit, so the list must have one, too. */
+/** More than FUSE has. The API server only accepts rules with a bounded cost, so the list needs a limit. */
 const METHODS_MAX = 50;
 
-/** Members of the store make their disk fail themselves. */
+/** etcd members inject disk faults themselves. */
 const WHY_NOT = "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
 
 interface IoChaos extends PodTargets {
@@ -26,7 +26,7 @@ interface IoChaos extends PodTargets {
   errno?: number;
 }
 
-/** Slow, failing and full disks of the store. */
+/** Slow, failing and full disks for etcd members. */
 export const ioChaos: FaultKind<IoChaos> = {
   name: "IOChaos",
   field: "ioChaos",
@@ -61,7 +61,7 @@ export const ioChaos: FaultKind<IoChaos> = {
           message: "only slow, failing and full disks of etcd members are supported",
           fieldPath: ".action",
         },
-        needs("delay", "self.action == 'latency'", "for the action latency"),
+        requires("delay", "self.action == 'latency'", "for the action latency"),
         {
           rule: `self.action != 'fault' || (has(self.errno) && self.errno in [${EIO}, ${ENOSPC}])`,
           message: `etcd supports only ${EIO} (EIO, for syncs) and ${ENOSPC} (ENOSPC, for writes)`,

@@ -1,7 +1,7 @@
 import { type Fault, type Machine, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Hits, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { type MachineNetwork, NETWORK_ACTIONS, NETWORK_FIELDS, networkFault } from "./machine-network.ts";
-import { needs, refuses } from "./rules.ts";
+import { forbids, requires } from "./rules.ts";
 import { choice, described, object, text, texts } from "./schema.ts";
 import { CHOICE_FIELDS, CHOICE_RULES, type Choice, choose } from "./selector.ts";
 
@@ -10,19 +10,19 @@ const SIGSTOP = 19;
 
 interface PhysicalMachineChaos extends Choice, MachineNetwork {
   action: "power-off" | "pause" | "process" | "certificate-expired" | "stale-reads" | "network-down" | (typeof NETWORK_ACTIONS)[number];
-  /** Names of machines. */
+  /** Node names. */
   address: string[];
-  /** A component that is no pod, such as "kubelet", and the signal that it gets. */
+  /** A component that doesn't run in a pod, such as "kubelet", and the signal to send it. */
   process?: { process: string; signal: number };
   "certificate-expired"?: { process: "kube-apiserver" | "etcd" };
 }
 
-/** Actions after which the cluster can't use the machine. The measurements then include how long Kubernetes takes to notice it. */
+/** Actions that make the node unavailable. The metrics then include how long Kubernetes takes to detect that. */
 const LOST = new Set<PhysicalMachineChaos["action"]>(["power-off", "pause", "network-down", "network-partition"]);
 
 /**
- * Faults of whole machines. Chaos Mesh has no action that switches a machine off or freezes it, lets a certificate expire, or keeps
- * changes from an API server. So "power-off", "pause", "certificate-expired" and "stale-reads" are Flotilla's own.
+ * Faults of whole nodes. The actions "power-off", "pause", "certificate-expired" and "stale-reads" are Flotilla's own, since Chaos Mesh has
+ * no equivalents.
  */
 export const machineChaos: FaultKind<PhysicalMachineChaos> = {
   name: "PhysicalMachineChaos",
@@ -61,15 +61,15 @@ export const machineChaos: FaultKind<PhysicalMachineChaos> = {
       [
         ...CHOICE_RULES,
         ...["process", "certificate-expired", ...NETWORK_ACTIONS].flatMap((action) => [
-          needs(action, `self.action == '${action}'`, `for the action ${action}`),
-          refuses(action, `self.action != '${action}'`, "does not apply to this action"),
+          requires(action, `self.action == '${action}'`, `for the action ${action}`),
+          forbids(action, `self.action != '${action}'`, "does not apply to this action"),
         ]),
       ],
     ),
   ),
   isInstant: ({ process }) => process?.signal === SIGKILL,
   strikes(spec, context) {
-    for (const action of NETWORK_ACTIONS) find(spec[action]?.address ?? [], context); // fails if one of them doesn't run
+    for (const action of NETWORK_ACTIONS) find(spec[action]?.address ?? [], context); // throws if one of them isn't running
     const { chosen } = context;
     const runs = (name: string) => context.machines.some((machine) => machine.name === name && machine.state === "running");
     const names = chosen ? spec.address.filter((name) => runs(name) && chosen.some(({ id }) => id === name)) : spec.address;
@@ -99,7 +99,7 @@ function find(names: readonly string[], { machines }: FaultContext): Machine[] {
   });
 }
 
-/** What is lost with a machine. */
+/** What is hit when a node fails. */
 export const hitsOf = ({ name }: Machine, { components }: FaultContext): Hits => ({
   leaders: components.filter(({ machine, leader }) => leader && machine === name).map(({ component }) => component),
   machines: [name],

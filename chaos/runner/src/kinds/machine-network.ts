@@ -3,9 +3,9 @@ import type { Fault, Flow } from "@flotilla/rpc/control";
 import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, shareRule } from "./network/packets.ts";
 import { choice, described, object, texts } from "./schema.ts";
 
-/** What happens on the network of a machine. */
+/** The parameters of a node network fault. */
 interface Effect {
-  /** The machines to which the network is bad; all others if there are none. */
+  /** The peer nodes. If unset, all other nodes. */
   address?: string[];
   direction: "to" | "from" | "both";
   latency?: string;
@@ -58,7 +58,7 @@ export const NETWORK_FIELDS: Record<string, JsonSchema> = {
   ),
 };
 
-/** The same in the words of NetworkChaos. */
+/** Converts to the equivalent NetworkChaos spec. */
 function packetSpec(action: (typeof NETWORK_ACTIONS)[number], effect: Effect): PacketSpec {
   const { latency = "0ms", jitter = "0ms", percent = "0", correlation = "0", rate = "", limit, buffer } = effect;
   switch (action) {
@@ -77,7 +77,7 @@ function packetSpec(action: (typeof NETWORK_ACTIONS)[number], effect: Effect): P
   }
 }
 
-/** The fault of one machine's network. @param chosen all nodes that get this fault */
+/** Builds the network fault for one node. @param chosen all nodes that get this fault */
 export function networkFault(
   spec: MachineNetwork,
   action: (typeof NETWORK_ACTIONS)[number],

@@ -5,15 +5,15 @@ import {
   hitsOf,
   idOf,
   isStaticPod,
+  locatePod,
   type PodTarget,
-  placeOf,
   podTargets,
   requireContainers,
   runningTargets,
   targetOf,
 } from "./components.ts";
 import { type Done, type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
-import { needs, refuses } from "./rules.ts";
+import { forbids, requires } from "./rules.ts";
 import { choice, described, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
@@ -23,7 +23,7 @@ interface PodChaos extends PodTargets {
   containerNames?: string[];
 }
 
-/** Kills pods, keeps their containers stopped for a while, or freezes them. Chaos Mesh has no action "pod-pause". */
+/** Kills pods, keeps their containers stopped, or pauses them. "pod-pause" is Flotilla's own action. */
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",
@@ -45,8 +45,8 @@ export const podChaos: FaultKind<PodChaos> = {
       ["action", "mode", "selector"],
       [
         ...CHOICE_RULES,
-        refuses("containerNames", "self.action == 'pod-kill'", "pod-kill deletes the whole pod"),
-        needs("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
+        forbids("containerNames", "self.action == 'pod-kill'", "pod-kill deletes the whole pod"),
+        requires("containerNames", "self.action == 'container-kill'", "for the action container-kill"),
         {
           rule: "self.action == 'pod-kill' || !has(self.gracePeriod) || self.gracePeriod == 0",
           message: "only applies to pod-kill",
@@ -63,7 +63,7 @@ export const podChaos: FaultKind<PodChaos> = {
   },
 };
 
-/** A static pod can't be deleted, because its kubelet would go on running it. So its process is hit. */
+/** Deleting a static pod doesn't stop it, so target its process instead. */
 function onComponent({ action, containerNames = [] }: PodChaos, { pod, component }: PodTarget, context: FaultContext): Strike {
   requireContainers(pod, containerNames);
   const target = targetOf(component!);
@@ -106,7 +106,7 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
 
 /** @param containers their names; none means all */
 function containerFault(pod: Stored<Pod>, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
-  const { machine, uid: podUid } = placeOf(pod);
+  const { machine, uid: podUid } = locatePod(pod);
   const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
   return { kind: { $case: "container", value: { machine, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
 }

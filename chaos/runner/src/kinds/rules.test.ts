@@ -6,7 +6,7 @@ import { FAULT_KINDS } from "./index.ts";
 
 const one = { mode: "one", selector: {} };
 
-/** A spec that would be accepted and then do nothing, or something else than it says. */
+/** Specs that would otherwise be accepted and then do nothing, or something other than they say. */
 const WRONG: [kind: string, spec: object, error: string][] = [
   [
     "PodChaos",
@@ -69,7 +69,7 @@ const WRONG: [kind: string, spec: object, error: string][] = [
 ];
 
 for (const [name, spec, error] of WRONG) {
-  test(`${name} refuses ${JSON.stringify(spec)}`, () => {
+  test(`${name} rejects ${JSON.stringify(spec)}`, () => {
     const errors = new FieldErrors();
     checkSpec(FAULT_KINDS.find((kind) => kind.name === name)!, spec, "spec", errors);
     assert.deepEqual(
@@ -79,7 +79,7 @@ for (const [name, spec, error] of WRONG) {
   });
 }
 
-test("what a fault can have is accepted", () => {
+test("valid specs are accepted", () => {
   const errors = new FieldErrors();
   const spec = (kind: string, more: object) => checkSpec(FAULT_KINDS.find(({ name }) => name === kind)!, { ...one, ...more }, kind, errors);
   for (const size of ["256MB", "1.5 GiB", "4096", "100%"]) spec("StressChaos", { stressors: { memory: { workers: 1, size } } });

@@ -3,15 +3,15 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { compile, DYN } from "@flotilla/cel";
 
 /**
- * Rules in CEL are parts of the schemas, so `kubectl apply` refuses an object that breaks one. What CEL can't express is checked by
- * `FaultKind.validate`, and only an event tells about it then.
+ * CEL rules are part of the schemas, so `kubectl apply` rejects an object that violates one. What CEL can't express is checked by
+ * `FaultKind.validate`, and only reported as an event.
  */
 
-/** Names of fields in CEL can't have a dash. The API server offers them in this form. */
+/** Escapes dashes in a field name, as the API server does for CEL. */
 const inCel = (field: string): string => field.replaceAll("-", "__dash__");
 
-/** The field must be set if `when` holds. @param why says what for */
-export const needs = (field: string, when: string, why: string): Rule => ({
+/** The field is required if `when` holds. @param why the error message */
+export const requires = (field: string, when: string, why: string): Rule => ({
   rule: `!(${when}) || has(self.${inCel(field)})`,
   message: why,
   fieldPath: `.${field}`,
@@ -19,7 +19,7 @@ export const needs = (field: string, when: string, why: string): Rule => ({
 });
 
 /** The field must not be set if `when` holds, since it would be ignored. */
-export const refuses = (field: string, when: string, why: string): Rule => ({
+export const forbids = (field: string, when: string, why: string): Rule => ({
   rule: `!(${when}) || !has(self.${inCel(field)})`,
   message: why,
   fieldPath: `.${field}`,

@@ -2,13 +2,13 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 
 export { choice, described, list } from "@flotilla/api/custom/schema-parts.ts";
 
-/** Small schemas from which those of all kinds are made. */
+/** Building blocks for the schemas of all kinds. */
 export const text: JsonSchema = { type: "string", minLength: 1 };
 /** A Go duration, such as "300ms" or "1m30s". */
 export const duration: JsonSchema = { type: "string", pattern: "^(\\d+(\\.\\d+)?(ns|us|µs|ms|s|m|h))+$" };
 export const texts: JsonSchema = { type: "array", items: text };
 export const textMap: JsonSchema = { type: "object", additionalProperties: { type: "string" } };
-/** @param rules in CEL, for what the types can't say */
+/** @param rules CEL validation rules */
 export const object = (properties: Record<string, JsonSchema>, required: string[] = [], rules: Rule[] = []): JsonSchema => ({
   type: "object",
   properties,

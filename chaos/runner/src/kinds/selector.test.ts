@@ -35,7 +35,7 @@ for (const [what, selector, names] of CASES) {
   });
 }
 
-test("the mode says how many targets are chosen, and the seed says which", () => {
+test("the mode determines how many targets are chosen, and the seed which", () => {
   const found = ["a", "b", "c", "d", "e"];
   const count = (mode: Parameters<typeof choose>[1]["mode"], value?: string) => choose(found, { mode, value }, seededRandom(1)).length;
   assert.deepEqual([count("one"), count("all"), count("fixed", "2"), count("fixed", "9"), count("fixed-percent", "50")], [1, 5, 2, 5, 3]);

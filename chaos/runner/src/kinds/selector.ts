@@ -2,7 +2,7 @@ import type { LabelSelector, Node, Pod, Stored } from "@flotilla/api";
 import { matchesLabelSelector, matchesLabels } from "@flotilla/api";
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type Random, randomInt } from "@flotilla/base";
-import { needs } from "./rules.ts";
+import { requires } from "./rules.ts";
 import { choice, described, list, object, text, textMap, texts } from "./schema.ts";
 
 /** How many of the found targets are hit. */
@@ -44,7 +44,7 @@ const CHOICE = {
 
 /** Rules for objects with the fields `mode` and `value`. */
 export const CHOICE_RULES: Rule[] = [
-  needs("value", "!(self.mode in ['one', 'all'])", "the number or percentage of targets, for this mode"),
+  requires("value", "!(self.mode in ['one', 'all'])", "the number or percentage of targets, for this mode"),
   {
     rule: "self.mode in ['one', 'all'] || !has(self.value) || (self.value != '' && int(self.value) > 0)",
     message: "must be at least 1, for this mode",
@@ -69,7 +69,7 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
   "status.nominatedNodeName": (pod) => pod.status?.nominatedNodeName,
 };
 
-/** The API server only takes rules whose cost has a limit, so lists with rules in them must have one, too. */
+/** The API server only accepts rules with a bounded cost, so lists with rules need a limit. */
 const EXPRESSIONS_MAX = 100;
 
 const SELECTOR = object({
@@ -90,7 +90,7 @@ const SELECTOR = object({
         },
         ["key", "operator"],
         // NotIn would find every pod without them.
-        [needs("values", "self.operator in ['In', 'NotIn']", "for this operator")],
+        [requires("values", "self.operator in ['In', 'NotIn']", "for this operator")],
       ),
     ),
   }),
@@ -120,7 +120,7 @@ export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, own: s
   return namespaces.length > 0 ? namespaces : [own];
 }
 
-/** @param own the namespace in which to look if the selector names none */
+/** @param own the default namespace if the selector names none */
 export function selectPods(
   pods: readonly Stored<Pod>[],
   nodes: readonly Stored<Node>[],
@@ -156,7 +156,7 @@ function matchesPhase(phases: readonly string[], phase: string): boolean {
   return !phases.includes(`!${phase}`) && (wanted.length === 0 || wanted.includes(phase));
 }
 
-/** Chooses as many of the found targets as `mode` says, at random. */
+/** Samples the found targets according to `mode`. */
 export function choose<T>(found: readonly T[], { mode, value = "0" }: Choice, random: Random): T[] {
   const rest = [...found];
   const percent = (share: number) => Math.ceil((rest.length * share) / 100);

@@ -5,7 +5,7 @@ export interface ServiceAddresses {
   name: string;
   /** The cluster IPs. A headless Service has none. */
   addresses: string[];
-  /** The pods that answer at these addresses. */
+  /** The Service's endpoints. */
   endpoints: Endpoint[];
 }
 

@@ -1,8 +1,8 @@
 import type { Rule } from "@flotilla/api/custom/structural.ts";
 import type { Fault, StressFault } from "@flotilla/rpc/control";
-import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
-import { refuses } from "./rules.ts";
+import { forbids } from "./rules.ts";
 import { described, object, text, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
@@ -34,7 +34,7 @@ const SIZE_RULE: Rule = {
 };
 const POWERS = ["", "k", "m", "g", "t"];
 
-/** Uses up CPU time and memory of containers, within their limits. */
+/** Consumes CPU and memory in containers, within their limits. */
 export const stressChaos: FaultKind<StressChaos> = {
   name: "StressChaos",
   field: "stressChaos",
@@ -92,7 +92,7 @@ export const stressChaos: FaultKind<StressChaos> = {
       ["mode", "selector"],
       [
         ...CHOICE_RULES,
-        refuses("stressngStressors", "true", NOT_STRESS_NG),
+        forbids("stressngStressors", "true", NOT_STRESS_NG),
         {
           rule: "has(self.stressngStressors) || (has(self.stressors) && (has(self.stressors.cpu) || has(self.stressors.memory)))",
           message: "cpu, memory or both",
@@ -111,7 +111,7 @@ function stress({ stressors, containerNames }: StressChaos, { pod, component }: 
   requireContainers(pod, containerNames ?? []);
   const value: StressFault = {
     target: component ? targetOf(component) : "",
-    pod: component ? undefined : placeOf(pod),
+    pod: component ? undefined : locatePod(pod),
     containers: containerNames ?? [pod.spec.containers[0]!.name],
     cpuWorkers: cpu?.workers ?? 0,
     cpuLoadPercent: cpu?.load ?? 0,
@@ -126,7 +126,7 @@ function stress({ stressors, containerNames }: StressChaos, { pod, component }: 
   return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault };
 }
 
-/** Reads "256MB" (decimal), "256MiB" (binary) or "50%". Returns undefined if the text is none of them, or zero. */
+/** Parses "256MB" (decimal), "256MiB" (binary) or "50%". Returns undefined if the text is invalid or zero. */
 export function parseSize(text: string): Partial<Pick<StressFault, "memoryBytes" | "memoryPercent">> | undefined {
   const [, amount, unit = "", binary, percent] = SIZE.exec(text) ?? [];
   if (!amount || Number(amount) === 0) return undefined;

@@ -1,7 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
 import type { Component, Fault } from "@flotilla/rpc/control";
-import { describe, hitsOf, idOf, type PodTarget, placeOf, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { choice, described, list, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -12,7 +12,7 @@ interface TimeChaos extends PodTargets {
   containerNames?: string[];
 }
 
-/** A wrong time of day for the processes of some containers. */
+/** Skews the wall clock for the processes of some containers. */
 export const timeChaos: FaultKind<TimeChaos> = {
   name: "TimeChaos",
   field: "timeChaos",
@@ -52,12 +52,12 @@ function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, componen
 }
 
 function faultOf(pod: Stored<Pod>, component: Component | undefined, containers: string[], offsetMs: number): Fault {
-  // Members of the store have a wrong clock on every platform, since they change it themselves.
+  // etcd members skew their own clock, so this works on every platform.
   if (component?.component === "etcd") {
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };
     return { kind: { $case: "etcd", value: { machine: component.machine, faults } } };
   }
   const target = component ? targetOf(component) : "";
-  const place = component ? undefined : placeOf(pod);
+  const place = component ? undefined : locatePod(pod);
   return { kind: { $case: "clock", value: { target, pod: place, containers, offsetMs } } };
 }

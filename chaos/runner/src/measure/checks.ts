@@ -1,4 +1,4 @@
-// Judges the samples of probes and loads. Everything here is a pure function of the samples.
+// Evaluates the samples of probes and loads. Everything here is a pure function of the samples.
 import { isNonEmpty } from "@flotilla/base";
 import type { Phase } from "../experiment/types.ts";
 import { recovery, type Sample, type Series } from "./samples.ts";
@@ -80,12 +80,12 @@ export function recoveredLate(all: readonly Series[], struck_ms: number, limit_m
   });
 }
 
-/** Reports the continuous probes and the loads that say nothing about the time of the faults, because they made no attempt in it. */
+/** Reports the continuous probes and the loads that made no attempt while the faults were active. */
 export function blindDuring(all: readonly Series[], struck_ms: number, ended_ms: number): Finding[] {
   return all.flatMap((series): Finding[] => {
     const isProbe = series.kind === "probe";
     if (isProbe && !isContinuous(series.phases)) return [];
-    // A request that is under way feels a fault, but a checker may have read its data already.
+    // An in-flight request is affected by a fault, but a probe may have read its data already.
     const saw = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= struck_ms && start_ms < ended_ms;
     return series.samples.some(saw) ? [] : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
   });

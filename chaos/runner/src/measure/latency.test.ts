@@ -5,7 +5,7 @@ import type { Sample } from "./samples.ts";
 
 const sample = (start_ms: number, took_ms: number, error?: string): Sample => ({ start_ms, end_ms: start_ms + took_ms, error });
 
-test("successful requests are put together from all runs, before the fault and from then on", () => {
+test("successful requests of all runs are aggregated, before and since the fault", () => {
   const before = Array.from({ length: 100 }, (_, i) => sample(i, i + 1));
   const run = (after: Sample[]) => ({
     struck_ms: 1000,
@@ -20,7 +20,7 @@ test("successful requests are put together from all runs, before the fault and f
   ]);
 });
 
-test("probes are no load, and what has no success has no figures", () => {
+test("probes are excluded, and a period without successes has no percentiles", () => {
   const series = [
     { name: "nodes", kind: "probe" as const, samples: [sample(0, 1)] },
     { name: "reads", kind: "read" as const, samples: [sample(0, 1, "refused")] },

@@ -1,6 +1,6 @@
 import type { Sample, Series } from "./samples.ts";
 
-/** How long requests took, in milliseconds: half of them at most `p50`, 90% at most `p90`, and 99% at most `p99`. */
+/** Request latency percentiles, in milliseconds. */
 export interface Percentiles {
   count: number;
   p50: number;
@@ -8,7 +8,7 @@ export interface Percentiles {
   p99: number;
 }
 
-/** The successful requests of a load, before the fault and from then on. A part without any is missing. */
+/** The latency of a load's successful requests, before and since the fault. A period without any is omitted. */
 export interface Latency {
   load: string;
   before?: Percentiles;
@@ -20,7 +20,7 @@ interface Seen {
   series: readonly Series[];
 }
 
-/** Puts the requests of all runs together, by load. Probes are left out, since they ask too seldom. */
+/** Aggregates the requests of all runs, by load. Probes are excluded, since they have too few samples. */
 export function latencies(runs: readonly Seen[]): Latency[] {
   const loads = new Set(runs.flatMap(({ series }) => series.filter(({ kind }) => kind !== "probe").map(({ name }) => name)));
   return [...loads].map((load) => {

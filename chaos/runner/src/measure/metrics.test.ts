@@ -26,7 +26,7 @@ const seen: Observations = {
   waited_ms: {},
 };
 
-test("the figures of a run count from the moment of the fault", () => {
+test("metrics are measured from the moment of injection", () => {
   assert.deepEqual(measure(seen), { election: 230, firstWrite: 900, recovery: 2100, longestGap: 900, failedRequests: 8 });
 });
 
@@ -63,7 +63,7 @@ test("the first good request is the one after the outage, also if others succeed
   assert.equal(first("+++", ""), undefined);
 });
 
-test("a request that was on its way when the fault struck may be the one that waits", () => {
+test("a request that was in flight at injection may be the delayed one", () => {
   assert.equal(firstGood(requests("+++5+"), 350), 550);
 });
 
@@ -81,7 +81,7 @@ const run: RunResult = {
 };
 const expect = { recovery: "1m" };
 
-test("a run passes if it keeps every limit", () => {
+test("a run passes if it meets every limit", () => {
   assert.deepEqual(judge(run, { ...expect, election: "1s", failedRequests: 8 }), { verdict: "passed", reasons: [] });
 });
 
@@ -90,7 +90,7 @@ test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
   assert.equal(judge({ ...run, lostWrites: ["x"] }, expect).verdict, "failed");
 });
 
-test("a run fails if the store contradicts itself, however good its figures are", () => {
+test("a run fails if etcd is not linearizable, regardless of its metrics", () => {
   const history = { name: "store", operations: 9, events: 4, violations: [], watches: [] };
   assert.equal(judge({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
   const stale = { ...history, violations: ["x: no order of the 3 operations explains the answers\nmore"] };
@@ -128,7 +128,7 @@ test("a watch that skips an event fails the run, and its healthy twin passes", (
   assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);
 });
 
-test("on a busy machine, slowness proves nothing, but wrong data does", () => {
+test("on a busy host, slowness is inconclusive, but incorrect data still fails", () => {
   const busy = { ...run, load: { cores: 2, perCore: 12, mostPerCore: 20, late_ms: 480, isBusy: true } };
   const limits = { ...expect, election: "200ms" };
   assert.deepEqual(judge(busy, limits), {

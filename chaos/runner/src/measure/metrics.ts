@@ -1,21 +1,21 @@
 import { firstGood, longestGap, recovery, type Series } from "./samples.ts";
 
-/** Everything that was seen in one run. Times are on the monotonic clock. */
+/** All observations of one run. Times are on the monotonic clock. */
 export interface Observations {
   /** When the first fault took effect. */
   struck_ms: number;
   /** When the run was over. */
   end_ms: number;
   series: readonly Series[];
-  /** The greatest age of data that a client got from the cache of an API server; undefined if none asked for such data. */
+  /** The maximum staleness of a read from an API server's cache; undefined if there were no such reads. */
   oldest_ms: number | undefined;
   /** One for each leader that was hit. */
   elections: readonly { component: string; hit_ms: number; elected_ms: number | "never" }[];
-  /** When Kubernetes had noticed that a machine is lost; undefined if none was, or not long enough. */
+  /** When Kubernetes detected the node failure; undefined if no node failed, or not for long enough. */
   detected_ms: number | "never" | undefined;
   /** When no Service sent requests to lost pods any more. */
   unlisted_ms: number | "never" | undefined;
-  /** When all deleted or lost pods had a ready replacement; undefined if no pod was hit that somebody replaces. */
+  /** When all deleted or lost pods had a ready replacement; undefined if no affected pod has a controller that replaces it. */
   rescheduled_ms: number | "never" | undefined;
   /** For what hadn't happened yet when its fault was healed: how long it had been awaited. */
   waited_ms: { detection?: number; endpoints?: number; election?: number };
@@ -23,23 +23,23 @@ export interface Observations {
 
 /** What is measured in each run. Times are in milliseconds since the fault took effect, unless they say otherwise. */
 export interface Metrics {
-  /** Until the node of a lost machine is NotReady. */
+  /** Until the failed node is NotReady. */
   detection?: number;
-  /** From a hit on a leader until another one leads. With several, the longest. */
+  /** From a hit on a leader until a new one is elected. With several, the longest. */
   election?: number;
   /** Until no Service sends requests to a lost pod. */
   endpoints?: number;
   /** Until writes to the API succeed again after the outage, or 0 if there was none. */
   firstWrite?: number;
-  /** Until HTTP requests get the expected answer again after the outage, or 0 if there was none. */
+  /** Until HTTP requests get the expected response again after the outage, or 0 if there was none. */
   firstGoodRequest?: number;
   /** Until every deleted or lost pod has a ready replacement. */
   rescheduling?: number;
-  /** Until every probe of the steady state works again for good. */
+  /** Until every steady-state probe succeeds and keeps succeeding. */
   recovery?: number;
   /** Longest time in which a load had no success, with several loads the worst. */
   longestGap?: number;
-  /** How long the data in an answer from the cache of an API server had been out of date, at worst. */
+  /** The maximum staleness of a response from an API server's cache. */
   oldestAnswer?: number;
   /** Number of requests that failed, of all loads. */
   failedRequests?: number;

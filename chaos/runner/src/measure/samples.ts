@@ -57,15 +57,15 @@ export function firstGood(samples: readonly Sample[], struck_ms: number): number
 function firstWait(samples: readonly Sample[], struck_ms: number): number | undefined {
   const first = samples.find(({ start_ms }) => start_ms >= struck_ms);
   if (!first) return undefined;
-  // Requests that were on their way when the fault struck may have waited in its place.
+  // A request that was in flight at injection may have been the delayed one.
   const slowest = (from_ms: number, to_ms: number) =>
     samples.reduce((most, { start_ms, end_ms }) => (end_ms >= from_ms && end_ms <= to_ms ? Math.max(most, end_ms - start_ms) : most), 0);
   return slowest(struck_ms, first.end_ms) > slowest(0, struck_ms) ? first.end_ms - struck_ms : 0;
 }
 
 /**
- * How long after `since_ms` a probe worked again for good: the end of the first success after its last failure. 0 if it never
- * failed, undefined if it still fails.
+ * The time from `since_ms` until a probe recovered: the end of the first success after its last failure. 0 if it never failed, undefined if
+ * it still fails.
  */
 export function recovery(samples: readonly Sample[], since_ms: number): number | undefined {
   const after = samples.filter(({ end_ms }) => end_ms >= since_ms);

@@ -9,7 +9,7 @@ export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
 /** The exit code of `flotilla chaos run` for each verdict. */
 export const EXIT_CODES: Record<Verdict, number> = { passed: 0, failed: 1, inconclusive: 2, aborted: 3 };
 
-/** What the clients of a load have seen, judged. */
+/** The result of checking a load's client history. */
 export interface HistoryResult extends HistoryVerdict {
   name: string;
 }
@@ -20,7 +20,7 @@ export interface Proof {
   struck: boolean;
   /** How long after the start of the step the target was hit. */
   delay_ms: number;
-  /** How long it took to heal the fault; undefined if it strikes only once. */
+  /** How long it took to heal the fault; undefined for a one-shot fault. */
   heal_ms?: number;
 }
 
@@ -34,7 +34,7 @@ export interface Finding {
   kind: "wrong" | "unavailable" | "unproven";
   /** Names the probe, load or step. */
   reason: string;
-  /** The end of what it has printed. */
+  /** The tail of its output. */
   output?: string;
 }
 
@@ -43,7 +43,7 @@ export interface RunResult {
   metrics: Metrics;
   /** What was done to each target, with the proof that it took effect. */
   proofs: Proof[];
-  /** Writes that the API had acknowledged and that were gone at the end. */
+  /** Acknowledged API writes that were missing at the end. */
   lostWrites: string[];
   /** What probes, loads and the steps of the workflow have found. */
   findings: Finding[];
@@ -51,9 +51,9 @@ export interface RunResult {
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
-  /** Why the run was given up; undefined if it came to its end. */
+  /** Why the run was aborted; undefined if it completed. */
   aborted: string | undefined;
-  /** How busy this machine was meanwhile. */
+  /** The host's load during the run. */
   load: LoadSummary;
 }
 
@@ -62,14 +62,14 @@ export interface Judgement {
   reasons: string[];
 }
 
-/** The reason of a run that the user has ended. */
+/** The abort reason when the user interrupts a run. */
 export const INTERRUPTED = "interrupted";
 
-/** Judges one run. The worst that happened counts: a run without a working fault proves nothing, however good its figures are. */
+/** Judges one run by its worst finding. A run without an effective fault is inconclusive, regardless of its metrics. */
 export function judge(run: RunResult, expect: Expectations): Judgement {
   const { aborted, load } = run;
   const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
-  // A machine that lacks processor time is no excuse for wrong data.
+  // A CPU-starved host doesn't excuse incorrect data.
   const wrong = [
     ...run.lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
     ...run.histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
@@ -132,7 +132,7 @@ function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations
   return isStuck ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`] : overLimit;
 }
 
-/** Writes a metric for people: "231 ms", "12.4 s", "never", or a plain count. */
+/** Formats a metric: "231 ms", "12.4 s", "never", or a plain count. */
 export function format(name: MetricName, value: number): string {
   if (name === "failedRequests") return String(value);
   if (value === Number.POSITIVE_INFINITY) return "never";

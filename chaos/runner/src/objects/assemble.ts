@@ -13,7 +13,7 @@ import { FAULT_KINDS } from "../kinds/index.ts";
 import { bindingOf, POLICIES } from "./authorization.ts";
 import { FaultController } from "./controller.ts";
 import { DEFINITIONS } from "./definitions.ts";
-import type { ObjectPorts } from "./ports.ts";
+import type { ControllerDeps } from "./deps.ts";
 import { ScheduleController } from "./schedule/controller.ts";
 import { startStatusChecks } from "./status-check/controller.ts";
 import { CHAOS_TYPES } from "./types.ts";
@@ -21,13 +21,13 @@ import { WorkflowController } from "./workflow/controller.ts";
 
 const PAUSE_MS = 500;
 
-/** Creates the kinds of Chaos Mesh in the cluster, and makes their objects work. */
-export function createControllers(ports: Omit<ObjectPorts, "informers" | "events">): Component {
+/** Installs the Chaos Mesh CRDs and runs their controllers. */
+export function createControllers(ports: Omit<ControllerDeps, "informers" | "events">): Component {
   const { clock, log, api } = ports;
   const over = new AbortController();
   const manager = new Manager({ ...ports, client: api });
   const events = manager.eventRecorder({ component: "chaos-controller-manager" });
-  const all: ObjectPorts = { ...ports, informers: manager.informers, events };
+  const all: ControllerDeps = { ...ports, informers: manager.informers, events };
   const faults = FAULT_KINDS.map((kind) => new FaultController(kind, CHAOS_TYPES.get(kind.name)!, all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
   manager.add("chaos", (signal) => [...controllers.map((controller) => controller.start(signal)), startStatusChecks(all, signal)]);
@@ -58,9 +58,9 @@ export function createControllers(ports: Omit<ObjectPorts, "informers" | "events
 }
 
 /**
- * Creates the definitions, or updates those of an earlier version.
- * @param applied those of earlier attempts. They are large, and a busy API server would never catch up if all were sent again
- * @throws Error if the API server doesn't serve them yet
+ * Creates or updates the CRDs.
+ * @param applied those applied by earlier attempts. They are large, and a busy API server would never catch up if all were resent
+ * @throws Error if they are not established yet
  */
 async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): Promise<void> {
   const options = { fieldManager: "flotilla-chaos", force: true };

@@ -8,7 +8,7 @@ import type { ActiveFault, Fault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { podChaos } from "../kinds/pod-chaos.ts";
 import type { Control } from "../run/control.ts";
-import type { RequestPorts } from "../watch/attempt.ts";
+import type { RequestDeps } from "../watch/attempt.ts";
 import { FaultController } from "./controller.ts";
 import { CHAOS_TYPES, PAUSE } from "./types.ts";
 
@@ -46,12 +46,12 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       return fault;
     },
   } as unknown as Control;
-  active.set("old", { id: "old" } as ActiveFault); // an earlier controller has died
+  active.set("old", { id: "old" } as ActiveFault); // left by a controller that crashed
   for (const name of ["a", "b"]) {
     const spec = { nodeName: "worker1", containers: [{ name: "c", image: "i" }] };
     api.seed(Pods, { metadata: { name, namespace: NAMESPACE, labels: { app: "web" } }, spec, status: { phase: "Running" } } as Pod);
   }
-  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestPorts };
+  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestDeps };
   const informers = createInformerFactory({ client: api, ...ports });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
   const over = new AbortController();
@@ -139,7 +139,7 @@ test("a pod that was deleted is no longer reported as injected", async () => {
   over.abort();
 });
 
-test("a refused fault is recorded once, and retried until it works", async () => {
+test("a rejected fault is recorded once, and retried until it succeeds", async () => {
   const { clock, over, refusal, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
   refusal.message = "it has another fault";
   await pause(null);

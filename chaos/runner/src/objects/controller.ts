@@ -7,8 +7,8 @@ import { idOf } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, NoTargetError, type Strike } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
 import { HeldFault } from "../run/held-fault.ts";
-import { FINALIZER, isPaused, mayGo, newRecord, recorded, statusOf, type Wish, wishOf } from "./life.ts";
-import type { ObjectPorts } from "./ports.ts";
+import type { ControllerDeps } from "./deps.ts";
+import { canRemoveFinalizer, type DesiredState, desiredState, FINALIZER, isPaused, newRecord, recorded, statusOf } from "./lifecycle.ts";
 import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 
 /** What this process has done to the targets of one object. All maps are by the id of the target. */
@@ -16,11 +16,11 @@ interface Injections {
   /** The UID of the object. Another one may get its name later. */
   uid: string;
   held: Map<string, HeldFault>;
-  /** What one-shot faults have done. It keeps them from striking twice if the status could not be written. */
+  /** The results of one-shot faults. They prevent a second injection if the status update fails. */
   done: Map<string, string>;
   /** The UIDs of the pods that were last found. */
   pods: Map<string, string>;
-  /** Targets whose pod was deleted during the fault. A new pod with the same name is left alone, unless the fault is resumed. */
+  /** Targets whose pod was deleted during the fault. A new pod with the same name is not hit, unless the fault is resumed. */
   deleted: Set<string>;
 }
 
@@ -40,19 +40,19 @@ const ANNOUNCEMENTS = {
   over: ["TimeUp", "Time up according to the duration"],
 } as const;
 
-/** How often a fault that could not be injected or healed is tried again. */
+/** Retry interval for a fault that could not be injected or healed. */
 const RETRY_MS = 1000;
 
-/** Makes the objects of one kind of fault do what they say. */
+/** Reconciles the objects of one kind of fault. */
 export class FaultController {
   private readonly kind: FaultKind<unknown>;
   private readonly type: ResourceType<ChaosObject>;
-  private readonly ports: ObjectPorts;
+  private readonly ports: ControllerDeps;
   private readonly injections = new Map<string, Injections>();
   private readonly ownWrites: MutationCache<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
-  constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, ports: ObjectPorts) {
+  constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, ports: ControllerDeps) {
     this.kind = kind;
     this.type = type;
     this.ports = ports;
@@ -83,7 +83,7 @@ export class FaultController {
     return reconciler;
   }
 
-  /** Heals everything, when this process ends in order. */
+  /** Heals all faults, on graceful shutdown. */
   async stop(): Promise<void> {
     await Promise.all([...this.injections.keys()].map((key) => this.forget(key)));
   }
@@ -101,56 +101,56 @@ export class FaultController {
     const { clock, events } = this.ports;
     const injections = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
-    const wish = wishOf(object, isInstant, clock.now());
+    const desired = desiredState(object, isInstant, clock.now());
     const { deletionTimestamp, finalizers = [] } = object.metadata;
     if (!deletionTimestamp && !finalizers.includes(FINALIZER)) {
       await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
-      return undefined; // the change comes back as an event
+      return undefined; // the update requeues the object
     }
-    if (wish.phase === "Run" && [...injections.held.values()].some(({ stopped }) => stopped.aborted)) {
+    if (desired.phase === "Run" && [...injections.held.values()].some(({ stopped }) => stopped.aborted)) {
       events.event(object, "Normal", "Paused", `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`);
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
-    if (wish.phase === "Stop") injections.deleted.clear();
-    const isNewPhase = object.status?.experiment.desiredPhase !== wish.phase;
+    if (desired.phase === "Stop") injections.deleted.clear();
+    const isNewPhase = object.status?.experiment.desiredPhase !== desired.phase;
     if (isNewPhase) {
-      const [reason, message] = ANNOUNCEMENTS[wish.phase === "Run" ? "started" : wish.why];
+      const [reason, message] = ANNOUNCEMENTS[desired.phase === "Run" ? "started" : desired.why];
       events.event(object, "Normal", reason, message);
     }
     let before = object.status?.experiment.containerRecords;
     let written = object.status;
     const write = async (records: readonly TargetRecord[] | undefined) => {
-      const status = statusOf(wish, records, isPaused(object));
+      const status = statusOf(desired, records, isPaused(object));
       if (!semanticEqual(status, written ?? {})) await this.patch(object, { status });
       written = status;
     };
     const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
       selectorKey === "." && (isInstant ? phase !== "Injected" : !injections.held.has(id) && !injections.deleted.has(id));
     let found = NOT_FOUND;
-    // If no target was found, there is no second try until the object is paused and resumed.
-    if (!before && !deletionTimestamp && (!object.status || (isNewPhase && wish.phase === "Run"))) {
+    // If no target was found, selection isn't retried until the object is paused and resumed.
+    if (!before && !deletionTimestamp && (!object.status || (isNewPhase && desired.phase === "Run"))) {
       found = await this.find(object, injections, undefined);
       if (found.strikes.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
       else {
         before = recordsOf(found.strikes);
-        // The choice is stored before anything is hit. Otherwise a failed write would be followed by another choice.
+        // Persist the selection before injecting. Otherwise a failed write would lead to a different selection.
         await write(before);
       }
-    } else if (wish.phase === "Run" && before?.some(isPending)) found = await this.find(object, injections, before);
-    const after = before && (await this.bringAll(object, injections, wish, before, found));
+    } else if (desired.phase === "Run" && before?.some(isPending)) found = await this.find(object, injections, before);
+    const after = before && (await this.bringAll(object, injections, desired, before, found));
     this.tell(object, before, after);
     await write(after);
-    if (deletionTimestamp && mayGo({ ...object, status: written! }, isInstant)) {
+    if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written! }, isInstant)) {
       await this.patch(object, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
       return undefined;
     }
-    const isUnfinished = wish.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
+    const isUnfinished = desired.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
     if (!isInstant && after?.some(isUnfinished)) return { requeueAfter_ms: RETRY_MS };
-    return wish.phase === "Run" && wish.end_ms !== undefined ? { requeueAfter_ms: wish.end_ms - clock.now() } : undefined;
+    return desired.phase === "Run" && desired.end_ms !== undefined ? { requeueAfter_ms: desired.end_ms - clock.now() } : undefined;
   }
 
-  /** Chooses the targets at the first time, and finds the same ones again afterwards. */
+  /** Selects the targets on the first call, and looks up the same ones afterward. */
   private async find(object: Stored<ChaosObject>, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
@@ -158,7 +158,7 @@ export class FaultController {
     const context = await readContext(this.ports, object.metadata.namespace, listedObjects(this.ports.api));
     try {
       const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
-      // A static pod goes on when its mirror pod is deleted.
+      // A static pod keeps running when its mirror pod is deleted.
       const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid]));
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
       const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
@@ -172,9 +172,15 @@ export class FaultController {
   }
 
   /** The pods of `target` have no faults of their own, so their records follow those of the sources. */
-  private async bringAll(object: ChaosObject, injections: Injections, wish: Wish, records: readonly TargetRecord[], found: Found) {
+  private async bringAll(
+    object: ChaosObject,
+    injections: Injections,
+    desired: DesiredState,
+    records: readonly TargetRecord[],
+    found: Found,
+  ) {
     const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
-    const sources = await Promise.all(records.filter(isSource).map((record) => this.bring(object, injections, wish, record, found)));
+    const sources = await Promise.all(records.filter(isSource).map((record) => this.bring(object, injections, desired, record, found)));
     const isInjected = sources.some(({ phase }) => phase === "Injected");
     const follow = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
@@ -184,8 +190,14 @@ export class FaultController {
     return [...sources, ...records.filter((record) => !isSource(record)).map(follow)];
   }
 
-  /** Brings one target to the phase that is wished. */
-  private async bring(object: ChaosObject, injections: Injections, wish: Wish, record: TargetRecord, found: Found): Promise<TargetRecord> {
+  /** Moves one target to the desired phase. */
+  private async bring(
+    object: ChaosObject,
+    injections: Injections,
+    desired: DesiredState,
+    record: TargetRecord,
+    found: Found,
+  ): Promise<TargetRecord> {
     const { clock, control } = this.ports;
     const { held, done, deleted } = injections;
     const { id } = record;
@@ -194,7 +206,7 @@ export class FaultController {
     const isInjected = record.phase === "Injected";
     const applied = (message: string) => (isInjected ? record : recorded(record, "Apply", message, false, clock.now()));
     const isInstant = this.kind.isInstant(object.spec);
-    if (wish.phase === "Stop" || (deleted.has(id) && !isInstant)) {
+    if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
         // An earlier process may have injected it. flotillad has healed it then, because nobody renewed the lease.
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
@@ -237,14 +249,14 @@ export class FaultController {
     const known = this.injections.get(key);
     if (known?.uid === uid) return known;
     await this.forget(key);
-    // The faults of an earlier process, which has died, last until their leases run out. The object might be gone before.
+    // Faults of a crashed predecessor last until their leases expire, which could outlive the object.
     await this.ports.control.healOwned(this.ownerOf(key));
     const injections: Injections = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
     this.injections.set(key, injections);
     return injections;
   }
 
-  /** Writes events about what has changed. */
+  /** Records events for the records that have changed. */
   private tell(object: ChaosObject, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
     const known = new Set(before.map(({ events }) => events.at(-1)));
     for (const { id, events } of after) {

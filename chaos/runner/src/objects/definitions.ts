@@ -46,7 +46,7 @@ function definitionOf(
   };
 }
 
-/** Chaos Mesh refuses this, too. The fault has chosen its targets, and would go on as before. */
+/** Chaos Mesh rejects updates, too. The fault has already selected its targets and would not change. */
 const UNCHANGED: Rule = {
   rule: "self == oldSelf",
   message: "Cannot update chaos spec; delete the object and create it again",

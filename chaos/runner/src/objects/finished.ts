@@ -1,9 +1,9 @@
 import { isConditionTrue, type Stored } from "@flotilla/api";
 import { FAULT_KINDS } from "../kinds/index.ts";
-import { wishOf } from "./life.ts";
+import { desiredState } from "./lifecycle.ts";
 import type { ChaosObject, WorkflowObject } from "./types.ts";
 
-/** Whether a fault will never have an effect again: it struck at once, its time is over and it is healed, or it found no target. */
+/** Whether a fault is finished: it was instantaneous, it has expired and been healed, or it found no target. */
 export function isFaultFinished(kind: string, object: Stored<ChaosObject>, now_ms: number): boolean {
   const { status, spec } = object;
   if (!status) return false;
@@ -11,8 +11,8 @@ export function isFaultFinished(kind: string, object: Stored<ChaosObject>, now_m
   if (!records) return true;
   const isInstant = FAULT_KINDS.find(({ name }) => name === kind)!.isInstant(spec);
   if (isInstant) return records.every(({ phase }) => phase === "Injected");
-  const wish = wishOf(object, isInstant, now_ms);
-  return wish.phase === "Stop" && wish.why === "over" && records.every(({ phase }) => phase === "Not Injected");
+  const desired = desiredState(object, isInstant, now_ms);
+  return desired.phase === "Stop" && desired.why === "over" && records.every(({ phase }) => phase === "Not Injected");
 }
 
 export const isWorkflowFinished = ({ status }: WorkflowObject): boolean => isConditionTrue(status?.conditions, "Accomplished");

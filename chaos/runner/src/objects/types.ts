@@ -28,7 +28,7 @@ export interface ChaosCondition {
 
 /** What happened to one target. */
 export interface TargetRecord {
-  /** "namespace/pod", or the name of a machine. */
+  /** "namespace/pod", or a node name. */
   id: string;
   selectorKey: string;
   phase: "Injected" | "Not Injected";
@@ -79,7 +79,7 @@ export interface WorkflowNodeObject extends Namespaced<KubeObject> {
     workflowName: string;
     type: string;
     startTime: string;
-    /** A time, and no duration as in the template. */
+    /** A timestamp, unlike the template's duration. */
     deadline?: string;
   };
   status?: WorkflowNodeStatus;

@@ -2,7 +2,7 @@ import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { compareMetric, type Result, valuesOf } from "./compare.ts";
 import { median } from "./figures.ts";
-import { escapeXml as e } from "./machine.ts";
+import { escapeXml as e } from "./machine-readable.ts";
 import { type Milestone, milestones } from "./milestones.ts";
 import { page } from "./page.ts";
 

@@ -14,11 +14,11 @@ test("a difference counts only if no run of one is as good as a run of the other
   assert.match(verdict([100, 110, 300], [200, 440, 480])!, /no difference beyond the noise/);
 });
 
-test("what never happened is further away than anything", () => {
+test("an event that never happened compares as infinitely late", () => {
   assert.match(verdict([100, 110, 120], [null, null, null])!, /110 ms +never +far more/);
 });
 
-test("two runs are too few to tell the noise", () => {
+test("two runs are too few to estimate the noise", () => {
   assert.match(verdict([1, 2], [8, 9])!, /too few runs/);
   assert.equal(
     compare([result([1]), { experiment: "y", runs: [{ metrics: {} }] }], ["a", "b"]),

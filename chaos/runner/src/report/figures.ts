@@ -2,7 +2,7 @@ import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format, limits } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 
-/** A line in the table of what was measured. All texts are for people. */
+/** A row in the table of metrics. All strings are formatted for display. */
 export interface Figure {
   name: MetricName;
   label: string;
@@ -40,7 +40,6 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
   });
 }
 
-/** The middle value, or the mean of the two in the middle. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const [low, high] = [sorted[(sorted.length - 1) >> 1]!, sorted[sorted.length >> 1]!];

@@ -1,10 +1,10 @@
 import { beforeFirst } from "@flotilla/base";
 import type { ShortHistory } from "@flotilla/checkers";
 import type { HistoryResult } from "../measure/verdict.ts";
-import { escapeXml as e } from "./machine.ts";
+import { escapeXml as e } from "./machine-readable.ts";
 import { list } from "./page.ts";
 
-/** Says in one line what was judged, and how. */
+/** Summarizes the result of a history check in one line. */
 export function historyLine({ name, operations, events, violations, watches, undecided }: HistoryResult): string {
   const seen = [operations > 0 ? `${operations} operations` : [], `${events} changes seen by watches`].flat().join(", ");
   const problems = [
@@ -14,7 +14,7 @@ export function historyLine({ name, operations, events, violations, watches, und
   return `${name}: ${problems.join(", ")} (${seen})`;
 }
 
-/** Shows the judgement of each history, and draws the shortest part that no correct store could produce. */
+/** Renders the result of each history check, and draws the shortest non-linearizable fragment. */
 export function historySection(histories: readonly HistoryResult[]): string {
   if (histories.length === 0) return "";
   const parts = histories.map((history) => {
@@ -28,13 +28,13 @@ export function historySection(histories: readonly HistoryResult[]): string {
   return `<h3>Client history</h3>${parts.join("")}`;
 }
 
-/** Draws each operation from its call to its answer. Only the order of these moments matters, so they have equal distances. */
+/** Draws each operation from request to response. Only their order matters, so the points are evenly spaced. */
 function drawing({ operations }: ShortHistory): string {
   const moments = [...new Set(operations.flatMap(({ call_ms, return_ms }) => [call_ms, return_ms ?? []].flat()))].sort((a, b) => a - b);
-  const place = (at_ms: number) => (100 * moments.indexOf(at_ms)) / Math.max(1, moments.length - 1);
+  const position = (at_ms: number) => (100 * moments.indexOf(at_ms)) / Math.max(1, moments.length - 1);
   const rows = operations.map(({ client, call_ms, return_ms, text, stuck }) => {
-    const from = place(call_ms);
-    const width = Math.max(1, (return_ms === undefined ? 100 : place(return_ms)) - from);
+    const from = position(call_ms);
+    const width = Math.max(1, (return_ms === undefined ? 100 : position(return_ms)) - from);
     const title = return_ms === undefined ? "no response" : `${(return_ms - call_ms).toFixed(1)} ms`;
     const style = stuck ? " stuck" : return_ms === undefined ? " open" : "";
     return `<div class="row${style}"><span>${e(client)}</span><div class="track"><i style="left:${from.toFixed(1)}%;width:${width.toFixed(1)}%" title="${title}"></i></div><span>${e(text)}</span></div>`;

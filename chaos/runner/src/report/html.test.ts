@@ -34,7 +34,7 @@ const outcome = {
   ],
 } as unknown as Outcome;
 
-test("the page needs no network, escapes texts, and draws what contradicts itself", () => {
+test("the page is self-contained, escapes text, and draws linearizability violations", () => {
   const html = toHtml(outcome, "flotilla chaos run x.yaml --seed 7", "2026-01-01T00:00:00Z");
   assert.doesNotMatch(html, /https?:|src=|@import|<b>bold/);
   assert.match(html, /FAILED/);

@@ -4,7 +4,7 @@ import type { Run } from "../run/run-once.ts";
 import { type Figure, figures } from "./figures.ts";
 import { historySection } from "./history.ts";
 import { latencySection } from "./latency.ts";
-import { escapeXml as e } from "./machine.ts";
+import { escapeXml as e } from "./machine-readable.ts";
 import { milestones } from "./milestones.ts";
 import { outputsOf } from "./outputs.ts";
 import { list, page } from "./page.ts";
@@ -17,7 +17,7 @@ const VERDICTS = {
   aborted: "The experiment was aborted.",
 };
 
-/** The first screen is for those who only want the result. The rest shows how it came about. */
+/** Renders the HTML report: the verdict first, then the details. */
 export function toHtml(outcome: Outcome, replay: string, date: string): string {
   const { experiment, verdict, reasons, runs } = outcome;
   const { name } = experiment.metadata;
@@ -33,7 +33,7 @@ ${list(reasons)}
 <p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; values are medians`}, ${durationOf(runs)} in total, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
 </header>
 ${outputSection(runs)}
-<section><h2>Injected faults</h2>${brokenParts(runs)}</section>
+<section><h2>Injected faults</h2>${faultList(runs)}</section>
 ${recovery(measured)}
 ${latencySection(runs)}
 ${runs.map((run, i) => runSection(run, i, runs.length)).join("\n")}
@@ -75,7 +75,7 @@ function durationOf(runs: readonly Run[]): string {
 }
 
 /** Each fault with the proof that it took effect, and in how many runs it did the same. */
-function brokenParts(runs: readonly Run[]): string {
+function faultList(runs: readonly Run[]): string {
   const proofs = runs.flatMap((run) => run.proofs.map((proof) => ({ ...proof, run })));
   if (proofs.length === 0) return "<p>No fault was injected.</p>";
   return list(

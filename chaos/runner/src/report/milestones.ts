@@ -12,17 +12,17 @@ export interface Milestone {
   note: string;
 }
 
-/** If the longest time is more than this many times the shortest, a linear axis would press the short ones together. */
+/** Above this ratio of longest to shortest time, the axis is logarithmic. */
 const LINEAR_MAX = 25;
 const TICKS_MS = [1, 10, 100, 1000, 10_000, 60_000, 600_000, 3_600_000];
 
 /**
- * Draws a dot for each run and a line for the median, on one axis for all metrics. Counts have no place on it, and neither has what never
- * happened: the note says it.
+ * Draws a dot for each run and a line for the median, on one axis for all metrics. Counts are omitted, and events that never happened only
+ * appear in the note.
  */
 export function milestones(all: readonly Milestone[]): string {
   const times = all.filter(({ name }) => name !== "failedRequests");
-  // Limits are on the axis, too, so that everybody sees how far the values are from them.
+  // The axis includes the limits, to show the margin.
   const values = times
     .flatMap(({ values, limit }) => [...values.flat(), limit ?? 0])
     .filter((value) => Number.isFinite(value) && value > 0);
@@ -30,7 +30,7 @@ export function milestones(all: readonly Milestone[]): string {
   const [low, high] = [Math.min(...values), Math.max(...values) * 1.05];
   const isLinear = high / low < LINEAR_MAX;
   const from = isLinear ? 0 : low * 0.8;
-  const place = (value: number): string => {
+  const position = (value: number): string => {
     const within = Math.min(Math.max(value, from), high);
     const share = isLinear ? within / high : Math.log(within / from) / Math.log(high / from);
     return `${(share * 100).toFixed(2)}%`;
@@ -39,14 +39,14 @@ export function milestones(all: readonly Milestone[]): string {
     const marks = values.flatMap((each, i) => {
       const style = i === 1 ? ' class="b"' : "";
       const happened = each.filter(Number.isFinite);
-      const dots = happened.map((value) => `<i${style} style="left:${place(value)}" title="${format(name, value)}"></i>`);
+      const dots = happened.map((value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`);
       const middle = each.length > 0 ? median(each) : Number.POSITIVE_INFINITY;
-      return Number.isFinite(middle) ? [...dots, `<u${style} style="left:${place(middle)}"></u>`] : dots;
+      return Number.isFinite(middle) ? [...dots, `<u${style} style="left:${position(middle)}"></u>`] : dots;
     });
-    const line = limit !== undefined ? `<s style="left:${place(limit)}" title="limit ${format(name, limit)}"></s>` : "";
+    const line = limit !== undefined ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>` : "";
     return `<div class="row"><span>${METRICS[name]}</span><div class="track">${line}${marks.join("")}</div><span>${note}</span></div>`;
   });
   const ticks = isLinear ? [0, high / 2, high] : [from, ...TICKS_MS.filter((tick) => tick > from * 2 && tick < high / 3), high];
-  const axis = ticks.map((tick) => `<em style="left:${place(tick)}">${format("recovery", tick)}</em>`);
+  const axis = ticks.map((tick) => `<em style="left:${position(tick)}">${format("recovery", tick)}</em>`);
   return `${rows.join("")}<div class="row" style="border:0"><span></span><div class="track">${axis.join("")}</div><span></span></div>`;
 }

@@ -1,6 +1,6 @@
-import { escapeXml as e } from "./machine.ts";
+import { escapeXml as e } from "./machine-readable.ts";
 
-/** A page that needs no network, for light and dark screens of any width. */
+/** A self-contained, responsive page with light and dark themes. */
 export const page = (title: string, body: string): string => `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -1,6 +1,6 @@
 import type { Sample, Series } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./machine.ts";
+import { escapeXml as e } from "./machine-readable.ts";
 
 const BUCKET_MS = 100;
 /** Long runs get wider buckets, so that the page stays small. */
@@ -22,7 +22,7 @@ export function bucketsOf(samples: readonly Sample[], from_ms: number, to_ms: nu
   return buckets;
 }
 
-/** A probe asks seldom, so each of its results counts until the next one. */
+/** Probes run infrequently, so each result is extended until the next one. */
 function lasting(samples: readonly Sample[], to_ms: number, width_ms: number): Sample[] {
   return samples.flatMap((sample, i) => {
     const until_ms = samples[i + 1]?.end_ms ?? to_ms;
@@ -36,16 +36,16 @@ export function timeline({ observations, events }: Run): string {
   const { series, struck_ms, end_ms } = observations;
   const from_ms = Math.min(...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []), struck_ms);
   const width_ms = BUCKET_MS * Math.max(1, Math.ceil((end_ms - from_ms) / BUCKET_MS / BUCKETS_MAX));
-  const place = (at_ms: number) => `${((100 * (at_ms - from_ms)) / Math.max(1, end_ms - from_ms)).toFixed(2)}%`;
+  const position = (at_ms: number) => `${((100 * (at_ms - from_ms)) / Math.max(1, end_ms - from_ms)).toFixed(2)}%`;
   const marks = events.filter(({ mark, at_ms }) => mark && at_ms >= from_ms);
   const lines = marks.map(({ at_ms, text }, i) => {
-    const at = place(Math.min(at_ms, end_ms));
+    const at = position(Math.min(at_ms, end_ms));
     return `<i style="left:${at}" title="${e(text)}"></i><b style="left:${at}">${i + 1}</b>`;
   });
   const seconds = (at_ms: number) => `${((at_ms - struck_ms) / 1000).toFixed(2)} s`;
   const names = marks.map(({ at_ms, text }, i) => `<b>${i + 1}</b><span>${seconds(at_ms)}</span><span>${e(text)}</span>`);
   const axis = [from_ms, struck_ms, end_ms].map(
-    (at_ms) => `<em style="left:${place(at_ms)}">${at_ms === struck_ms ? "fault" : seconds(at_ms)}</em>`,
+    (at_ms) => `<em style="left:${position(at_ms)}">${at_ms === struck_ms ? "fault" : seconds(at_ms)}</em>`,
   );
   return `<div class="lanes"><div class="marks">${lines.join("")}</div>
 ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}

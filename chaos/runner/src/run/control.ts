@@ -10,25 +10,27 @@ import {
   type StatusReply,
 } from "@flotilla/rpc/control";
 
-/** What experiments ask of flotillad. */
+/** The part of flotillad's control API that experiments use. */
 export interface Control {
   status(): Promise<StatusReply>;
   kill(target: string): Promise<ActReply>;
-  /** Identifies who leads a component, or "" if nobody does. */
+  /** Returns the identity of a component's leader, or "" if there is none. */
   leader(component: string): Promise<string>;
-  /** Lets a fault that is injected within the next minute begin at once. */
+  /** Warms up fault injection, so that a fault injected within the next minute starts immediately. */
   prepareFaults(): Promise<void>;
   inject(fault: Fault, owner: string, lease_ms: number): Promise<ActiveFault>;
   /** Injects a fault and heals it at once. @throws Error if it had no effect */
   injectOnce(fault: Fault): Promise<{ message: string; atMs: number }>;
-  /** Resolves to "lost" if the fault has ended by itself, for example because flotillad was killed, and to "healed" if somebody healed it. */
+  /**
+   * Resolves to "lost" if flotillad no longer has the fault, for example because it was killed, and to "healed" if it was healed manually.
+   */
   renew(id: string, lease_ms: number): Promise<ActiveFault | "lost" | "healed">;
   heal(id: string): Promise<ActiveFault | undefined>;
   /** Heals all faults of an owner, which may be those of an earlier process. */
   healOwned(owner: string): Promise<void>;
-  /** Addresses on this machine at which a service answers, one for each of its ports. */
+  /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls(namespace: string, name: string): Promise<string[]>;
-  /** Returns a unix socket that leads to an address inside of the cluster's network, such as "172.30.0.11:2379". */
+  /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
   reach(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
   close(): void;

@@ -6,7 +6,7 @@ import { servicesOf } from "../kinds/services.ts";
 import type { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";
 
-/** The objects among which faults look for their targets. */
+/** The objects from which faults select their targets. */
 export interface Objects {
   pods: readonly Stored<Pod>[];
   nodes: readonly Stored<Node>[];
@@ -14,7 +14,7 @@ export interface Objects {
   slices: readonly EndpointSlice[];
 }
 
-/** Asks an API server, which takes a moment. */
+/** Lists them from an API server. */
 export async function listedObjects(api: ApiClient): Promise<Objects> {
   const fromCache = { resourceVersion: "0" };
   const [pods, nodes, services, slices] = await Promise.all([
@@ -26,7 +26,7 @@ export async function listedObjects(api: ApiClient): Promise<Objects> {
   return { pods: pods.items, nodes: nodes.items, services: services.items, slices: slices.items };
 }
 
-/** Takes what is known already, also if no API server answers now. */
+/** Reads them from the informer caches, which works even if no API server is available. */
 export const watchedObjects = ({ pods, nodes, services, slices }: ClusterView): Objects => ({
   pods: pods.lister.list(),
   nodes: nodes.lister.list(),
@@ -34,7 +34,7 @@ export const watchedObjects = ({ pods, nodes, services, slices }: ClusterView): 
   slices: slices.lister.list(),
 });
 
-/** Describes the present state of the cluster, in which faults look for their targets. */
+/** Takes a snapshot of the cluster, from which faults select their targets. */
 export async function readContext(
   { api, control, clock, random }: { api: ApiClient; control: Control; clock: Clock; random: Random },
   namespace: string,

@@ -13,9 +13,9 @@ export class HeldFault {
   private readonly owner: string;
   private readonly timer: Timer;
   private last: ActiveFault;
-  /** The renewal that is running. A second one at the same time could inject the fault twice. */
+  /** The in-flight renewal. A concurrent one could inject the fault twice. */
   private renewing: Promise<void> | undefined;
-  /** Effects of the earlier times, if flotillad ended meanwhile and the fault was injected again. */
+  /** The effect count of earlier injections, if flotillad restarted and the fault was reinjected. */
   private struckBefore = 0;
   /** Why the latest renewal failed; undefined if it worked. */
   private renewalError: string | undefined;
@@ -26,7 +26,7 @@ export class HeldFault {
     this.fault = fault;
     this.owner = owner;
     this.last = first;
-    // A failed renewal isn't an error yet: flotillad may be starting again.
+    // A failed renewal isn't fatal: flotillad may be restarting.
     this.timer = clock.setInterval(() => {
       this.renewing ??= this.renew()
         .then(() => {
@@ -50,7 +50,7 @@ export class HeldFault {
     return this.last.sinceMs;
   }
 
-  /** Aborts if somebody else heals the fault, as with `flotilla chaos stop`. It doesn't come back then. */
+  /** Aborts if the fault is healed externally, as with `flotilla chaos stop`. It is then not reinjected. */
   get stopped(): AbortSignal {
     return this.stop.signal;
   }

@@ -1,11 +1,11 @@
-// Proves the judge: for each kind of expectation, an application with a planted bug must fail, and its healthy twin must pass.
-// tests/e2e/chaos/verdicts.test.ts does the same for what needs real processes.
+// Tests the verdicts: for each kind of expectation, an application with a planted bug must fail, and its healthy twin must pass.
+// tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, ConfigMaps, EndpointSlices, Pods } from "@flotilla/api";
 import { METRICS } from "../measure/metrics.ts";
 import { toHtml } from "../report/html.ts";
-import { toJson, toJUnit } from "../report/machine.ts";
+import { toJson, toJUnit } from "../report/machine-readable.ts";
 import { summary } from "../report/text.ts";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 
@@ -50,7 +50,7 @@ const serial = (...children: Step[]) => steps("Serial", children);
 const run = (cluster: SimulatedCluster, spec: object, expect: object = {}) =>
   cluster.run({ load: [], faults: serial(pause("worker1")), expect: { recovery: "10s", ...expect }, ...spec });
 
-/** Returns whether an outage goes on that begins with the fault. */
+/** Returns a function that reports whether the outage that starts with the fault is ongoing. */
 function outage(cluster: SimulatedCluster, length_ms: number): () => boolean {
   let end_ms = 0;
   cluster.onFault = () => {

@@ -3,24 +3,24 @@ import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/b
 import type { ApiClient } from "@flotilla/client";
 import type { Experiment } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
-import { StoreHistory } from "../histories/store-history.ts";
-import { storeMembers } from "../histories/store-members.ts";
+import { EtcdHistory } from "../histories/etcd-history.ts";
+import { etcdMembers } from "../histories/etcd-members.ts";
 import { HOLD_MS } from "../measure/checks.ts";
 import type { Sample, Series } from "../measure/samples.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
-import type { RequestPorts } from "../watch/attempt.ts";
+import type { RequestDeps } from "../watch/attempt.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { probeAttempt } from "../watch/probes.ts";
 import { type RepeatOptions, repeat } from "../watch/repeat.ts";
 import type { Control } from "./control.ts";
 
-export interface ObserverPorts {
+export interface ProbeRunnerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   api: ApiClient;
   control: Control;
-  requests: RequestPorts;
+  requests: RequestDeps;
   /** Called when a load or probe begins to fail, or works again. */
   onChange: (text: string, at_ms: number) => void;
 }
@@ -28,16 +28,16 @@ export interface ObserverPorts {
 /** Runs all loads and probes of an experiment, and keeps their results. */
 export class ProbeRunner {
   readonly series: Series[] = [];
-  private readonly ports: ObserverPorts;
+  private readonly ports: ProbeRunnerDeps;
   private readonly stopped = new AbortController();
   private readonly recovering = new AbortController();
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
-  /** When each client of a load began the request that it is waiting for. */
+  /** The start time of each load client's in-flight request. */
   private readonly waitingSince_ms = new Map<LoadClient, number>();
   private readonly histories: { judge(): Promise<HistoryResult> }[] = [];
 
-  constructor(ports: ObserverPorts) {
+  constructor(ports: ProbeRunnerDeps) {
     this.ports = ports;
     setMaxListeners(0, this.stopped.signal); // one for each probe and client
   }
@@ -73,7 +73,7 @@ export class ProbeRunner {
     }
   }
 
-  /** When the oldest request of a load began that has no result yet; Infinity if there is none. */
+  /** The start time of the oldest in-flight load request; Infinity if there is none. */
   oldestPending_ms(): number {
     return Math.min(...this.waitingSince_ms.values());
   }
@@ -83,7 +83,7 @@ export class ProbeRunner {
     this.recovering.abort();
   }
 
-  /** The greatest age of an answer from the cache of an API server since the fault began; undefined if nobody read from one. */
+  /** The maximum staleness of a cached API read since the fault started; undefined if there were none. */
   oldestAnswer(since_ms: number): number | undefined {
     const answers = this.clients.flatMap(({ answers = [] }) => answers).filter(({ at_ms }) => at_ms >= since_ms);
     return answers.length > 0 ? answers.reduce((oldest, { age_ms }) => Math.max(oldest, age_ms), 0) : undefined;
@@ -94,26 +94,26 @@ export class ProbeRunner {
     await Promise.all(this.loops);
   }
 
-  /** Judges what the clients of the store and the watches have seen. Call it after `stop`. */
+  /** Checks the histories of the etcd clients and watches. Call after `stop`. */
   judge(): Promise<HistoryResult[]> {
     return Promise.all(this.histories.map((history) => history.judge()));
   }
 
-  /** Looks for acknowledged writes that are gone, and removes what the loads have made. Call it after `judge`. */
+  /** Returns the acknowledged writes that were lost, and deletes the loads' objects. Call after `judge`. */
   async lostWrites(): Promise<string[]> {
     return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap((lost) => lost ?? []);
   }
 
   /** Opens the histories that are judged, by the name of their load. */
-  private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, StoreHistory>> {
+  private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, EtcdHistory>> {
     const { clock, random, log, control, requests } = this.ports;
     const loads = spec.load.filter(({ store }) => store);
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
-    const histories = new Map<string, StoreHistory>();
+    const histories = new Map<string, EtcdHistory>();
     if (loads.length === 0 && !watchesApi) return histories;
-    const members = await storeMembers(await control.etcdAccess(), requests.reach);
+    const members = await etcdMembers(await control.etcdAccess(), requests.reach);
     for (const load of loads) {
-      const history = new StoreHistory({ clock, random, log, members }, load, metadata.name);
+      const history = new EtcdHistory({ clock, random, log, members }, load, metadata.name);
       await history.start();
       histories.set(load.name, history);
       this.histories.push(history);

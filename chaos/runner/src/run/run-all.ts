@@ -1,15 +1,15 @@
 import { type Random, seededRandom } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import { type Judgement, judge, overall } from "../measure/verdict.ts";
-import { InOrder } from "./in-order.ts";
-import { type Run, type RunPorts, runOnce } from "./run-once.ts";
+import { ReorderBuffer } from "./reorder-buffer.ts";
+import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 
 export interface Outcome extends Judgement {
   experiment: Experiment;
   runs: Run[];
 }
 
-export interface RunAllPorts extends Omit<RunPorts, "random" | "say"> {
+export interface RunAllDeps extends Omit<RunDeps, "random" | "say"> {
   /** Chooses seeds if the experiment has none. */
   random: Random;
   print: (text: string) => void;
@@ -17,8 +17,8 @@ export interface RunAllPorts extends Omit<RunPorts, "random" | "say"> {
 
 const SEEDS = 1_000_000;
 
-/** Runs an experiment as often as it says. It ends early if a run is aborted, because the cluster isn't what it should be then. */
-export async function runAll(experiment: Experiment, ports: RunAllPorts): Promise<Outcome> {
+/** Performs all runs of an experiment. Stops after an aborted run, since the cluster may be in a bad state. */
+export async function runAll(experiment: Experiment, ports: RunAllDeps): Promise<Outcome> {
   const { metadata, spec } = experiment;
   const first = spec.seed ?? Math.floor(ports.random.next() * SEEDS);
   const runs: Run[] = [];
@@ -27,11 +27,11 @@ export async function runAll(experiment: Experiment, ports: RunAllPorts): Promis
     const seed = first + i;
     if (spec.runs > 1) ports.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
     const began_ms = ports.clock.monotonic();
-    const lines = new InOrder(ports.clock, (text, at_ms) => {
+    const lines = new ReorderBuffer(ports.clock, (text, at_ms) => {
       ports.print(`  ${((at_ms - began_ms) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
-    const say = (text: string, at_ms: number) => lines.add(text, at_ms);
-    runs.push(await runOnce(experiment, seed, { ...ports, random: seededRandom(seed), say }).finally(() => lines.flush()));
+    const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
+    runs.push(await runOnce(experiment, seed, { ...ports, random: seededRandom(seed), say: progress }).finally(() => lines.flush()));
   }
   return { experiment, runs, ...overall(runs.map((run) => judge(run, spec.expect))) };
 }

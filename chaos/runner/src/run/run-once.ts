@@ -7,47 +7,47 @@ import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recov
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
-import { Aftermath, type Watched } from "../watch/aftermath.ts";
-import type { RequestPorts } from "../watch/attempt.ts";
+import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
+import { RecoveryObserver, type Watched } from "../watch/recovery-observer.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { HeldFault } from "./held-fault.ts";
 import { ProbeRunner } from "./probe-runner.ts";
 import { runWorkflow } from "./workflow.ts";
 
-export interface RunPorts {
+export interface RunDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   api: ApiClient;
   control: Control;
-  requests: RequestPorts;
-  /** Tells how busy the host is. */
+  requests: RequestDeps;
+  /** Measures the host's CPU load. */
   processors: CpuStats;
-  /** Called for everything that people want to read. `at_ms` is on the monotonic clock. */
+  /** Reports progress to the user. `at_ms` is on the monotonic clock. */
   say: (text: string, at_ms: number) => void;
-  /** Aborts when the user gives up. */
+  /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
 
 /** Everything about a run that its report shows. */
 export interface Run extends RunResult {
   observations: Observations;
-  /** A mark is shown in the picture. The others only say that a load or probe began to fail, or works again. */
+  /** Events with `mark` are drawn in the timeline. The others only note that a load or probe started failing or recovered. */
   events: { at_ms: number; text: string; mark: boolean }[];
 }
 
-const STEADY_LIMIT_MS = 60_000;
-/** Kubelets wait up to five minutes before they start a container again. */
-const RESTART_LIMIT_MS = 330_000;
-const RESTART_LOOK_MS = 250;
+const STEADY_STATE_TIMEOUT_MS = 60_000;
+/** The kubelet's restart backoff is up to five minutes. */
+const RESTART_TIMEOUT_MS = 330_000;
+const RESTART_POLL_INTERVAL_MS = 250;
 /** The loads run this long before the fault, so that the report shows what is normal. */
 const BASELINE_MS = 2000;
 const POLL_INTERVAL_MS = 50;
 
 /** Runs an experiment once. What goes wrong is part of the result, so that there is a report in any case. */
-export async function runOnce(experiment: Experiment, seed: number, ports: RunPorts): Promise<Run> {
+export async function runOnce(experiment: Experiment, seed: number, ports: RunDeps): Promise<Run> {
   const { clock, control, signal } = ports;
   const { spec, metadata } = experiment;
   const events: Run["events"] = [];
@@ -55,16 +55,16 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
     events.push({ at_ms, text, mark });
     ports.say(text, at_ms);
   };
-  const say = (text: string, at_ms = clock.monotonic()) => note(true)(text, at_ms);
+  const progress = (text: string, at_ms = clock.monotonic()) => note(true)(text, at_ms);
   const over = new AbortController();
   const probeRunner = new ProbeRunner({ ...ports, onChange: note(false) });
   const view = new ClusterView(ports);
-  const storeLeader = () => control.leader("etcd");
-  const aftermath = new Aftermath({ clock, log: ports.log, view, storeLeader, say, over: over.signal });
+  const etcdLeader = () => control.leader("etcd");
+  const observer = new RecoveryObserver({ clock, log: ports.log, view, storeLeader: etcdLeader, say: progress, over: over.signal });
   const load = new HostLoad(clock, ports.processors);
   const context = () => readContext(ports, "default", watchedObjects(view));
   const { series } = probeRunner;
-  const dials: HeldFault[] = [];
+  const backoffOverrides: HeldFault[] = [];
   const findings: Finding[] = [];
   const report = (finding: Finding) => void findings.push(finding);
   let proofs: RunResult["proofs"] = [];
@@ -72,18 +72,18 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   let aborted: string | undefined;
   const owner = `experiment ${metadata.name}`;
   try {
-    if (spec.restartBackOff === "none") dials.push(...(await suspendBackOff(control, clock, owner)));
-    await untilAllRun(control, clock, say, signal);
+    if (spec.restartBackOff === "none") backoffOverrides.push(...(await suspendBackOff(control, clock, owner)));
+    await waitForComponents(control, clock, progress, signal);
     await Promise.all([probeRunner.start(experiment), view.start(over.signal)]);
-    findings.push(...(await untilSteady(series, clock, signal)));
+    findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
     const flowOver = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
-    const onStrike = (strike: Strike) => watchStrike(strike, aftermath, load);
-    const steps = { clock, control, requests: ports.requests, context, onStrike, say, report, signal: flow, owner };
+    const onStrike = (strike: Strike) => watchStrike(strike, observer, load);
+    const steps = { clock, control, requests: ports.requests, context, onStrike, say: progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
@@ -91,15 +91,15 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
     const ended_ms = clock.monotonic();
     probeRunner.faultsEnded();
     const limit_ms = parseDuration(spec.expect.recovery)!;
-    // Both share one limit.
-    await Promise.race([aftermath.settled(), sleep(clock, limit_ms, signal, over.signal)]);
+    // Recovery and the steady state share one timeout.
+    await Promise.race([observer.settled(), sleep(clock, limit_ms, signal, over.signal)]);
     const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
     const unrecovered = await poll(decide, clock, signal);
-    stuck = aftermath.stuck();
+    stuck = observer.stuck();
     const problems = unrecovered.map(({ reason }) => reason);
     if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
-    if (problems.length > 0) say(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
-    const first_ms = aftermath.struck_ms ?? ended_ms;
+    if (problems.length > 0) progress(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
+    const first_ms = observer.struck_ms ?? ended_ms;
     findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
     if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...blindDuring(series, first_ms, ended_ms));
   } catch (error) {
@@ -109,32 +109,32 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunPo
   over.abort();
   load.stop();
   const end_ms = clock.monotonic();
-  const { struck_ms } = aftermath;
+  const { struck_ms } = observer;
   const observations: Observations = {
     struck_ms: struck_ms ?? end_ms,
     end_ms,
     series,
     oldest_ms: probeRunner.oldestAnswer(struck_ms ?? end_ms),
-    ...(await aftermath.settled()),
+    ...(await observer.settled()),
   };
   const histories = await probeRunner.judge();
   findings.push(...brokenContinuous(series, observations.struck_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
-    // Nobody knows then whether a write was lost.
+    // It is then unknown whether a write was lost.
     report({ kind: "unavailable", reason: `failed to read back the written data: ${errorMessage(error)}` });
     return [];
   });
-  await Promise.all(dials.map((dial) => dial.release()));
+  await Promise.all(backoffOverrides.map((override) => override.release()));
   events.sort((a, b) => a.at_ms - b.at_ms);
   const metrics = struck_ms === undefined ? {} : measure(observations);
   const { waited_ms } = observations;
   return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
 }
 
-/** Begins to watch what a strike leads to. */
-async function watchStrike(strike: Strike, aftermath: Aftermath, load: HostLoad): Promise<Watched> {
-  const watched = await aftermath.expect(strike);
-  if (!needsProcessors(strike)) return watched;
+/** Starts observing the cluster's recovery from a strike. */
+async function watchStrike(strike: Strike, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
+  const watched = await observer.expect(strike);
+  if (!consumesCpu(strike)) return watched;
   const end = load.leaveOut();
   const healed = () => {
     end();
@@ -143,11 +143,11 @@ async function watchStrike(strike: Strike, aftermath: Aftermath, load: HostLoad)
   return { ...watched, healed };
 }
 
-/** Whether a fault uses up processor time itself. The machine isn't busy for another reason then. */
-const needsProcessors = (strike: Strike): boolean =>
+/** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
+const consumesCpu = (strike: Strike): boolean =>
   strike.kind === "lasting" && strike.fault.kind?.$case === "stress" && strike.fault.kind.value.cpuWorkers > 0;
 
-/** Lets the kubelets of all machines start containers again at once. */
+/** Disables the restart backoff of all kubelets. */
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<HeldFault[]> {
   const { machines } = await control.status();
   return Promise.all(
@@ -156,19 +156,19 @@ async function suspendBackOff(control: Control, clock: Clock, owner: string): Pr
 }
 
 /**
- * Waits until every component runs. One that an earlier experiment has killed may be missing for a while, because kubelets start
- * a container later each time that it ends. If a second member of the store fell then, all writes would stop.
+ * Waits until every component is running. One killed by an earlier experiment may still be in restart backoff, and losing a second etcd
+ * member then would lose quorum.
  */
-async function untilAllRun(control: Control, clock: Clock, say: (text: string) => void, signal: AbortSignal): Promise<void> {
-  const end_ms = clock.monotonic() + RESTART_LIMIT_MS;
-  for (let told = false; !signal.aborted; await sleep(clock, RESTART_LOOK_MS, signal)) {
+async function waitForComponents(control: Control, clock: Clock, progress: (text: string) => void, signal: AbortSignal): Promise<void> {
+  const end_ms = clock.monotonic() + RESTART_TIMEOUT_MS;
+  for (let logged = false; !signal.aborted; await sleep(clock, RESTART_POLL_INTERVAL_MS, signal)) {
     const { machines, components } = await control.status();
     const up = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
     const missing = components.filter(({ machine, state }) => up.has(machine) && state === "exited").map(({ name }) => name);
     if (missing.length === 0) return;
     if (clock.monotonic() > end_ms) throw new Error(`${missing.join(", ")} did not restart`);
-    if (!told) say(`waiting until ${missing.join(", ")} is running again`);
-    told = true;
+    if (!logged) progress(`waiting until ${missing.join(", ")} is running again`);
+    logged = true;
   }
 }
 
@@ -181,9 +181,9 @@ async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortS
   throw new Error(INTERRUPTED);
 }
 
-/** Waits until everything works that must before the faults. Resolves to what fails when the time is up. */
-function untilSteady(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
-  const end_ms = clock.monotonic() + STEADY_LIMIT_MS;
+/** Waits for the steady state before the faults. Resolves to the remaining failures on timeout. */
+function waitForSteadyState(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
+  const end_ms = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
   const counted = series.filter((each) => countsIn(each, "before"));
   const decide = () => {
     const failing = failingNow(counted);

@@ -6,11 +6,11 @@ import type { ActiveFault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Template } from "../flow/types.ts";
 import type { FaultContext } from "../kinds/fault-kind.ts";
-import type { RequestPorts } from "../watch/attempt.ts";
+import type { RequestDeps } from "../watch/attempt.ts";
 import type { Control } from "./control.ts";
 import { runWorkflow } from "./workflow.ts";
 
-/** A flotillad that only writes down what it is asked. `ended` says what has happened to its fault when it is first asked about it. */
+/** A fake flotillad that records its calls. `ended` is the state of its fault at the first renewal. */
 function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
   const calls: string[] = [];
   const fault = {
@@ -68,7 +68,7 @@ async function play(templates: Template[], ended?: "lost" | "healed") {
       report: () => {},
       signal: new AbortController().signal,
       owner: "a test",
-      requests: {} as RequestPorts,
+      requests: {} as RequestDeps,
     },
   );
   const outcome = running.then(({ proofs, failure }) => ({ proofs, error: failure && errorMessage(failure.error) }));
@@ -115,14 +115,14 @@ test("a fault is injected again if flotillad has forgotten it", async () => {
   assert.deepEqual(calls, ["0 s inject", "1 s inject", "5 s heal"]);
 });
 
-test("a fault that somebody has healed doesn't come back, and nothing else is broken", async () => {
+test("a manually healed fault is not reinjected, and no further faults are injected", async () => {
   const serial = { name: "all", templateType: "Serial", children: ["a", "b"] };
   const { calls, error } = await play([serial, pause("a", "worker1", "5s"), pause("b", "worker2", "2s")], "healed");
   assert.deepEqual(calls, ["0 s inject", "1 s heal"]);
   assert.match(error ?? "", /healed/);
 });
 
-test("a fault that finds no target ends those that run beside it, and nothing else begins", async () => {
+test("a fault without a target aborts its parallel siblings, and no new steps start", async () => {
   const { calls, error } = await play([
     { name: "all", templateType: "Serial", children: ["both", "c"] },
     { name: "both", templateType: "Parallel", children: ["a", "b"] },

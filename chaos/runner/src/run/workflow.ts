@@ -1,10 +1,10 @@
 import { parseDuration } from "@flotilla/base";
-import { hasWork, type Place, planWorkflow, type Step, type Work, type WorkflowPlan } from "../flow/plan.ts";
+import { hasWork, planWorkflow, type Step, type StepSlot, type Work, type WorkflowPlan } from "../flow/plan.ts";
 import type { Template, Workflow } from "../flow/types.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import type { RunResult } from "../measure/verdict.ts";
+import type { StepDeps } from "./steps/deps.ts";
 import { runFault } from "./steps/fault.ts";
-import type { StepPorts } from "./steps/ports.ts";
 import { runSchedule } from "./steps/schedule.ts";
 import { runStatusCheck } from "./steps/status-check.ts";
 import { runTask } from "./steps/task.ts";
@@ -15,28 +15,28 @@ export interface WorkflowResult {
   failure: { error: unknown } | undefined;
 }
 
-/** Runs a workflow to its end. All its faults are healed then. */
-export function runWorkflow(workflow: Workflow, ports: StepPorts): Promise<WorkflowResult> {
+/** Runs a workflow to completion. All its faults are healed by then. */
+export function runWorkflow(workflow: Workflow, ports: StepDeps): Promise<WorkflowResult> {
   return new WorkflowRun(workflow, ports).finish();
 }
 
-/** The work of a step, which goes on in this process. */
+/** The work of a step, running in this process. */
 interface Job extends Work {
   stop: AbortController;
 }
 
-/** Carries out what `planWorkflow` decides. It keeps steps in memory, and does their work in this process. */
+/** Applies the plans of `planWorkflow`. It keeps steps in memory, and runs their work in this process. */
 class WorkflowRun {
   private readonly workflow: Workflow;
-  private readonly ports: StepPorts;
+  private readonly ports: StepDeps;
   private readonly steps = new Map<string, Step>();
   private readonly jobs = new Map<string, Job>();
   private readonly proofs: RunResult["proofs"] = [];
   private failure: { error: unknown } | undefined;
-  /** Ends the present pause, because something has changed. */
+  /** Wakes up the main loop after a change. */
   private wake = () => {};
 
-  constructor(workflow: Workflow, ports: StepPorts) {
+  constructor(workflow: Workflow, ports: StepDeps) {
     this.workflow = workflow;
     this.ports = ports;
   }
@@ -79,7 +79,7 @@ class WorkflowRun {
 
   /** Returns whether steps have begun or ended, so that the workflow needs a new plan at once. */
   private carryOut(plan: WorkflowPlan): boolean {
-    for (const place of plan.begin) this.begin(place);
+    for (const slot of plan.begin) this.begin(slot);
     for (const { name } of plan.start) this.start(name);
     for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)!.stop.abort(end);
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
@@ -91,14 +91,14 @@ class WorkflowRun {
     return plan.begin.length + over.length > 0;
   }
 
-  private begin({ name, template }: Place): void {
-    const { clock, say } = this.ports;
+  private begin({ name, template }: StepSlot): void {
+    const { clock, say: progress } = this.ports;
     const { templateType: type, children = [], deadline } = this.template(template);
     // The deadline of a fault says how long its effect lasts, so `runFault` waits for it.
     const ownDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
     const deadline_ms = ownDeadline ? clock.monotonic() + parseDuration(ownDeadline)! : undefined;
     this.steps.set(name, { name, uid: name, template, type, children, deadline_ms, end: undefined });
-    if (type === "Suspend") say(`waiting for ${deadline}`);
+    if (type === "Suspend") progress(`waiting for ${deadline}`);
   }
 
   private start(name: string): void {
@@ -119,7 +119,7 @@ class WorkflowRun {
   }
 
   /** Does the work of a step until it is over or aborted. Resolves to the names of the templates that follow. */
-  private async work(template: Template, ports: StepPorts): Promise<string[]> {
+  private async work(template: Template, ports: StepDeps): Promise<string[]> {
     switch (template.templateType) {
       case "Task":
         return runTask(template, ports);

@@ -6,7 +6,7 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { readExperiment } from "../experiment/read.ts";
 import type { Control } from "../run/control.ts";
 import { type Outcome, runAll } from "../run/run-all.ts";
-import type { RequestPorts } from "../watch/attempt.ts";
+import type { RequestDeps } from "../watch/attempt.ts";
 
 const NAMESPACE = "default";
 const STEP_MS = 1000;
@@ -27,7 +27,7 @@ export class SimulatedCluster {
   etcdLeader = "cp1";
   /** How often a lasting fault has had an effect. */
   faultEffects = 1;
-  /** Whether flotillad has forgotten the fault, as after a restart. */
+  /** Whether flotillad has lost the fault, as after a restart. */
   isFaultLost = false;
 
   constructor() {
@@ -122,11 +122,11 @@ export class SimulatedCluster {
         return this.isFaultLost ? undefined : fault();
       },
     };
-    // It only has what experiments on this cluster ask for.
+    // Only the methods that these experiments call are implemented.
     return control as unknown as Control;
   }
 
-  private requests(): RequestPorts {
+  private requests(): RequestDeps {
     const { api, clock } = this;
     const unused = () => Promise.reject(new Error("the simulated cluster has no network"));
     return {

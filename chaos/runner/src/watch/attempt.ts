@@ -4,15 +4,15 @@ import type { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 /** Does one request or check. Rejects with the reason if it failed. */
 export type Attempt = (signal: AbortSignal) => Promise<void>;
 
-export interface RequestPorts {
+export interface RequestDeps {
   api: ApiClient;
-  /** Opens another connection to the API. The load balancer may lead it to another server. */
+  /** Opens another API connection, which the load balancer may route to another server. */
   connectApi: () => ApiClient;
   /** Opens connections to an HTTP server. */
   connectHttp: typeof createNodeHttp;
-  /** Addresses on this machine at which a service answers, one for each of its ports. */
+  /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls: (namespace: string, name: string) => Promise<string[]>;
-  /** Returns a unix socket that leads to an address inside of the cluster's network, such as "10.96.0.10:53". */
+  /** Returns a Unix socket that forwards to an address in the cluster network, such as "10.96.0.10:53". */
   reach: (address: string) => Promise<string>;
   /** Reads the log of a container. */
   readLog: (namespace: string, pod: string, container: string) => Promise<string>;

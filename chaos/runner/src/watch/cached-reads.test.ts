@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CountTimes } from "./cached-reads.ts";
 
-test("an answer is as old as the first change that it lacks", () => {
+test("a read's staleness counts from the first change that it misses", () => {
   const times = new CountTimes();
   for (const at_ms of [0, 100, 200]) times.add(at_ms);
   assert.equal(times.ageOf(2, 250), 0);

@@ -3,13 +3,13 @@ import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { LoadClient } from "./loads.ts";
 
-/** An answer, and how long the data in it had been out of date. */
-export interface Answer {
+/** The time of a cached read, and the staleness of its data. */
+export interface CachedRead {
   at_ms: number;
   age_ms: number;
 }
 
-/** Knows when each count was written, and so how old an answer with an earlier count is. */
+/** Records when each count was acknowledged, to compute the staleness of reads. */
 export class CountTimes {
   private readonly acknowledged_ms: number[] = [];
 
@@ -25,8 +25,8 @@ export class CountTimes {
 }
 
 /**
- * Counts up in a ConfigMap, and reads it each time in the way of clients that accept old data. The reads have a connection of their
- * own, so that those of several clients reach several API servers.
+ * Increments a counter in a ConfigMap, and reads it back with resourceVersion "0". Each client reads over its own connection, so that reads
+ * are spread over the API servers.
  */
 export async function cachedReads(
   { name, namespace, labels }: { name: string; namespace: string; labels: Record<string, string> },
@@ -40,7 +40,7 @@ export async function cachedReads(
   await api.create(ConfigMaps, { metadata: { name, namespace, labels }, data: { count: "0" } });
   const times = new CountTimes();
   times.add(clock.monotonic());
-  const answers: Answer[] = [];
+  const answers: CachedRead[] = [];
   const reader = connectApi();
   let count = 0;
   return {

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { matchesStatus, type Outcome } from "../flow/status-check.ts";
 import type { StatusCheckSpec } from "../flow/types.ts";
-import type { RequestPorts } from "./attempt.ts";
+import type { RequestDeps } from "./attempt.ts";
 import { httpCaller, reachableUrl } from "./http.ts";
 import { CheckError } from "./output.ts";
 import { tryOnce } from "./repeat.ts";
@@ -15,7 +15,7 @@ export interface HttpCheckResult {
 }
 
 /** Makes one request of a status check. */
-export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock: Clock, ports: RequestPorts): Promise<HttpCheckResult> {
+export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock: Clock, ports: RequestDeps): Promise<HttpCheckResult> {
   const { url, method, body, criteria } = http;
   const headers = Object.fromEntries(Object.entries(http.headers ?? {}).map(([name, values]) => [name, values.join(", ")]));
   const attempt = async (signal: AbortSignal) => {

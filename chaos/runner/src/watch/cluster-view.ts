@@ -14,7 +14,7 @@ import {
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
 
-/** Follows the objects by which it shows how a cluster recovers. Changes arrive within milliseconds, so their times can be measured. */
+/** Informers for the objects that show a cluster's recovery. Events arrive within milliseconds, so they can be timed. */
 export class ClusterView {
   private readonly clock: Clock;
   private readonly factory: ReturnType<typeof createInformerFactory>;
@@ -22,7 +22,7 @@ export class ClusterView {
   readonly nodes: Informer<Node>;
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
-  /** The leases of leaders. */
+  /** The leader election Leases. */
   readonly leases: Informer<Lease>;
   /** What `when` waits for. */
   private readonly conditions = new Set<() => void>();
@@ -42,30 +42,30 @@ export class ClusterView {
     await this.factory.synced();
   }
 
-  /** Looks again at everything that `when` waits for. Call it if something has changed that isn't an object. */
+  /** Reevaluates all conditions of `when`. Call after a change that no informer reports. */
   lookAgain(): void {
-    for (const look of [...this.conditions]) look();
+    for (const check of [...this.conditions]) check();
   }
 
   /** Resolves to the time at which `holds` is true for the first time, on the monotonic clock, or to "never" when `signal` aborts before. */
   when<T extends KubeObject>(informer: Informer<T>, holds: () => boolean, signal: AbortSignal): Promise<number | "never"> {
     return new Promise((resolve) => {
       let stop: (() => void) | undefined;
-      const end = (result: number | "never") => {
+      const finish = (result: number | "never") => {
         resolve(result);
         stop?.();
-        this.conditions.delete(look);
-        signal.removeEventListener("abort", give);
+        this.conditions.delete(check);
+        signal.removeEventListener("abort", onAbort);
       };
-      const give = () => end("never");
-      const look = () => {
-        if (holds()) end(this.clock.monotonic());
+      const onAbort = () => finish("never");
+      const check = () => {
+        if (holds()) finish(this.clock.monotonic());
       };
-      if (signal.aborted) return give();
-      signal.addEventListener("abort", give, { once: true });
-      this.conditions.add(look);
-      stop = informer.subscribe({ add: look, update: look, delete: look });
-      look();
+      if (signal.aborted) return onAbort();
+      signal.addEventListener("abort", onAbort, { once: true });
+      this.conditions.add(check);
+      stop = informer.subscribe({ add: check, update: check, delete: check });
+      check();
     });
   }
 }

@@ -12,7 +12,7 @@ import { tryOnce } from "./repeat.ts";
 const check = (script: string, clock = new FakeClock()) =>
   tryOnce(clock, commandAttempt(["sh", "-c", script], { PATH: "/usr/bin:/bin" }), 1000);
 
-test("a command that fails reports the end of its stdout and stderr", async () => {
+test("a failed command reports the tail of its stdout and stderr", async () => {
   assert.deepEqual(await check("echo fine"), { error: undefined });
   assert.deepEqual(await check("echo scanning; echo lost 443 writes; exit 1"), {
     error: "exit code 1: lost 443 writes",
@@ -25,7 +25,7 @@ test("a command that fails reports the end of its stdout and stderr", async () =
   assert.ok(output.length <= OUTPUT_LENGTH_MAX + "[truncated] ".length);
 });
 
-test("a timeout kills the command and what it has started", async (t) => {
+test("a timeout kills the command and its children", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "chaos-command-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, "pid");

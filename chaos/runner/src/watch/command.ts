@@ -3,7 +3,7 @@ import { hasErrorCode } from "@flotilla/base";
 import type { Attempt } from "./attempt.ts";
 import { CheckError, OUTPUT_LENGTH_MAX, withLastLine } from "./output.ts";
 
-/** Runs a command, which must exit with 0. A failure carries the end of its stdout and stderr. */
+/** Runs a command, which must exit with 0. A failure includes the tail of its stdout and stderr. */
 export function commandAttempt([command, ...args]: readonly string[], env: Record<string, string>): Attempt {
   return (signal) =>
     new Promise((resolve, reject) => {

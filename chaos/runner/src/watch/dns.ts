@@ -2,15 +2,15 @@ import { connect, isIP } from "node:net";
 import { Services } from "@flotilla/api";
 import { streamDecode, streamEncode } from "dns-packet";
 import type { Probe } from "../experiment/types.ts";
-import type { Attempt, RequestPorts } from "./attempt.ts";
+import type { Attempt, RequestDeps } from "./attempt.ts";
 
 const PORT = 53;
 const RECURSION_DESIRED = 0x100;
 const CODE_MASK = 0xf;
 const CODES = ["no error", "malformed query", "server failure", "no such name", "not implemented", "refused"];
 
-/** Asks for a name over TCP, because the sockets that lead into the cluster's network carry nothing else. */
-export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, reach }: RequestPorts): Promise<Attempt> {
+/** Resolves a name over TCP, because the sockets into the cluster network only forward TCP. */
+export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, reach }: RequestDeps): Promise<Attempt> {
   const service = server ? undefined : await api.get(Services, "kube-dns", { namespace: "kube-system" });
   const host = server ?? service!.spec.clusterIP!;
   const target = server && !isIP(server) ? { host, port: PORT } : { path: await reach(`${host}:${PORT}`) };

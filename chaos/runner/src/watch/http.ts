@@ -1,6 +1,6 @@
 import { ignoreNotFound, type Service, Services } from "@flotilla/api";
 import type { HttpTarget, ServicePort } from "../experiment/types.ts";
-import type { Attempt, RequestPorts } from "./attempt.ts";
+import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
 
 /** The rest of a longer response is read and dropped. */
@@ -10,30 +10,30 @@ const BODY_BYTES_MAX = 8 * 1024 * 1024;
 const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
 
 export interface HttpCall {
-  place: Place;
+  place: Destination;
   method: "GET" | "POST";
   headers: Record<string, string>;
   body?: string;
 }
 
-/** Where requests go. */
-export interface Place {
+/** The destination of HTTP requests. */
+export interface Destination {
   url: URL;
-  /** A unix socket that leads there, if this machine can't reach the address itself. */
+  /** A Unix socket that forwards to it, if the host can't reach the address directly. */
   socketPath?: string;
 }
 
-/** Returns where a URL leads from this machine. Names of Services only exist in the cluster, so they are translated. */
-export async function reachableUrl(text: string, ports: RequestPorts, signal?: AbortSignal): Promise<Place> {
+/** Resolves a URL to a destination reachable from the host. Service names only exist in the cluster, so they are translated. */
+export async function reachableUrl(text: string, ports: RequestDeps, signal?: AbortSignal): Promise<Destination> {
   const url = new URL(text);
   const [, name, namespace] = SERVICE_NAME.exec(url.hostname) ?? [];
   if (!name || !namespace) return { url };
   const service = await ports.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(ignoreNotFound);
-  return service ? wayTo(service, url, ports) : { url };
+  return service ? resolveServicePort(service, url, ports) : { url };
 }
 
-/** Finds a way to a port of a Service: its node port, or else its address inside of the cluster. */
-async function wayTo({ metadata, spec }: Service, url: URL, { serviceUrls, reach }: RequestPorts): Promise<Place> {
+/** Resolves a Service port to its node port, or else to a socket that forwards to its cluster IP. */
+async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, reach }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
@@ -50,18 +50,21 @@ async function wayTo({ metadata, spec }: Service, url: URL, { serviceUrls, reach
 }
 
 /** @throws Error if there is no such Service */
-export async function targetUrl({ url, service: wanted }: { url?: string; service?: ServicePort }, ports: RequestPorts): Promise<Place> {
+export async function targetUrl(
+  { url, service: wanted }: { url?: string; service?: ServicePort },
+  ports: RequestDeps,
+): Promise<Destination> {
   if (url) return reachableUrl(url, ports);
   const { namespace, name, path } = wanted!;
   const service = await ports.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
-  return wayTo(service, new URL(path, `http://${name}.${namespace}:${first}`), ports);
+  return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), ports);
 }
 
 /** Repeats the same request over the same connection. Resolves to the status and the body. */
 export function httpCaller(
   { place: { url, socketPath }, method, headers, body }: HttpCall,
-  { connectHttp }: RequestPorts,
+  { connectHttp }: RequestDeps,
 ): (signal: AbortSignal) => Promise<{ status: number; text: string }> {
   const http = connectHttp(url.origin, {}, socketPath);
   return async (signal) => {
@@ -69,7 +72,7 @@ export function httpCaller(
     const response = await http.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
     const chunks: Uint8Array[] = [];
     let bytes = 0;
-    // The connection can only be used again once everything was read.
+    // Drain the body, so that the connection can be reused.
     for await (const chunk of response.body) {
       if (bytes < BODY_BYTES_MAX) chunks.push(chunk);
       bytes += chunk.length;
@@ -78,7 +81,7 @@ export function httpCaller(
   };
 }
 
-export async function httpAttempt(target: HttpTarget, ports: RequestPorts): Promise<Attempt> {
+export async function httpAttempt(target: HttpTarget, ports: RequestDeps): Promise<Attempt> {
   const call = httpCaller({ place: await targetUrl(target, ports), method: "GET", headers: {} }, ports);
   return async (signal) => {
     const { status, text } = await call(signal);

@@ -9,7 +9,7 @@ const { signal } = new AbortController();
 async function writer() {
   const api = new FakeApiClient(new FakeClock());
   const { attempt, finish } = await countingWriter("e", "writes", 0, api);
-  /** Sends a write that isn't applied and gets this answer. Returns a function that applies it after all. */
+  /** Sends a write that gets this response without being applied. Returns a function that applies it later. */
   async function withheld(answer: () => Promise<unknown>): Promise<() => Promise<unknown>> {
     const { patch } = api;
     const sent: Parameters<typeof patch>[] = [];

@@ -2,25 +2,25 @@ import { ConfigMaps, isNotFound } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Load } from "../experiment/types.ts";
-import type { Attempt, RequestPorts } from "./attempt.ts";
-import { type Answer, cachedReads } from "./cached-reads.ts";
+import type { Attempt, RequestDeps } from "./attempt.ts";
+import { type CachedRead, cachedReads } from "./cached-reads.ts";
 import { httpAttempt } from "./http.ts";
 
 export const NAMESPACE = "default";
-/** ConfigMaps with this label belong to the experiment that it names. */
+/** Label with the name of the experiment that owns a ConfigMap. */
 export const EXPERIMENT_LABEL = "flotilla.dev/experiment";
 
 export interface LoadClient {
   attempt: Attempt;
-  /** What reads from the caches of API servers have returned. */
-  answers?: readonly Answer[];
+  /** The results of cached API reads. */
+  answers?: readonly CachedRead[];
   /** Compares what is stored with what was acknowledged, and removes the object. Resolves to the lost write, if there is one. */
   finish: () => Promise<string | undefined>;
 }
 
 /**
- * Counts up in a ConfigMap of its own, so that it shows at the end whether an acknowledged write was lost. A write that has failed may
- * still be applied later, and would then replace higher counts. So after a failure the writer goes on under another key.
+ * Increments a counter in its own ConfigMap, to detect lost acknowledged writes at the end. A failed write may still be applied later and
+ * overwrite higher counts, so the writer switches to a new key after each failure.
  */
 export async function countingWriter(experiment: string, load: string, client: number, api: ApiClient): Promise<LoadClient> {
   const name = `chaos-${experiment}-${load}-${client}`;
@@ -57,8 +57,8 @@ export async function countingWriter(experiment: string, load: string, client: n
   };
 }
 
-/** Makes the clients of a load that talks to the API or to an HTTP server. */
-export async function loadClients(load: Load, experiment: string, ports: RequestPorts & { clock: Clock }): Promise<LoadClient[]> {
+/** Creates the clients of an API or HTTP load. */
+export async function loadClients(load: Load, experiment: string, ports: RequestDeps & { clock: Clock }): Promise<LoadClient[]> {
   const { api, connectApi } = ports;
   const plain = (attempt: Attempt): LoadClient => ({ attempt, finish: async () => undefined });
   const clients = Array.from({ length: load.clients }, (_, client) => client);

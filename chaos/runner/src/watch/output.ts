@@ -16,7 +16,7 @@ export class CheckError extends Error {
   }
 }
 
-/** Returns the end of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
+/** Returns the tail of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
 export function boundedOutput(text: string): string {
   const end = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))
     .toWellFormed()

@@ -4,14 +4,14 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import type { ApiClient } from "@flotilla/client";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import type { RequestPorts } from "./attempt.ts";
+import type { RequestDeps } from "./attempt.ts";
 import { reachableUrl } from "./http.ts";
 import { probeAttempt } from "./probes.ts";
 import { prometheusAttempt } from "./prometheus.ts";
 
 const signal = new AbortController().signal;
 
-test("a query of Prometheus works if every value fits", async (t) => {
+test("a Prometheus probe succeeds if every value meets the criteria", async (t) => {
   const asked: string[] = [];
   const vector = (...values: string[]) => ({ resultType: "vector", result: values.map((value) => ({ metric: {}, value: [1, value] })) });
   const answers: Record<string, object> = {
@@ -32,7 +32,7 @@ test("a query of Prometheus works if every value fits", async (t) => {
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prometheus/`;
   const ask = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
-    (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createNodeHttp } as RequestPorts))(signal);
+    (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createNodeHttp } as RequestDeps))(signal);
   await ask("up", "==", 1);
   await ask("scalar(5)", ">", 4);
   await assert.rejects(ask("some", "==", 1), /some is 0, and not == 1/);
@@ -57,7 +57,7 @@ test("a condition is read as kubectl wait does it", async () => {
   const probe = { name: "p", interval: "1s", timeout: "1s", when: [] };
   const ask = async (name?: string) => {
     const condition = { resource: "deployments.v1.apps", namespace: "x", type: "Available", status: "True", ...(name ? { name } : {}) };
-    return (await probeAttempt({ ...probe, condition }, { api } as unknown as RequestPorts))(signal);
+    return (await probeAttempt({ ...probe, condition }, { api } as unknown as RequestDeps))(signal);
   };
   await ask("a");
   await assert.rejects(ask(), /b: Available is False/);
@@ -65,12 +65,12 @@ test("a condition is read as kubectl wait does it", async () => {
   assert.deepEqual(listed[0], { group: "apps", version: "v1", resource: "deployments", kind: "deployments", namespaced: true });
 });
 
-test("the name of a Service leads to its node port on this machine, or else into the cluster", async () => {
+test("a Service name resolves to its node port on the host, or else to a socket into the cluster", async () => {
   const ports = [{ port: 80, nodePort: 30080 }, { port: 8080 }, { port: 9090, nodePort: 30090 }];
   const metadata = { name: "web", namespace: "shop" };
   const api = { get: async () => ({ metadata, spec: { ports, clusterIP: "10.96.0.7" } }) } as unknown as ApiClient;
   const serviceUrls = async () => ["http://127.0.0.1:1080", "http://127.0.0.1:1085", "http://127.0.0.1:1090"];
-  const requests = { api, serviceUrls, reach: async (address: string) => `socket to ${address}` } as unknown as RequestPorts;
+  const requests = { api, serviceUrls, reach: async (address: string) => `socket to ${address}` } as unknown as RequestDeps;
   const reach = (url: string) => reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);
   assert.equal(await reach("http://web.shop:8080/"), "socket to 10.96.0.7:8080");
   assert.equal(await reach("http://web.shop.svc:9090/health?x=1"), "http://127.0.0.1:1090/health?x=1");

@@ -13,14 +13,14 @@ import {
 import { split } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
-import type { Attempt, RequestPorts } from "./attempt.ts";
+import type { Attempt, RequestDeps } from "./attempt.ts";
 import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";
 import { httpAttempt } from "./http.ts";
 import { prometheusAttempt } from "./prometheus.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
-export async function probeAttempt(probe: Probe, ports: RequestPorts): Promise<Attempt> {
+export async function probeAttempt(probe: Probe, ports: RequestDeps): Promise<Attempt> {
   if (probe.http) return httpAttempt(probe.http, ports);
   if (probe.tcp) return tcpAttempt(probe.tcp);
   if (probe.command) return commandAttempt(probe.command, ports.env);

@@ -1,5 +1,5 @@
 import type { Probe } from "../experiment/types.ts";
-import type { Attempt, RequestPorts } from "./attempt.ts";
+import type { Attempt, RequestDeps } from "./attempt.ts";
 import { httpCaller, targetUrl } from "./http.ts";
 
 type PrometheusProbe = NonNullable<Probe["prometheus"]>;
@@ -13,8 +13,8 @@ const COMPARE: Record<PrometheusProbe["criteria"], (a: number, b: number) => boo
   ">=": (a, b) => a >= b,
 };
 
-/** The answer of Prometheus' /api/v1/query to instant queries. A sample is a Unix time and a value. */
-interface Answer {
+/** The response of Prometheus's /api/v1/query to instant queries. A sample is a Unix time and a value. */
+interface QueryResponse {
   status: "success" | "error";
   error?: string;
   data?: { resultType: "vector"; result: { value: [number, string] }[] } | { resultType: "scalar"; result: [number, string] };
@@ -23,7 +23,7 @@ interface Answer {
 /** Prometheus writes infinity as "+Inf" and "-Inf". */
 const parseValue = (text: string): number => Number(text.replace(/Inf$/, "Infinity"));
 
-export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestPorts): Promise<Attempt> {
+export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestDeps): Promise<Attempt> {
   const { query, criteria, value } = probe;
   const base = await targetUrl(probe, ports);
   const url = new URL(`${base.url.pathname.replace(/\/$/, "")}/api/v1/query?query=${encodeURIComponent(query)}`, base.url);
@@ -31,7 +31,7 @@ export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestPo
   return async (signal) => {
     const { status, text } = await call(signal);
     if (!text.startsWith("{")) throw new Error(`HTTP ${status} without a Prometheus response`);
-    const { error, data } = JSON.parse(text) as Answer;
+    const { error, data } = JSON.parse(text) as QueryResponse;
     if (!data) throw new Error(error ?? `HTTP ${status}`);
     const samples = data.resultType === "scalar" ? [data.result] : data.result.map((each) => each.value);
     if (samples.length === 0) throw new Error(`${query} has no value`);

@@ -32,7 +32,7 @@ test("the pods that aren't ready are named, with the reason", () => {
   assert.deepEqual(replacements.missing([pod("c", "worker2")]), []);
 });
 
-test("pods of a lost machine count again when it works again", () => {
+test("pods on a failed node count again once it recovers", () => {
   const replacements = new Replacements();
   const pods = [pod("a", "worker1"), pod("b", "worker2")];
   replacements.expect(pods, { ...NOTHING_HIT, machines: ["worker1"] });
@@ -41,7 +41,7 @@ test("pods of a lost machine count again when it works again", () => {
   assert.equal(replacements.areThere(pods), true);
 });
 
-test("nobody replaces the pods of DaemonSets elsewhere", () => {
+test("DaemonSet pods are not expected to be replaced", () => {
   const replacements = new Replacements();
   replacements.expect([pod("a", "worker1", true, "DaemonSet")], { ...NOTHING_HIT, machines: ["worker1"] });
   assert.equal(replacements.any, false);

@@ -16,8 +16,8 @@ function readyByOwner(pods: readonly Pod[], isLost: (pod: Pod) => boolean): Map<
 }
 
 /**
- * Finds out when all pods that a fault takes away are replaced. Pods of DaemonSets and static pods belong to their machine, and
- * those without an owner are replaced by nobody, so none of them count.
+ * Tracks whether all pods lost to a fault have been replaced. DaemonSet pods, static pods and pods without a controller are ignored, since
+ * they are not rescheduled.
  */
 export class Replacements {
   private readonly lost = new Set<string>();
@@ -37,7 +37,7 @@ export class Replacements {
     }
   }
 
-  /** Lets the pods of machines count again that work again. */
+  /** Counts the pods on these recovered nodes again. */
   returned(machines: readonly string[]): void {
     for (const machine of machines) this.machines.delete(machine);
   }
@@ -51,7 +51,7 @@ export class Replacements {
     return [...this.wanted].every(([owner, count]) => (ready.get(owner) ?? 0) >= count);
   }
 
-  /** Names what is missing: the pods that aren't ready yet, or the owner that has made none. */
+  /** Describes what is missing: the pods that aren't ready yet, or the owner that has created none. */
   missing(pods: readonly Pod[]): string[] {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
     return [...this.wanted].flatMap(([uid, count]) => {

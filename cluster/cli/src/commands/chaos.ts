@@ -103,7 +103,7 @@ function experimentCommands(chaos: Command, context: Context): void {
     .option("--gap <duration>", "longest acceptable outage for its clients")
     .option("--how <action>", "fault to inject, such as kill")
     .option("--for <duration>", "duration of the fault")
-    .option("--load <load>", "load to generate during the experiment: writes or store")
+    .option("--load <load>", "load to generate during the experiment: writes or etcd")
     .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {

@@ -8,6 +8,7 @@ import {
   type ResourceDefinition,
   transitionTime,
 } from "@flotilla/api";
+import { zip } from "@flotilla/base";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
 import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";

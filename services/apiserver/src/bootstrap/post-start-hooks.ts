@@ -44,12 +44,12 @@ export class PostStartHooks {
   readonly names: readonly PostStartHook[] = POST_START_HOOKS;
   private readonly finished = new Set<PostStartHook>();
   private readonly clock: Clock;
-  private readonly patientUntil_ms: number;
+  private readonly graceDeadline_ms: number;
 
   /** @param grace_ms for so long, an unfinished start doesn't mean that the server must be started again */
   constructor(clock: Clock, grace_ms: number) {
     this.clock = clock;
-    this.patientUntil_ms = clock.monotonic() + grace_ms;
+    this.graceDeadline_ms = clock.monotonic() + grace_ms;
   }
 
   finish(...hooks: PostStartHook[]): void {
@@ -62,6 +62,6 @@ export class PostStartHooks {
 
   /** Whether the hook is finished, or still has time for that. */
   isLive(hook: PostStartHook): boolean {
-    return this.isFinished(hook) || this.clock.monotonic() < this.patientUntil_ms;
+    return this.isFinished(hook) || this.clock.monotonic() < this.graceDeadline_ms;
   }
 }

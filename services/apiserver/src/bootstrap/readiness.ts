@@ -38,7 +38,6 @@ export class Readiness {
   async admit(call: Call): Promise<void> {
     if (this.open || HEALTH_PATH.test(call.info.path)) return;
     await raceTimeout(this.clock, WAIT_MS, new Promise<void>((resolve) => this.waiting.push(resolve)));
-    if (!this.open)
-      throw apiError("ServiceUnavailable", "the server is starting: the store has not answered yet", { retryAfterSeconds: 1 });
+    if (!this.open) throw apiError("ServiceUnavailable", "the server is starting: waiting for etcd", { retryAfterSeconds: 1 });
   }
 }

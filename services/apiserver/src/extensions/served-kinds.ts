@@ -1,4 +1,11 @@
-import { type CustomDeps, type CustomResourceDefinition, customDefinitions, jsonEqual, type ResourceDefinition } from "@flotilla/api";
+import {
+  type CustomDeps,
+  type CustomResourceDefinition,
+  customDefinitions,
+  jsonEqual,
+  type ResourceDefinition,
+  type Stored,
+} from "@flotilla/api";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { forbidden } from "../request/errors.ts";

@@ -71,10 +71,10 @@ export class FlowController {
     const levelName = schema.spec.priorityLevelConfiguration.name;
     this.label(call, schema, levelName);
     const exempt = this.exempt.get(levelName);
-    return exempt ? runExempt(exempt, work) : this.ordered(call, schema, levelName, work);
+    return exempt ? runExempt(exempt, work) : this.runLimited(call, schema, levelName, work);
   }
 
-  private async ordered(call: Call, schema: FlowSchema, levelName: string, work: () => Promise<Reply>): Promise<Reply> {
+  private async runLimited(call: Call, schema: FlowSchema, levelName: string, work: () => Promise<Reply>): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
     const seats = seatsOf(call, () => this.deps.countOf(call));
     const flow = { schema: schema.metadata.name, distinguisher: distinguisherOf(schema, call.user, call.info) };
@@ -95,7 +95,7 @@ export class FlowController {
     if (this.fits(level, seats)) return level.begin(seats, queue);
     if (!queue) throw tooManyRequests(level, "concurrency-limit");
     if (level.isFull(queue)) throw tooManyRequests(level, "queue-full");
-    return this.turn(call, level, queue, seats, flow);
+    return this.enqueue(call, level, queue, seats, flow);
   }
 
   /** A request may start at once only if no other request of its priority level is waiting. */
@@ -103,7 +103,7 @@ export class FlowController {
     return level.waitingCount === 0 && mayRun(level, seats, this.levels.values(), this.config.seats);
   }
 
-  private turn(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
+  private enqueue(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
     const { signal } = call;
     return new Promise((resolve, reject) => {
       const rejectWaiting = (reason: Rejection) => {

@@ -74,7 +74,7 @@ export class HttpHandler {
     response.on("error", () => {});
     const call = callOf(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
-    this.sendAway(request, response);
+    this.maybeGoAway(request, response);
     const done = metrics.begin(call.info);
     const requested_ms = parseDuration(call.query.get("timeout") ?? "");
     const limit_ms =
@@ -94,7 +94,7 @@ export class HttpHandler {
       if (response.headersSent) response.destroy();
       else {
         const { contentType, body } = error instanceof NoSuchPathError ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
-        this.leaveUnread(request, response);
+        this.discardBody(request, response);
         await send(request, response, status.code, contentType, body, { ...headersOf(call), ...statusHeaders(status) });
       }
     } finally {
@@ -159,7 +159,7 @@ export class HttpHandler {
   private timeOut(request: IncomingMessage, response: ServerResponse, disconnection: Disconnection): void {
     if (response.headersSent) return;
     const { status } = apiError("Timeout", "Timeout: request did not complete within the allotted timeout", {});
-    this.leaveUnread(request, response);
+    this.discardBody(request, response);
     void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(() => disconnection.signalDisconnect());
   }
 
@@ -167,7 +167,7 @@ export class HttpHandler {
    * Prepares the connection for an early response, which is sent before the request's body was read. The rest of a short body is read and
    * forgotten, so that the client can use the connection again.
    */
-  private leaveUnread(request: IncomingMessage, response: ServerResponse): void {
+  private discardBody(request: IncomingMessage, response: ServerResponse): void {
     if (request.complete) return;
     const isShort = Number(request.headers["content-length"]) <= DISCARD_BYTES_MAX;
     if (request.httpVersionMajor === 1 && !isShort) response.setHeader("Connection", "close");
@@ -179,7 +179,7 @@ export class HttpHandler {
    * Asks the client to open a new connection if this server is stopping. While it runs, it does so at random (`goawayChance`),
    * which distributes HTTP/2 clients among the servers.
    */
-  private sendAway(request: IncomingMessage, response: ServerResponse): void {
+  private maybeGoAway(request: IncomingMessage, response: ServerResponse): void {
     // Over HTTP/2 the request is an Http2ServerRequest, which has a stream.
     const { session } = (request as unknown as Http2ServerRequest).stream ?? {};
     if (session) {

@@ -49,7 +49,7 @@ export function statusOf(error: unknown, log: Logger): Status {
   // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that the store
   // can't be reached. This isn't a bug, and the client may try again.
   if (code === 14 || code === 4)
-    return apiError("ServiceUnavailable", `the store does not answer: ${details ?? message}`, { retryAfterSeconds: 1 }).status;
+    return apiError("ServiceUnavailable", `etcd is unavailable: ${details ?? message}`, { retryAfterSeconds: 1 }).status;
   if (message && isTooLarge(error)) return errorWithoutReason(message).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.
   if (error instanceof RangeError && /call stack/.test(error.message)) {

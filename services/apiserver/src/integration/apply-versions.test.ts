@@ -12,7 +12,7 @@ let admin: Caller;
 const APPLY = "application/apply-patch+yaml";
 
 /** The names of the same fields in each version. Objects are stored as v1. */
-const NAMES = { v1: ["size", "colour", "box"], v2: ["replicas", "color", "crate"] } as const;
+const NAMES = { v1: ["size", "chroma", "box"], v2: ["replicas", "color", "crate"] } as const;
 type Version = keyof typeof NAMES;
 
 function versionOf(name: Version, served = true, box: object = {}) {
@@ -87,38 +87,38 @@ after(() => {
 
 test("a field has the same owners under each of its names", async () => {
   const { v1, v2 } = widget("conflict");
-  await v1.apply("a", { spec: { size: 1, colour: "red", box: { x: "1" } } });
+  await v1.apply("a", { spec: { size: 1, chroma: "red", box: { x: "1" } } });
   const refused = await v2.apply("b", { spec: { replicas: 2 } });
   assert.equal(refused.json.message, 'Apply failed with 1 conflict: conflict with "a": .spec.size');
-  assert.deepEqual(owners(await v2.apply("b&force=true", { spec: { replicas: 2 } })), { a: "box,colour", b: "replicas" });
+  assert.deepEqual(owners(await v2.apply("b&force=true", { spec: { replicas: 2 } })), { a: "box,chroma", b: "replicas" });
   assert.deepEqual(owners(await v2.merge("c", { spec: { color: "blue", crate: null } })), { b: "replicas", c: "color" });
 });
 
 test("an apply removes what it leaves out, unless a manager of another version owns it", async () => {
   const { v1, v2 } = widget("prune");
-  await v1.apply("a", { spec: { size: 1, colour: "red", box: { x: "1", y: "2" } } });
+  await v1.apply("a", { spec: { size: 1, chroma: "red", box: { x: "1", y: "2" } } });
   await v2.apply("b", { spec: { color: "red", crate: { x: "1" } } });
-  assert.deepEqual((await v1.apply("a", { spec: { size: 1 } })).json.spec, { size: 1, colour: "red", box: { x: "1" } });
+  assert.deepEqual((await v1.apply("a", { spec: { size: 1 } })).json.spec, { size: 1, chroma: "red", box: { x: "1" } });
   // This manager applied v2 last time.
-  assert.deepEqual((await v1.apply("b", { spec: { colour: "red" } })).json.spec, { size: 1, colour: "red" });
+  assert.deepEqual((await v1.apply("b", { spec: { chroma: "red" } })).json.spec, { size: 1, chroma: "red" });
 });
 
 test("the status and the scale know the owners in other versions", async () => {
   const { v1, v2 } = widget("subresources");
-  await v1.apply("a", { spec: { size: 1, colour: "red" } });
-  await v1.apply("s", { status: { size: 1, colour: "red" } }, "/status");
+  await v1.apply("a", { spec: { size: 1, chroma: "red" } });
+  await v1.apply("s", { status: { size: 1, chroma: "red" } }, "/status");
   assert.equal((await v2.apply("t", { status: { replicas: 2 } }, "/status")).status, 409);
-  assert.deepEqual(owners(await v2.merge("t", { status: { replicas: 2 } }, "/status"), "status"), { a: "", s: "colour", t: "replicas" });
+  assert.deepEqual(owners(await v2.merge("t", { status: { replicas: 2 } }, "/status"), "status"), { a: "", s: "chroma", t: "replicas" });
   // Upstream reports a conflict here, although this request can't change the status.
-  assert.equal((await v1.apply("a", { spec: { size: 1, colour: "red" }, status: { size: 7 } })).status, 200);
+  assert.equal((await v1.apply("a", { spec: { size: 1, chroma: "red" }, status: { size: 7 } })).status, 200);
   await v2.merge("k", { spec: { replicas: 3 } }, "/scale");
-  assert.deepEqual(owners(await v1.get()), { a: "colour", s: "", t: "", k: "replicas" });
+  assert.deepEqual(owners(await v1.get()), { a: "chroma", s: "", t: "", k: "replicas" });
 });
 
 test("the webhook isn't asked while all managers use the stored version", async () => {
   const { v1 } = widget("alone");
   const asked = hooks.asked.length;
-  await v1.apply("a", { spec: { size: 1, colour: "red" } });
+  await v1.apply("a", { spec: { size: 1, chroma: "red" } });
   await v1.apply("a", { spec: { size: 1 } });
   await v1.merge("b", { spec: { size: 2 } });
   assert.equal(hooks.asked.length, asked);
@@ -129,10 +129,10 @@ test("while the webhook fails, an apply is refused, and an update succeeds witho
   await v2.apply("b", { spec: { replicas: 1 } });
   hooks.answers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
   context.after(() => hooks.answers.set("/convert", convert));
-  const refused = await v1.apply("a", { spec: { colour: "red" } });
+  const refused = await v1.apply("a", { spec: { chroma: "red" } });
   assert.deepEqual([refused.status, refused.json.message], [500, "conversion webhook for example.com/v1, Kind=Widget failed: no way"]);
-  const updated = await v1.merge("a", { spec: { colour: "red" } });
-  assert.deepEqual([updated.json.spec, owners(updated)], [{ size: 1, colour: "red" }, {}]);
+  const updated = await v1.merge("a", { spec: { chroma: "red" } });
+  assert.deepEqual([updated.json.spec, owners(updated)], [{ size: 1, chroma: "red" }, {}]);
 });
 
 test("the target of an autoscaler in v1 is one of its metrics in v2", async () => {
@@ -164,10 +164,10 @@ test("when an object becomes atomic, the owners of its parts own all of it", asy
 test("managers keep their fields while their version isn't served, and lose them when it is removed", async () => {
   const { v1, v2 } = widget("retired");
   await v2.apply("b", { spec: { replicas: 1 } });
-  await v1.apply("a", { spec: { colour: "red" } });
+  await v1.apply("a", { spec: { chroma: "red" } });
   await define("unserved", [versionOf("v1"), versionOf("v2", false)]);
   assert.match((await v1.apply("c", { spec: { size: 2 } })).json.message, /conflict with "b": .spec.replicas$/);
   await define("removed", [versionOf("v1")]);
   // Upstream refuses every apply from now on, until an update has removed all managers.
-  assert.deepEqual(owners(await v1.apply("c", { spec: { size: 2 } })), { a: "colour", c: "size" });
+  assert.deepEqual(owners(await v1.apply("c", { spec: { size: 2 } })), { a: "chroma", c: "size" });
 });

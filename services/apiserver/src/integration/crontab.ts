@@ -2,7 +2,7 @@
 const SPEC = {
   type: "object",
   required: ["cronSpec"],
-  description: "What is wished for.",
+  description: "The desired state.",
   properties: {
     cronSpec: { type: "string", pattern: "^(\\S+\\s+){4}\\S+$", description: "When to run, in five fields." },
     image: { type: "string", default: "busybox" },

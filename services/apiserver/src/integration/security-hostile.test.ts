@@ -17,9 +17,9 @@ const REQUESTS = 10_000;
 const PARALLEL = 32;
 /** How much the server's memory may grow during all requests. */
 const GROWTH_BYTES_MAX = 300 * 1024 * 1024;
-/** How much processor time the server may use for a bomb. A successful attack would take much more. */
+/** How much CPU time the server may use for a bomb. A successful attack would take much more. */
 const BOMB_S_MAX = 15;
-/** Linux counts processor time in hundredths of a second. */
+/** Linux counts CPU time in hundredths of a second. */
 const TICKS_PER_S = 100;
 const BODY_BYTES_MAX = 3 * 1024 * 1024;
 
@@ -60,7 +60,7 @@ describe("hostile requests", () => {
     });
   }
   const get = (target: string) => `GET ${target} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`;
-  /** The processor time that the server has used so far. */
+  /** The CPU time that the server has used so far. */
   const usedTime_s = () => {
     const fields = readFileSync(`/proc/${harness.pid(0)}/stat`, "utf8")
       .replace(/^.*\) /, "")
@@ -185,7 +185,7 @@ describe("hostile requests", () => {
       });
       assert.ok(status >= 200 && status < 500, `${method} ${contentType}: ${status}`);
       const used_s = usedTime_s() - before_s;
-      assert.ok(used_s < BOMB_S_MAX, `${method} ${contentType} took ${used_s} s of processor time`);
+      assert.ok(used_s < BOMB_S_MAX, `${method} ${contentType} took ${used_s} s of CPU time`);
     }
   });
 

@@ -36,7 +36,7 @@ describe("the webhook client", () => {
 
   test("valid and invalid answers", async () => {
     assert.deepEqual(await post("/"), { ok: true });
-    await assert.rejects(post("/text"), /the answer is no JSON/);
+    await assert.rejects(post("/text"), /the response is not valid JSON/);
     await assert.rejects(post("/no"), /an error on the server .* has prevented the request from succeeding/);
     const other = Buffer.from(createCa("other", env).cert).toString("base64");
     await assert.rejects(post("/", 10_000, other), /certificate signed by unknown authority/);

@@ -22,9 +22,9 @@ const AGENTS_MAX = 200;
 export class WebhookError extends Error {
   override name = "WebhookError";
   /** Whether the webhook was too slow, wasn't reached, or sent an invalid answer. */
-  readonly kind: "timeout" | "connection" | "answer";
+  readonly kind: "timeout" | "connection" | "response";
 
-  constructor(kind: "timeout" | "connection" | "answer", message: string, options?: ErrorOptions) {
+  constructor(kind: "timeout" | "connection" | "response", message: string, options?: ErrorOptions) {
     super(message, options);
     this.kind = kind;
   }
@@ -72,12 +72,12 @@ export class WebhookClient {
       throw fail("connection", (error as Error).message);
     }
     const { status, text } = await this.exchange({ target, url, address, body: JSON.stringify(body), timeout_ms, signal, fail });
-    if (status < 200 || status > 299) throw new WebhookError("answer", `failed to call webhook: ${rejection(status, text)}`);
+    if (status < 200 || status > 299) throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
     try {
       return readJson(text);
     } catch (cause) {
       // Any failure to parse, also a stack overflow, means that the response is unusable.
-      throw new WebhookError("answer", "failed to call webhook: the response is not valid JSON", { cause });
+      throw new WebhookError("response", "failed to call webhook: the response is not valid JSON", { cause });
     }
   }
 
@@ -131,7 +131,7 @@ export class WebhookClient {
         let size = 0;
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > RESPONSE_BYTES_MAX) stop(fail("answer", `the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
+          if (size > RESPONSE_BYTES_MAX) stop(fail("response", `the response is longer than ${RESPONSE_BYTES_MAX} bytes`));
           else chunks.push(chunk);
         });
         response.on("error", (error) => finish(() => reject(fail("connection", error.message))));

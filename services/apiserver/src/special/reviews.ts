@@ -9,7 +9,7 @@ import {
   removeSystemFields,
   trackManagedFields,
 } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { hasLength, rfc3339 } from "@flotilla/base";
 import type { Authenticator } from "../authn/authenticator.ts";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import { NO_LIST } from "../authz/node.ts";

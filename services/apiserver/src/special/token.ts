@@ -1,4 +1,4 @@
-import { FieldErrors, invalidError, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
+import { FieldErrors, invalidError, type KubeObject, type ResourceDefinition, type Stored, withNulls } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
 import type { Operation } from "../registry/dispatch.ts";

@@ -9,7 +9,7 @@ import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
 import { changeOf, replay } from "./etcd/history.ts";
 import { ReadIndex } from "./etcd/read-index.ts";
-import { currentOf, guarded, prefixEnd, type Step } from "./etcd/requests.ts";
+import { currentOf, guarded, prefixEnd, revisionOf, type Step } from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
@@ -117,9 +117,9 @@ export class EtcdStore {
   /** Returns what is wrong with the store, for /readyz, or undefined if it works. */
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
-    if (!this.loaded) return "the store does not answer";
+    if (!this.loaded) return "etcd is unavailable";
     const { silence_ms } = this.feed;
-    return silence_ms > SILENCE_MS_MAX ? `the store has been silent for ${Math.round(silence_ms / 1000)} s` : undefined;
+    return silence_ms > SILENCE_MS_MAX ? `no response from etcd for ${Math.round(silence_ms / 1000)} s` : undefined;
   }
 
   /** The revision that the caches have reached. Lists return it as their resourceVersion. */

@@ -19,7 +19,7 @@ test("a search by label finds the same objects as a look at all of them, after a
     const [prefix, label, value] = [`/pods/${pick(2)}/`, pick(2) === 0 ? "app" : `label-${pick(12)}`, String(pick(3))];
     const after = pick(2) === 0 ? "" : `${prefix}${pick(30)}`;
     const all = [...cache.scan(prefix, after)].filter(({ object }) => object.metadata.labels?.[label] === value);
-    assert.deepEqual([...cache.scanLabelled(label, value, prefix, after)], all);
+    assert.deepEqual([...cache.scanByLabel(label, value, prefix, after)], all);
   }
 });
 
@@ -27,6 +27,6 @@ test("an object that can't be read is an error, as in a list without a selector"
   const cache = new WatchCache(0);
   cache.put(entry("/pods/a/1", 1, { app: "a" }));
   cache.markUnreadable("/pods/a/2", { reason: "no key", kv: {} as never });
-  assert.throws(() => cache.scanLabelled("app", "a", "/pods/a/"), /no key/);
-  assert.equal([...cache.scanLabelled("app", "a", "/pods/b/")].length, 0);
+  assert.throws(() => cache.scanByLabel("app", "a", "/pods/a/"), /no key/);
+  assert.equal([...cache.scanByLabel("app", "a", "/pods/b/")].length, 0);
 });

@@ -29,7 +29,7 @@ const SLACK = 1.1;
  * ResourceCache owns the objects of one resource at the feed's revision, and a limited history of their changes.
  * 1. Changes arrive in the order of their revisions.
  * 2. A watch that begins after revision r gets every later change, or an Expired error. No change is ever skipped.
- * 3. `keys` without `keysGone` are exactly the keys of the entries. They are sorted only for a list. At most half of them are gone,
+ * 3. `keys` without `deletedKeys` are exactly the keys of the entries. They are sorted only for a list. At most half of them are gone,
  *    also if nobody lists them, such as events that expire.
  */
 export class WatchCache {
@@ -38,7 +38,7 @@ export class WatchCache {
   private keys: string[] = [];
   private keysDirty = false;
   /** Keys of deleted entries that haven't been removed from `keys` yet. */
-  private readonly keysGone = new Set<string>();
+  private readonly deletedKeys = new Set<string>();
   private history: Change[] = [];
   private readonly listeners = new Set<Listener>();
   /** Keys whose stored values can't be read. `entries` may still have an older version of them. */
@@ -100,12 +100,12 @@ export class WatchCache {
     const keys = this.sortedKeys();
     const isBefore = (key: string) => key < prefix || key <= after;
     let count = firstNot(keys, (key) => isBefore(key) || key.startsWith(prefix)) - firstNot(keys, isBefore);
-    for (const key of this.keysGone) if (key > after && key.startsWith(prefix)) count--;
+    for (const key of this.deletedKeys) if (key > after && key.startsWith(prefix)) count--;
     return count;
   }
 
   /** Like `scan`, but returns only the entries whose label has this value. */
-  scanLabelled(label: string, value: string, prefix: string, after = ""): Entry[] {
+  scanByLabel(label: string, value: string, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
     const keys = this.labels.find(label, value).filter((key) => key.startsWith(prefix) && key > after);
     return keys.flatMap((key) => this.entries.get(key) ?? []);
@@ -194,8 +194,8 @@ export class WatchCache {
     if (!previous) return;
     this.entries.delete(key);
     this.labels.changed(key);
-    this.keysGone.add(key);
-    if (this.keysGone.size > this.keys.length / 2) this.sweepKeys();
+    this.deletedKeys.add(key);
+    if (this.deletedKeys.size > this.keys.length / 2) this.sweepKeys();
     this.emit({ type: "DELETED", entry: entryAt(previous, revision), previous, revision });
   }
 
@@ -246,7 +246,7 @@ export class WatchCache {
   }
 
   private addKey(key: string): void {
-    if (this.keysGone.delete(key)) return;
+    if (this.deletedKeys.delete(key)) return;
     const last = this.keys.at(-1);
     if (last !== undefined && key < last) this.keysDirty = true;
     this.keys.push(key);
@@ -260,7 +260,7 @@ export class WatchCache {
 
   private sweepKeys(): void {
     this.keys = this.keys.filter((key) => this.entries.has(key));
-    this.keysGone.clear();
+    this.deletedKeys.clear();
   }
 }
 

@@ -24,9 +24,9 @@ export interface Usage {
 }
 
 interface NodeState {
-  asked_ms: number;
+  scraped_ms: number;
   /** Set while the kubelet is being asked. */
-  asking: Promise<void> | undefined;
+  inFlight: Promise<void> | undefined;
   last: { got_ms: number; usage: Usage } | undefined;
 }
 
@@ -51,16 +51,16 @@ export class UsageCollector {
   }
 
   private async of(node: string): Promise<Usage | undefined> {
-    const state: NodeState = this.known.get(node) ?? { asked_ms: Number.NEGATIVE_INFINITY, asking: undefined, last: undefined };
+    const state: NodeState = this.known.get(node) ?? { scraped_ms: Number.NEGATIVE_INFINITY, inFlight: undefined, last: undefined };
     this.known.set(node, state);
     const now = this.clock.monotonic();
-    if (!state.asking && now - state.asked_ms >= FRESH_MS) {
-      state.asked_ms = now;
-      state.asking = this.scrape(node, state).finally(() => {
-        state.asking = undefined;
+    if (!state.inFlight && now - state.scraped_ms >= FRESH_MS) {
+      state.scraped_ms = now;
+      state.inFlight = this.scrape(node, state).finally(() => {
+        state.inFlight = undefined;
       });
     }
-    if (state.asking) await raceTimeout(this.clock, state.last ? REFRESH_WAIT_MS : FIRST_SCRAPE_WAIT_MS, state.asking);
+    if (state.inFlight) await raceTimeout(this.clock, state.last ? REFRESH_WAIT_MS : FIRST_SCRAPE_WAIT_MS, state.inFlight);
     return state.last?.usage;
   }
 
@@ -68,7 +68,7 @@ export class UsageCollector {
     const now = this.clock.monotonic();
     for (const [node, state] of this.known) {
       if (state.last && now - state.last.got_ms >= KEEP_MS) state.last = undefined;
-      if (!state.asking && !state.last && now - state.asked_ms >= FRESH_MS) this.known.delete(node);
+      if (!state.inFlight && !state.last && now - state.scraped_ms >= FRESH_MS) this.known.delete(node);
     }
   }
 

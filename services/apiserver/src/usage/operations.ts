@@ -1,4 +1,4 @@
-import { jsonText, type KubeObject, type Node, type Pod, type ResourceDefinition } from "@flotilla/api";
+import { jsonText, type KubeObject, type Node, type Pod, type ResourceDefinition, type Stored } from "@flotilla/api";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Kernel } from "../registry/kernel.ts";
 import { type Filter, filterOf } from "../registry/reads/filter.ts";

@@ -44,7 +44,7 @@ test("selectors must be CEL expressions on a device that return a bool", () => {
     refusal("ns", select("device.driver")),
     /selectors\[0\].cel.expression: Invalid value: "device.driver": must evaluate to bool or the unknown type, not string$/,
   );
-  assert.match(refusal("ns", select("device.colour == 1")), /compilation failed/);
+  assert.match(refusal("ns", select("device.color == 1")), /compilation failed/);
 });
 
 test("the estimated cost of a selector is limited, and the sizes of attributes are known for it", () => {

@@ -98,7 +98,7 @@ function flows(
 
 const delayed = (from: string, to: string, direction: "to" | "from" | "both") => flows(from, to, direction, undefined, "delay").sort();
 
-test("packets between two pods are delayed at the first one, also if it asks by a Service that only the other serves", () => {
+test("packets between two pods are delayed at the first one, even through a Service that only the other backs", () => {
   assert.deepEqual(delayed("web", "db", "to"), ["uid-web: pod > 10.244.4.2:", "uid-web: pod > 10.96.0.5:"]);
   assert.deepEqual(delayed("web", "db", "from"), ["uid-web: 10.244.4.2: > pod", "uid-web: 10.96.0.5: > pod"]);
   // The database sees its client's address, also through the Service. A second rule at the client would delay its responses twice.
@@ -139,12 +139,12 @@ test("packets between a component and a pod are hit at the pod, whichever was se
   assert.deepEqual(flows("etcd-cp1", "web", "to"), ["uid-web: 172.30.0.11:2379,2380 > pod"]);
 });
 
-test("packets between components are hit between their machines", () => {
+test("packets between components are hit between their nodes", () => {
   assert.deepEqual(flows("etcd-cp1", "etcd-cp2", "both"), ["cp1:2379,2380 > cp2:2379,2380", "cp2:2379,2380 > cp1:2379,2380"]);
   assert.throws(() => flows("etcd-cp1", "kube-scheduler-cp1", "both"), NoTargetError);
 });
 
-test("without a target everything is hit, and outside targets may have a port", () => {
+test("without a target all traffic is hit, and external targets may have a port", () => {
   assert.deepEqual(flows("web", undefined, "both"), ["uid-web: pod > all:", "uid-web: all: > pod"]);
   assert.deepEqual(flows("web", undefined, "to", ["1.1.1.1", "example.com:443"]), [
     "uid-web: pod > 1.1.1.1:",
@@ -152,7 +152,7 @@ test("without a target everything is hit, and outside targets may have a port", 
   ]);
 });
 
-test("a pod in the network of its machine is refused, and so are outside targets of components", () => {
+test("hostNetwork pods are rejected, and so are external targets for components", () => {
   assert.throws(() => flows("etcd-cp1", undefined, "to", ["1.1.1.1"]), /externalTargets only work/);
   assert.throws(() => flows("agent", undefined, "to"), /uses the host network/);
 });

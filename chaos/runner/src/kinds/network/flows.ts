@@ -1,58 +1,58 @@
 import type { Flow, NetworkFault, PodFlow } from "@flotilla/rpc/control";
-import type { End } from "./ends.ts";
+import type { Peer } from "./peers.ts";
 
 export type Direction = "to" | "from" | "both";
 export type Flows = Pick<NetworkFault, "flows" | "podFlows">;
 
-type PodEnd = Extract<End, { kind: "pod" }>;
-type ComponentEnd = Extract<End, { kind: "component" }>;
+type PodPeer = Extract<Peer, { kind: "pod" }>;
+type ComponentPeer = Extract<Peer, { kind: "component" }>;
 
 /**
- * The packets between one source and others. A pod has a network card of its own, so they are hit there. Packets between two
- * components are hit on the network between their machines, and never if they run on the same one.
- * @param others undefined for everything
+ * The flows between one source and its peers. A pod's packets are hit at its own network interface. Packets between two components are hit
+ * on the link between their nodes, and never if they share a node.
+ * @param others undefined for all traffic
  */
-export function flowsBetween(source: End, others: readonly End[] | undefined, direction: Direction): Flows {
+export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, direction: Direction): Flows {
   if (source.kind === "outside") return { flows: [], podFlows: [] };
   if (!others) {
     return source.kind === "pod"
       ? { flows: [], podFlows: podFlows(source, { addresses: [], ports: [] }, direction) }
-      : { flows: machineFlows(source, undefined, direction), podFlows: [] };
+      : { flows: nodeFlows(source, undefined, direction), podFlows: [] };
   }
-  const strangers = others.filter((other) => other.kind === "outside" || other.id !== source.id);
+  const peers = others.filter((other) => other.kind === "outside" || other.id !== source.id);
   if (source.kind === "pod") {
-    // Ends with the same ports share a flow. Pods have none.
-    const byPorts = Map.groupBy(strangers, (end) => (end.kind === "pod" ? "" : portsOf(end).join()));
-    const groups = [...byPorts.values()].map((ends) => ({
-      addresses: ends.flatMap(({ addresses }) => addresses),
-      ports: [...portsOf(ends[0]!)],
+    // Peers with the same ports share a flow. Pods have none.
+    const byPorts = Map.groupBy(peers, (peer) => (peer.kind === "pod" ? "" : portsOf(peer).join()));
+    const groups = [...byPorts.values()].map((group) => ({
+      addresses: group.flatMap(({ addresses }) => addresses),
+      ports: [...portsOf(group[0]!)],
     }));
     return { flows: [], podFlows: groups.flatMap((group) => podFlows(source, group, direction)) };
   }
   return {
-    flows: strangers.flatMap((other) => (other.kind === "component" ? machineFlows(source, other, direction) : [])),
-    // The component has no card of its own, but the pod has one.
-    podFlows: strangers.flatMap((other) =>
+    flows: peers.flatMap((other) => (other.kind === "component" ? nodeFlows(source, other, direction) : [])),
+    // The component has no interface of its own, so use the pod's.
+    podFlows: peers.flatMap((other) =>
       other.kind === "pod" ? podFlows(other, { addresses: [...source.addresses], ports: [...portsOf(source)] }, reverse(direction)) : [],
     ),
   };
 }
 
 /** An API server also opens connections to pods, to webhooks for example. These have no known port. */
-const portsOf = (end: End): readonly number[] =>
-  end.kind === "pod" || (end.kind === "component" && end.component.component === "kube-apiserver") ? [] : end.ports;
+const portsOf = (peer: Peer): readonly number[] =>
+  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.ports;
 
 export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
-/** The packets of a pod's card to and from other ends. */
-export function podFlows({ place }: PodEnd, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
+/** The flows on a pod's interface to and from its peers. */
+export function podFlows({ place }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
   return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({ pod: place, incoming, ...other }));
 }
 
-function machineFlows(source: ComponentEnd, target: ComponentEnd | undefined, direction: Direction): Flow[] {
+function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, direction: Direction): Flow[] {
   const [from, to] = [source.component.machine, target?.component.machine ?? ""];
   if (from === to) return [];
-  // Without a target, the packets of connections that the component opens itself can't be told from those of others on its machine.
+  // Without a target, the component's outgoing connections can't be distinguished from others on its node.
   const [own, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
   const there = { from, to, fromPorts: own, toPorts: other };
   const back = { from: to, to: from, fromPorts: other, toPorts: own };

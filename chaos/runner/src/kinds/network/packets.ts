@@ -1,10 +1,10 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { parseDuration } from "@flotilla/base";
 import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
-import { needs, refuses } from "../rules.ts";
+import { forbids, requires } from "../rules.ts";
 import { choice, described, duration, object } from "../schema.ts";
 
-/** What happens to packets, as Chaos Mesh writes it. Percentages are texts. */
+/** The packet impairments, in Chaos Mesh's format. Percentages are strings. */
 export interface PacketSpec {
   action: (typeof ACTIONS)[number];
   delay?: { latency: string; jitter: string; correlation: string; reorder?: { reorder: string; correlation: string; gap: number } };
@@ -16,7 +16,7 @@ export interface PacketSpec {
 }
 
 export const ACTIONS = ["partition", "delay", "loss", "duplicate", "corrupt", "bandwidth", "netem"] as const;
-/** What `netem` may have, all at the same time. */
+/** The fields that `netem` can combine. */
 const NETEM = ["delay", "loss", "duplicate", "corrupt", "rate"] as const;
 
 const BYTES: Record<string, number> = {
@@ -47,7 +47,7 @@ const rate: JsonSchema = described("The rate with a unit of tc, such as `10mbit`
 });
 const bytes: JsonSchema = { type: "integer", minimum: 1 };
 
-/** Delays are set in whole milliseconds, so a shorter one would have no effect. Zero asks for none, as in the first step of a series. */
+/** Delays have millisecond resolution, so a shorter one would have no effect. Zero means no delay, as in the first step of a series. */
 export const LATENCY_RULE: Rule = {
   rule: "duration(self.latency) == duration('0s') || duration(self.latency) >= duration('1ms')",
   message: "must be zero or at least a millisecond",
@@ -110,15 +110,15 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
 /** Each action has a field with its details, and `netem` may have several of them. */
 export const PACKET_RULES: Rule[] = [
   ...(["delay", "loss", "duplicate", "corrupt", "bandwidth"] as const).map((field) =>
-    needs(field, `self.action == '${field}'`, `for the action ${field}`),
+    requires(field, `self.action == '${field}'`, `for the action ${field}`),
   ),
   {
     rule: `self.action != 'netem' || ${NETEM.map((field) => `has(self.${field})`).join(" || ")}`,
     message: `${NETEM.join(" or ")}, for the action netem`,
     reason: "FieldValueRequired",
   },
-  ...NETEM.map((field) => refuses(field, `!(self.action in ['${field}', 'netem'])`, "does not apply to this action")),
-  refuses("bandwidth", "self.action != 'bandwidth'", "does not apply to this action"),
+  ...NETEM.map((field) => forbids(field, `!(self.action in ['${field}', 'netem'])`, "does not apply to this action")),
+  forbids("bandwidth", "self.action != 'bandwidth'", "does not apply to this action"),
 ];
 
 const permille = (text = "0"): number => Math.round(Number(text) * 10);
@@ -129,7 +129,7 @@ function bytesPerSecond(text: string): number {
   return Math.max(1, Math.round(Number(amount) * BYTES[unit!.toLowerCase()]!));
 }
 
-/** Translates what happens to packets. */
+/** Converts a spec to the control API's format. */
 export function packetsOf(spec: PacketSpec): Omit<NetworkFault, "flows" | "podFlows"> {
   const { action, delay, loss, duplicate, corrupt, bandwidth } = spec;
   const limit = bandwidth ?? spec.rate;

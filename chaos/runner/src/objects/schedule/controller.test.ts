@@ -6,7 +6,7 @@ import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Control } from "../../run/control.ts";
-import type { RequestPorts } from "../../watch/attempt.ts";
+import type { RequestDeps } from "../../watch/attempt.ts";
 import { CHAOS_TYPES, Schedules } from "../types.ts";
 import { ScheduleController } from "./controller.ts";
 
@@ -40,15 +40,15 @@ async function rig(spec: object) {
   return {
     api,
     started,
-    /** Starts the controller, as after a time in which it didn't run. */
+    /** Starts the controller, as after downtime. */
     run() {
-      const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestPorts };
+      const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestDeps };
       const informers = createInformerFactory({ client: api, ...ports });
       const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
       new ScheduleController({ ...ports, informers, events }).start(over.signal);
       informers.start(over.signal);
     },
-    /** Lets time pass. Faults that are over are marked as such, as their own controller does it. */
+    /** Advances time, and marks expired faults as finished, as their controller would. */
     async pass(minutes: number) {
       for (let seconds = 0; seconds < minutes * 60; seconds++) {
         await clock.advanceAsync(1000);
@@ -70,7 +70,7 @@ async function rig(spec: object) {
   };
 }
 
-test("a start that is later than startingDeadlineSeconds is skipped, an event says so, and the next one comes in time", async () => {
+test("a run that misses startingDeadlineSeconds is skipped with an event, and the next one is on time", async () => {
   const { run, pass, started, events, end } = await rig({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
   await pass(65);
   run();
@@ -84,7 +84,7 @@ test("a start that is later than startingDeadlineSeconds is skipped, an event sa
   end();
 });
 
-test("a start that is late by less is made at once", async () => {
+test("a run within its starting deadline starts immediately", async () => {
   const { run, pass, started, events, end } = await rig({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
   await pass(61);
   run();
@@ -94,7 +94,7 @@ test("a start that is late by less is made at once", async () => {
   end();
 });
 
-test("starts at a fixed distance come in time, also while other things happen to the Schedule", async () => {
+test("runs at a fixed interval are on time, despite other updates to the Schedule", async () => {
   const { run, pass, started, events, end } = await rig({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
   run();
   await pass(21);
@@ -106,7 +106,7 @@ test("starts at a fixed distance come in time, also while other things happen to
   end();
 });
 
-test("a start that waits for the fault before it is skipped once it is too late", async () => {
+test("a run that waits for the previous fault is skipped after its starting deadline", async () => {
   const podChaos = { action: "pod-failure", mode: "one", selector: {}, duration: "90s" };
   const { run, pass, started, events, end } = await rig({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
   run();
@@ -116,7 +116,7 @@ test("a start that waits for the fault before it is skipped once it is too late"
   end();
 });
 
-test("starts that the deadline rules out don't count as a hint at a wrong clock", async () => {
+test("runs past their starting deadline don't trigger the clock skew warning", async () => {
   const { run, pass, events, end } = await rig({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
   await pass(200);
   run();

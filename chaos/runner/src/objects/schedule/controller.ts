@@ -6,8 +6,8 @@ import { planSchedule, type SchedulePlan } from "../../flow/plan-schedule.ts";
 import { shortHash } from "../../flow/short-hash.ts";
 import { validateSchedule } from "../../flow/validate.ts";
 import { FAULT_KINDS } from "../../kinds/index.ts";
+import type { ControllerDeps } from "../deps.ts";
 import { isFaultFinished, isWorkflowFinished } from "../finished.ts";
-import type { ObjectPorts } from "../ports.ts";
 import {
   CHAOS_TYPES,
   type ChaosObject,
@@ -20,20 +20,20 @@ import {
 } from "../types.ts";
 
 /** How often to check whether the time of a fault is over. No event reports this, because the fault's object doesn't change. */
-const LOOK_MS = 1000;
-/** The object that a schedule has started belongs to it, and has its name here. */
+const POLL_INTERVAL_MS = 1000;
+/** Label with the name of the Schedule that created the object. */
 const MANAGED_BY = "managed-by";
 
 type Child = ChaosObject | WorkflowObject;
 
-/** Starts faults and workflows again and again, as Schedules say. */
+/** Creates faults and workflows on a cron schedule. */
 export class ScheduleController {
-  private readonly ports: ObjectPorts;
+  private readonly ports: ControllerDeps;
   private readonly own: MutationCache<ScheduleObject>;
-  /** The start about which each schedule has complained last, by its uid and the reason, so that it does so once. */
+  /** The start time of the last warning, by Schedule UID and reason, to deduplicate events. */
   private readonly told = new Map<string, Map<string, number>>();
 
-  constructor(ports: ObjectPorts) {
+  constructor(ports: ControllerDeps) {
     this.ports = ports;
     this.own = new MutationCache(ports.informers.informer(Schedules));
   }
@@ -77,11 +77,14 @@ export class ScheduleController {
     const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp), now_ms);
     const started = await this.startDue(schedule, plan, active);
     await this.write(schedule, started ? [...active, started] : active, started ? rfc3339(now_ms) : status?.time);
-    const waits = [plan.next_ms === undefined ? [] : [plan.next_ms - now_ms], active.length > 0 || started ? [LOOK_MS] : []].flat();
+    const waits = [
+      plan.next_ms === undefined ? [] : [plan.next_ms - now_ms],
+      active.length > 0 || started ? [POLL_INTERVAL_MS] : [],
+    ].flat();
     return waits.length > 0 ? { requeueAfter_ms: Math.min(...waits) } : undefined;
   }
 
-  /** Starts what is due, unless something else still runs. */
+  /** Starts the due run, unless the concurrency policy forbids it. */
   private async startDue(schedule: Stored<ScheduleObject>, plan: SchedulePlan, active: readonly Child[]): Promise<Child | undefined> {
     const { due_ms, late_ms, tooMany } = plan;
     if (tooMany) this.tell(schedule, due_ms ?? late_ms!, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
@@ -105,7 +108,7 @@ export class ScheduleController {
   private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Child | undefined> {
     const { api, events } = this.ports;
     const { spec, metadata } = schedule;
-    // The name follows from the time, so that a start is never made twice.
+    // The name is derived from the scheduled time, which makes creation idempotent.
     const name = `${metadata.name}-${shortHash(`${metadata.uid} ${due_ms}`)}`;
     const object = {
       metadata: {
@@ -128,8 +131,8 @@ export class ScheduleController {
   }
 
   /**
-   * What this schedule has started: what still runs, and what has ended and is beyond the historyLimit. As in Chaos Mesh, the limit
-   * counts both, but nothing is deleted while it runs.
+   * Returns the schedule's active children, and the finished ones beyond historyLimit. As in Chaos Mesh, the limit counts both, but active
+   * ones are never deleted.
    */
   private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Child[]; expired: Child[] } {
     const { lister } = this.ports.informers.informer(typeOf(spec.type));
@@ -142,7 +145,7 @@ export class ScheduleController {
     return { active: all.filter((child) => !isFinished(child)), expired: all.slice(spec.historyLimit ?? 0).filter(isFinished) };
   }
 
-  /** Pauses what runs together with its schedule. Workflows can't be paused. */
+  /** Propagates the schedule's pause annotation to its active faults. Workflows can't be paused. */
   private async pause(schedule: ScheduleObject, active: readonly Child[], paused: boolean): Promise<void> {
     const { api, events } = this.ports;
     const { type } = schedule.spec;
@@ -177,7 +180,7 @@ export class ScheduleController {
     return undefined;
   }
 
-  /** Writes an event, but only once for each start. */
+  /** Records a warning event, once per scheduled time and reason. */
   private tell(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
     const told = this.told.get(schedule.metadata.uid) ?? new Map<string, number>();
     if (told.get(reason) === start_ms) return;

@@ -3,11 +3,11 @@ import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, Reconciler, type Result } from "@flotilla/controller";
 import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
-import type { ObjectPorts } from "../ports.ts";
+import type { ControllerDeps } from "../deps.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
 
-/** Makes the requests of StatusChecks, and writes down their outcomes. */
-export function startStatusChecks(ports: ObjectPorts, signal: AbortSignal): Reconciler {
+/** Runs StatusChecks and records their outcomes. */
+export function startStatusChecks(ports: ControllerDeps, signal: AbortSignal): Reconciler {
   const { clock, api, informers, requests, events } = ports;
   const checks = informers.informer(StatusChecks);
   const own = new MutationCache(checks);

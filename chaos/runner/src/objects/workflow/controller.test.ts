@@ -7,17 +7,17 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Template } from "../../flow/types.ts";
 import type { Control } from "../../run/control.ts";
-import type { RequestPorts } from "../../watch/attempt.ts";
+import type { RequestDeps } from "../../watch/attempt.ts";
 import { CHAOS_TYPES, type ChaosObject, StatusChecks, WorkflowNodes, Workflows } from "../types.ts";
 import { ABORT, WorkflowController } from "./controller.ts";
 
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
-async function rig(templates: Template[], requests: Partial<RequestPorts> = {}) {
+async function rig(templates: Template[], requests: Partial<RequestDeps> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestPorts };
+  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestDeps };
   const informers = createInformerFactory({ client: api, ...ports });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
   const over = new AbortController();
@@ -89,7 +89,7 @@ test("a node says whether its fault has an effect, also after its end", async ()
   end();
 });
 
-test("the annotation for it aborts a Workflow", async () => {
+test("the abort annotation aborts a Workflow", async () => {
   const { api, faults, pass, conditions, end } = await rig([{ name: "all", templateType: "Parallel", children: ["a"] }, fault("a", "1h")]);
   assert.deepEqual(faults(), ["a"]);
   const body = { metadata: { annotations: { [ABORT]: "true" } } };

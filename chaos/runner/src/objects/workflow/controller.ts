@@ -17,7 +17,7 @@ import { planWorkflow, type Step, type WorkflowPlan } from "../../flow/plan.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
 import { validateWorkflow } from "../../flow/validate.ts";
 import { FAULT_KINDS } from "../../kinds/index.ts";
-import type { ObjectPorts } from "../ports.ts";
+import type { ControllerDeps } from "../deps.ts";
 import {
   CHAOS_TYPES,
   Schedules,
@@ -29,12 +29,12 @@ import {
   type WorkflowStatus,
   Workflows,
 } from "../types.ts";
-import { branchesOf, nodeSpec, nodeStatus, type Part, stepOf, workOf } from "./nodes.ts";
+import { branchesOf, type NodeState, nodeSpec, nodeStatus, stepOf, workOf } from "./nodes.ts";
 
 const WORKFLOW_LABEL = "chaos-mesh.org/workflow";
 /** Names the node that has created the object. */
 const CONTROLLED_BY = "chaos-mesh.org/controlled-by";
-/** On a workflow, "true" ends everything in it. */
+/** Setting this annotation to "true" aborts a workflow. */
 export const ABORT = "workflow.chaos-mesh.org/abort";
 
 const LOG_RETRY_MS = 2000;
@@ -43,14 +43,14 @@ const NO_EXIT_CODE = -1;
 
 const KINDS: readonly ResourceType[] = [...CHAOS_TYPES.values(), Schedules, StatusChecks] as ResourceType[];
 
-/** Carries out what `planWorkflow` decides. It keeps steps as WorkflowNodes, and creates objects for their work. */
+/** Applies the plans of `planWorkflow`. It stores steps as WorkflowNodes, and creates objects for their work. */
 export class WorkflowController {
-  private readonly ports: ObjectPorts;
+  private readonly ports: ControllerDeps;
   private readonly ownNodes: MutationCache<WorkflowNodeObject>;
-  /** What the tasks have printed and how they have ended, by the name of their node. */
+  /** The exit code and output of each task, by node name. */
   private readonly results = new Map<string, TaskResult>();
 
-  constructor(ports: ObjectPorts) {
+  constructor(ports: ControllerDeps) {
     this.ports = ports;
     this.ownNodes = new MutationCache(ports.informers.informer(WorkflowNodes));
   }
@@ -58,12 +58,12 @@ export class WorkflowController {
   start(signal: AbortSignal): Reconciler {
     const { informers } = this.ports;
     const workflows = informers.informer(Workflows);
-    const parts = [...KINDS, WorkflowNodes as ResourceType].map((type) => informers.informer(type));
+    const states = [...KINDS, WorkflowNodes as ResourceType].map((type) => informers.informer(type));
     const pods = this.pods();
     const reconciler = new Reconciler(this.ports, {
       name: Workflows.resource,
       workers: 2,
-      reads: [workflows, ...parts, pods],
+      reads: [workflows, ...states, pods],
       reconcile: async (key) => {
         const { name, namespace } = splitKey(key);
         const workflow = workflows.lister.get(name, namespace);
@@ -74,7 +74,7 @@ export class WorkflowController {
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, ownKey);
     informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
-    for (const part of parts) reconciler.watch(part, byLabel);
+    for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);
     reconciler.start(signal);
     return reconciler;
@@ -98,8 +98,8 @@ export class WorkflowController {
     const pods = this.pods().lister.list({ namespace, selector });
     const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]));
     const hasAllResults = await this.readResults(pods);
-    const parts = new Map(
-      list(WorkflowNodes).map((listed): [string, Part] => {
+    const states = new Map(
+      list(WorkflowNodes).map((listed): [string, NodeState] => {
         const node = this.ownNodes.latest(listed);
         const nodeName = node.metadata.name;
         return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
@@ -108,14 +108,14 @@ export class WorkflowController {
     const plan = planWorkflow({
       workflow: workflow.spec,
       uid: workflow.metadata.uid,
-      steps: [...parts.values()].map(({ node }) => stepOf(node)),
-      work: new Map([...parts].map(([nodeName, part]) => [nodeName, workOf(part)])),
+      steps: [...states.values()].map(({ node }) => stepOf(node)),
+      work: new Map([...states].map(([nodeName, state]) => [nodeName, workOf(state)])),
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
       now_ms: clock.now(),
     });
-    await this.carryOut(workflow, plan, parts);
+    await this.carryOut(workflow, plan, states);
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
-    const status = statusOf(workflow, plan, parts.get(plan.entry.name)?.node, clock.now());
+    const status = statusOf(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
       await api.patch(Workflows, name, { type: "merge", body: { status } }, { namespace, subresource: "status" }).catch(ignoreMissing);
     }
@@ -130,25 +130,25 @@ export class WorkflowController {
     await this.ports.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
   }
 
-  private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, parts: ReadonlyMap<string, Part>): Promise<void> {
+  private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, states: ReadonlyMap<string, NodeState>): Promise<void> {
     const { api, clock } = this.ports;
-    const partOf = ({ name }: Step) => parts.get(name)!;
+    const stateOf = ({ name }: Step) => states.get(name)!;
     for (const planned of plan.steps) {
       if (planned.step.end) continue;
-      const part = partOf(planned.step);
-      const status = nodeStatus(part, planned);
-      if (!semanticEqual(status, part.node.status ?? {})) await this.writeNode(part.node, status);
+      const state = stateOf(planned.step);
+      const status = nodeStatus(state, planned);
+      if (!semanticEqual(status, state.node.status ?? {})) await this.writeNode(state.node, status);
     }
-    for (const place of plan.begin) {
-      const parent = place.parent && partOf(place.parent).node;
+    for (const slot of plan.begin) {
+      const parent = slot.parent && stateOf(slot.parent).node;
       const owner = parent ? controllerRef(WorkflowNodes, parent) : controllerRef(Workflows, workflow);
-      const metadata = this.metadataOf(workflow, place.name, owner, parent?.metadata.name ?? workflow.metadata.name);
-      const spec = nodeSpec(workflow.spec, workflow.metadata.name, place, clock.now());
+      const metadata = this.metadataOf(workflow, slot.name, owner, parent?.metadata.name ?? workflow.metadata.name);
+      const spec = nodeSpec(workflow.spec, workflow.metadata.name, slot, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
-    for (const step of plan.start) await this.make(workflow, partOf(step).node);
+    for (const step of plan.start) await this.make(workflow, stateOf(step).node);
     for (const step of plan.stop) {
-      const { node, made } = partOf(step);
+      const { node, made } = stateOf(step);
       const { kind, metadata } = made!;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
       if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace! }).catch(ignoreMissing);
@@ -212,7 +212,7 @@ export class WorkflowController {
   }
 }
 
-/** @param root the node of the step that contains all others */
+/** @param root the entry node */
 function statusOf(
   { status = {} }: WorkflowObject,
   { entry: { name, step } }: WorkflowPlan,

@@ -1,7 +1,7 @@
 import type { KubeObject, Stored } from "@flotilla/api";
 import { parseDuration, rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
-import type { End, Place, Step, Work, WorkflowPlan } from "../../flow/plan.ts";
+import type { End, Step, StepSlot, Work, WorkflowPlan } from "../../flow/plan.ts";
 import { isTrue } from "../../flow/status-check.ts";
 import type { Workflow } from "../../flow/types.ts";
 import type { ChaosObject, NodeCondition, StatusCheckObject, WorkflowNodeObject, WorkflowNodeStatus } from "../types.ts";
@@ -24,8 +24,8 @@ export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): 
 
 type Branches = NonNullable<WorkflowNodeStatus["conditionalBranchesStatus"]>;
 
-/** A node and what belongs to it. */
-export interface Part {
+/** A WorkflowNode and its related state. */
+export interface NodeState {
   node: Stored<WorkflowNodeObject>;
   /** The fault, schedule, status check or pod that the node has created, if it still exists. */
   made: Stored | undefined;
@@ -33,8 +33,8 @@ export interface Part {
   branches: Branches | undefined;
 }
 
-/** Reads what has become of the work of a node. */
-export function workOf({ node: { spec, status }, made, branches }: Part): Work | undefined {
+/** Returns the state of a node's work. */
+export function workOf({ node: { spec, status }, made, branches }: NodeState): Work | undefined {
   if (!made && !status?.chaosResource && !branches) return undefined;
   if (spec.type === "Task") {
     const next = branches?.branches.flatMap(({ target, evaluationResult }) => (evaluationResult === "True" ? [target] : []));
@@ -63,7 +63,7 @@ export function branchesOf({ spec, status }: WorkflowNodeObject, result: TaskRes
 
 /** The status of a node, as Chaos Mesh writes it. */
 export function nodeStatus(
-  { node: { spec, status }, made, branches }: Part,
+  { node: { spec, status }, made, branches }: NodeState,
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
 ): WorkflowNodeStatus {
   const names = (ended: boolean) => children.flatMap(({ name, step }) => (step && (step.end !== undefined) === ended ? [{ name }] : []));
@@ -101,14 +101,14 @@ function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"]
   }
 }
 
-/** Says why a node had to end, unless that is among its conditions. */
+/** Adds the condition for why a node ended, unless it is already present. */
 function withEnd(conditions: NodeCondition[], end: End | undefined): NodeCondition[] {
   if (!end || end === "Accomplished" || conditions.some(({ type, status }) => type === end && status === "True")) return conditions;
   return [...conditions.filter(({ type }) => type !== end), condition(end, true, REASONS[end])];
 }
 
-/** The spec of a new node. Its deadline is never later than that of the node above. */
-export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: Place, now_ms: number) {
+/** The spec of a new node. Its deadline is never later than its parent's. */
+export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: StepSlot, now_ms: number) {
   const { name, templateType, deadline, ...fields } = templates.find((each) => each.name === template)!;
   const ends = [deadline ? now_ms + parseDuration(deadline)! : [], parent?.deadline_ms ?? []].flat();
   return {
@@ -117,7 +117,7 @@ export function nodeSpec({ templates }: Workflow, workflowName: string, { templa
     workflowName,
     type: templateType,
     startTime: rfc3339(now_ms),
-    // Times in the API have whole seconds. A step that is too short would be over at once.
+    // API timestamps have second precision. Round up, or a short step would expire immediately.
     ...(ends.length > 0 ? { deadline: rfc3339(Math.ceil(Math.min(...ends) / 1000) * 1000) } : {}),
   } satisfies WorkflowNodeObject["spec"];
 }

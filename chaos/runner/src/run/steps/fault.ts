@@ -4,17 +4,17 @@ import { type FaultKind, NoTargetError, type Strike } from "../../kinds/fault-ki
 import { FAULT_KINDS } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
 import { HeldFault } from "../held-fault.ts";
-import type { StepPorts } from "./ports.ts";
+import type { StepDeps } from "./deps.ts";
 
 const SEARCH_MS = 5000;
 const SEARCH_PAUSE_MS = 200;
 
 /** Hits the targets of a fault, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
-export async function runFault(template: Template, ports: StepPorts): Promise<RunResult["proofs"]> {
+export async function runFault(template: Template, ports: StepDeps): Promise<RunResult["proofs"]> {
   const kind = FAULT_KINDS.find(({ name }) => name === template.templateType)!;
   const start_ms = ports.clock.monotonic();
   const strikes = await findTargets(kind, template[kind.field], ports);
-  // Allowed to fail one by one, so that what works is healed in any case.
+  // Wait for all injections even if some fail, so that the successful ones are healed.
   const begun = await Promise.allSettled(strikes.map((strike) => begin(strike, start_ms, ports)));
   const held = begun.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = begun.find((each) => each.status === "rejected");
@@ -26,8 +26,8 @@ export async function runFault(template: Template, ports: StepPorts): Promise<Ru
   return proofs;
 }
 
-/** Repeats the search for a moment if it finds nothing, because there may be no leader just then. @throws NoTargetError */
-async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepPorts): Promise<Strike[]> {
+/** Retries briefly if there is no target, since a leader election may be in progress. @throws NoTargetError */
+async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepDeps): Promise<Strike[]> {
   for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_PAUSE_MS, signal)) {
     try {
       return kind.strikes(spec, await context());
@@ -38,33 +38,33 @@ async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, con
 }
 
 interface Begun {
-  /** Ends the fault and returns its proof. */
+  /** Heals the fault and returns its proof. */
   end: () => Promise<RunResult["proofs"][number]>;
-  /** Aborts if somebody else heals the fault. */
+  /** Aborts if the fault is healed externally. */
   stopped?: AbortSignal;
 }
 
 /** Hits one target. @param start_ms when the step began */
-async function begin(strike: Strike, start_ms: number, ports: StepPorts): Promise<Begun> {
-  const { control, clock, owner, say } = ports;
+async function begin(strike: Strike, start_ms: number, ports: StepDeps): Promise<Begun> {
+  const { control, clock, owner, say: progress } = ports;
   const { what } = strike;
   const watched = await ports.onStrike(strike);
   if (strike.kind === "once") {
     const { message: effect, atMs } = await strike.run();
     const at_ms = watched.struck(atMs);
-    say(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, at_ms);
+    progress(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, at_ms);
     return { end: async () => ({ what, effect, struck: true, delay_ms: at_ms - start_ms }) };
   }
   const fault = await HeldFault.begin(control, clock, strike.fault, owner);
   const at_ms = watched.struck(fault.since_ms);
-  say(fault.struck ? `${what}: ${fault.effect}` : what, at_ms);
+  progress(fault.struck ? `${what}: ${fault.effect}` : what, at_ms);
   const end = async () => {
     const end_ms = clock.monotonic();
     const { effect, struck, lostBecause } = await fault.release();
     if (lostBecause) ports.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const heal_ms = clock.monotonic() - end_ms;
     watched.healed();
-    say(`healed ${what}: ${effect}`);
+    progress(`healed ${what}: ${effect}`);
     return { what, effect, struck, delay_ms: at_ms - start_ms, heal_ms };
   };
   return { end, stopped: fault.stopped };

@@ -3,12 +3,12 @@ import { planSchedule } from "../../flow/plan-schedule.ts";
 import type { ScheduleSpec } from "../../flow/types.ts";
 import { FAULT_KINDS } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
+import type { StepDeps } from "./deps.ts";
 import { runFault } from "./fault.ts";
-import type { StepPorts } from "./ports.ts";
 
-/** Starts a fault again and again, as the schedule says, until the step has to end. Resolves to the proofs of all of them. */
-export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, ports: StepPorts): Promise<RunResult["proofs"]> {
-  const { clock, signal, say } = ports;
+/** Injects a fault on a schedule until the step ends. Resolves to the proofs of all injections. */
+export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, ports: StepDeps): Promise<RunResult["proofs"]> {
+  const { clock, signal, say: progress } = ports;
   const kind = FAULT_KINDS.find(({ name }) => name === spec.type)!;
   const { field } = kind;
   const { duration: ownDuration, ...fault } = spec[field] as { duration?: string };
@@ -21,14 +21,14 @@ export async function runSchedule(spec: ScheduleSpec, deadline: string | undefin
   for (let last_ms = clock.now(); !signal.aborted && !failure; ) {
     const { due_ms, next_ms, late_ms } = planSchedule(spec, last_ms, clock.now());
     if (due_ms === undefined) {
-      if (late_ms !== undefined) say(`${spec.type} is not started, because it would be later than startingDeadlineSeconds allows`);
+      if (late_ms !== undefined) progress(`${spec.type} is not started, because it would be later than startingDeadlineSeconds allows`);
       if (next_ms === undefined) throw new Error(`the schedule "${spec.schedule}" has no start`);
       await sleep(clock, next_ms - clock.now(), signal);
       continue;
     }
     last_ms = due_ms;
     if (running.size > 0 && spec.concurrencyPolicy === "Forbid") {
-      say(`${spec.type} is not started, because the previous one is still running`);
+      progress(`${spec.type} is not started, because the previous one is still running`);
       continue;
     }
     const run = runFault(template, ports)

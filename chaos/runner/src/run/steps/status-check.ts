@@ -2,14 +2,14 @@ import { sleep } from "@flotilla/base";
 import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
 import type { Template } from "../../flow/types.ts";
 import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
-import { hasTimedOut, type StepPorts } from "./ports.ts";
+import { hasTimedOut, type StepDeps } from "./deps.ts";
 
 /**
  * Checks until the status check is completed or its step ends. A check that fails also fails the experiment.
  * @throws Error if it completed without success and has `abortWithStatusCheck`. As in Chaos Mesh, a deadline never aborts the workflow
  */
-export async function runStatusCheck({ name, statusCheck, abortWithStatusCheck }: Template, ports: StepPorts): Promise<void> {
-  const { clock, signal, say, report, requests } = ports;
+export async function runStatusCheck({ name, statusCheck, abortWithStatusCheck }: Template, ports: StepDeps): Promise<void> {
+  const { clock, signal, say: progress, report, requests } = ports;
   const spec = statusCheck!;
   let status = begin(clock.now());
   const end_ms = durationEnd_ms(spec, status);
@@ -26,9 +26,9 @@ export async function runStatusCheck({ name, statusCheck, abortWithStatusCheck }
   if (!isCompleted && !hasTimedOut(signal)) return;
   // A continuous check that is ended by a deadline has stayed below its failure threshold.
   const hasHeld = !isCompleted && spec.mode === "Continuous" && status.records.some(({ outcome }) => outcome === "Success");
-  if (hasHeld || isTrue(status, "SuccessThresholdExceed")) return say(`status check ${name} succeeded`);
+  if (hasHeld || isTrue(status, "SuccessThresholdExceed")) return progress(`status check ${name} succeeded`);
   const reason = `status check ${name} failed: ${lastFailure?.why ?? "it ended before it reached its successThreshold"}`;
-  say(reason);
+  progress(reason);
   report({ kind: "unavailable", reason, ...(lastFailure?.output ? { output: lastFailure.output } : {}) });
   if (isCompleted && abortWithStatusCheck) throw new Error(`the status check ${name} aborted the workflow`);
 }

@@ -5,7 +5,7 @@ import { taskPodSpec } from "../../flow/task-pod.ts";
 import type { Template } from "../../flow/types.ts";
 import { boundedOutput, withLastLine } from "../../watch/output.ts";
 import { unreadyPod } from "../../watch/unready.ts";
-import { hasTimedOut, type StepPorts } from "./ports.ts";
+import { hasTimedOut, type StepDeps } from "./deps.ts";
 
 const NAMESPACE = "default";
 const POLL_INTERVAL_MS = 250;
@@ -17,19 +17,18 @@ const START_TIMEOUT_MINUTES = 5;
 type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
 
 /**
- * Runs the pod of a task to its end. Resolves to the names of the templates that follow.
- *
- * An exit code other than 0 fails the experiment, unless the expression of a branch holds for it. A branch without an expression
- * follows any result, so it doesn't handle a failure. The workflow goes on in either case, as in Chaos Mesh.
+ * Runs a task's pod to completion. Resolves to the names of the templates that follow.
+ *  A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch without an expression follows any result, so
+ *  it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
  */
-export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepPorts): Promise<string[]> {
-  const { requests, say, report, clock, signal } = ports;
+export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepDeps): Promise<string[]> {
+  const { requests, say: progress, report, clock, signal } = ports;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   assert(task, "a validated step of type Task has a task");
   const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
-    const end = await untilEnded(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
+    const end = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
     if (end.state !== "exited") {
       if (end.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${end.why}` });
       else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${end.lastSeen}` });
@@ -44,20 +43,20 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
     }
     const { stdout } = log;
     const summary = withLastLine(`task ${name} exited with code ${exitCode}`, stdout);
-    say(summary);
+    progress(summary);
     const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
     const isHandled = taken.some(({ expression }) => expression);
     if (exitCode !== 0 && !isHandled) report({ kind: "wrong", reason: summary, output: boundedOutput(stdout) });
     return taken.map(({ target }) => target);
   } finally {
     await requests.api.delete(Pods, pod, { namespace: NAMESPACE, gracePeriodSeconds: 0 }).catch((error) => {
-      if (!isNotFound(error)) say(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
+      if (!isNotFound(error)) progress(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
     });
   }
 }
 
 /** Failed requests are retried, since an API server may be the target of a fault. */
-async function untilEnded(name: string, startMinutes: number, { requests, clock, signal }: StepPorts): Promise<TaskEnd> {
+async function waitForTask(name: string, startMinutes: number, { requests, clock, signal }: StepDeps): Promise<TaskEnd> {
   let lastSeen = "its pod was just created";
   const startBy_ms = clock.monotonic() + startMinutes * 60_000;
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
@@ -79,7 +78,7 @@ async function untilEnded(name: string, startMinutes: number, { requests, clock,
   return { state: "stopped", lastSeen };
 }
 
-async function readLog(pod: string, container: string, ports: StepPorts): Promise<{ stdout: string } | { error: string }> {
+async function readLog(pod: string, container: string, ports: StepDeps): Promise<{ stdout: string } | { error: string }> {
   const { requests, clock, signal } = ports;
   for (const end_ms = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {

@@ -9,8 +9,8 @@ export type Rejection = string | undefined;
 interface QuotaChange {
   delta: ResourceList;
   kind: "charge" | "overdraft" | "refund";
-  settle(rejection: Rejection): void;
-  fail(error: unknown): void;
+  resolve(rejection: Rejection): void;
+  reject(error: unknown): void;
 }
 
 /**
@@ -42,7 +42,7 @@ export class QuotaLedger {
 
   private post(key: string, delta: ResourceList, kind: QuotaChange["kind"]): Promise<Rejection> {
     return new Promise((resolve, reject) => {
-      const change = { delta, kind, settle: resolve, fail: reject };
+      const change = { delta, kind, resolve: resolve, reject: reject };
       const queue = this.waiting.get(key);
       if (queue) return void queue.push(change);
       const created = [change];
@@ -59,7 +59,7 @@ export class QuotaLedger {
       try {
         await this.write(key, batch);
       } catch (error) {
-        for (const change of batch) change.fail(error);
+        for (const change of batch) change.reject(error);
       }
     }
     this.waiting.delete(key);
@@ -74,7 +74,7 @@ export class QuotaLedger {
       return written.ok ? { result: rejections } : { newer: written.current };
     };
     const rejections = await compareAndSwap(this.store, key, attempt, () => new Error(`quota ${key} changes too often`));
-    for (const [i, change] of batch.entries()) change.settle(rejections[i]);
+    for (const [i, change] of batch.entries()) change.resolve(rejections[i]);
   }
 }
 

@@ -88,7 +88,7 @@ async function postReview(
   request: Record<string, unknown>,
 ): Promise<AdmissionResponse> {
   const version = webhook.admissionReviewVersions.find((known): known is ReviewVersion => known === "v1" || known === "v1beta1");
-  if (!version) throw new WebhookError("answer", "webhook does not accept known AdmissionReview versions (v1, v1beta1)");
+  if (!version) throw new WebhookError("response", "webhook does not accept known AdmissionReview versions (v1, v1beta1)");
   const uid = uuid(deps.random);
   const timeout_ms = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
   const response = await deps.webhooks.post(webhook.clientConfig, reviewBody(version, uid, request), timeout_ms);

@@ -123,7 +123,7 @@ async function cachePage(kernel: Kernel, def: ResourceDefinition, filter: Filter
   }
   // A webhook that converts objects may change their labels.
   const { label } = def.storage?.convert ? {} : filter;
-  const stored = label ? cache.scanLabelled(label.label, label.value, filter.prefix, plan.after) : cache.scan(filter.prefix, plan.after);
+  const stored = label ? cache.scanByLabel(label.label, label.value, filter.prefix, plan.after) : cache.scan(filter.prefix, plan.after);
   if (filter.empty) {
     // Without selectors, only the objects of the page need to be converted.
     const page = choosePage(stored, filter, plan);

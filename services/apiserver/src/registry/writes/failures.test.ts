@@ -84,19 +84,19 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
     meanwhile(({ store }) => store.seed("services", RIVAL)),
     /^AlreadyExists/,
   ],
-  ["create: the store fails", "POST", SERVICES, THREE, "", notWritten, /store does not answer/],
-  ["create: the store fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /store does not answer/],
+  ["create: etcd fails", "POST", SERVICES, THREE, "", notWritten, /etcd is unavailable/],
+  ["create: etcd fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /etcd is unavailable/],
   ["create: others are faster until the server gives up", "POST", SERVICES, THREE, "", alwaysSlower, /^ServerTimeout/],
   ["update: a plug-in refuses it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRefusal, /^Forbidden/],
   ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, GREEDY, "", nothing, /already allocated/],
-  ["update: the store fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /store does not answer/],
+  ["update: etcd fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /etcd is unavailable/],
   ["update: others are faster until the server gives up", "PUT", `${SERVICES}/two`, GROWN, "", alwaysSlower, /^ServerTimeout/],
   ["patch: its port belongs to another Service", "PATCH", `${SERVICES}/two`, { spec: GREEDY.spec }, MERGE, nothing, /already allocated/],
-  ["patch: the store fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /store does not answer/],
+  ["patch: etcd fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /etcd is unavailable/],
   ["apply: its port belongs to another Service", "PATCH", `${SERVICES}/three?fieldManager=m`, TAKEN, APPLY, nothing, /already allocated/],
-  ["apply: the store fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /store does not answer/],
+  ["apply: etcd fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /etcd is unavailable/],
   ["delete: a plug-in refuses it", "DELETE", `${SERVICES}/two`, {}, "", lateRefusal, /^Forbidden/],
-  ["delete: the store fails", "DELETE", `${SERVICES}/two`, {}, "", notWritten, /store does not answer/],
+  ["delete: etcd fails", "DELETE", `${SERVICES}/two`, {}, "", notWritten, /etcd is unavailable/],
 ];
 
 for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
@@ -157,7 +157,7 @@ test("creating a Service with very many ports a second time leaves the first one
 
 test("everything stays reserved if the object may have been written, because only the answer was lost", async () => {
   const w = await world();
-  w.store.faults = (key) => (isService(key) ? "no answer" : undefined);
+  w.store.faults = (key) => (isService(key) ? "no response" : undefined);
   await assert.rejects(w.ask("POST", SERVICES, LARGE), /the answer was lost/);
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "3", "services.nodeports": "152" }, 152]);

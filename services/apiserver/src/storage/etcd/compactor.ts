@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timer } from "@flotilla/base";
 import { Compare_CompareResult, Compare_CompareTarget, PutRequest, RangeRequest, TxnRequest } from "@flotilla/rpc/etcd";
 import type { EtcdClient } from "./client.ts";
+import { revisionOf } from "./requests.ts";
 
 const KEY = Buffer.from("compact_rev_key");
 

@@ -6,7 +6,7 @@ import { Event_EventType, type KeyValue } from "@flotilla/rpc/etcd/kv";
 import { ETCD_PREFIX } from "../keys.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
 import { isRegistryKey } from "./history.ts";
-import { prefixEnd } from "./requests.ts";
+import { prefixEnd, revisionOf } from "./requests.ts";
 
 export interface FeedSink {
   /** Replaces the whole content by that at `revision`. If it is called again, some changes in between were lost. */

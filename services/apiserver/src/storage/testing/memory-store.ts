@@ -25,7 +25,7 @@ type Used = Pick<
 >;
 
 /** What can go wrong with a write: it isn't made, or it is made but the answer is lost. */
-export type Fault = "not written" | "no answer";
+export type Fault = "not written" | "no response";
 
 /** A store in memory for tests. Its caches are always up to date. */
 export class MemoryStore implements Used {
@@ -136,11 +136,11 @@ export class MemoryStore implements Used {
     const keys = new Set(changes.map(({ key }) => key));
     if (keys.size < changes.length) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
     const fault = this.faults(changes[0]!.key);
-    if (fault === "not written") throw new RpcError(Code.RESOURCE_EXHAUSTED, "the store does not answer");
+    if (fault === "not written") throw new RpcError(Code.RESOURCE_EXHAUSTED, "etcd is unavailable");
     if (changes.some(({ key, revision }) => this.revisionOf(key) !== revision)) return false;
     this.apply(changes, lease);
     this.writes++;
-    if (fault === "no answer") throw new RpcError(Code.UNAVAILABLE, "the answer was lost");
+    if (fault === "no response") throw new RpcError(Code.UNAVAILABLE, "the response was lost");
     return true;
   }
 

@@ -2,28 +2,28 @@ import type { Clock } from "@flotilla/base";
 import type { End } from "../../flow/plan.ts";
 import type { FaultContext, Strike } from "../../kinds/fault-kind.ts";
 import type { Finding } from "../../measure/verdict.ts";
-import type { Watched } from "../../watch/aftermath.ts";
-import type { RequestPorts } from "../../watch/attempt.ts";
+import type { RequestDeps } from "../../watch/attempt.ts";
+import type { Watched } from "../../watch/recovery-observer.ts";
 import type { Control } from "../control.ts";
 
-/** What the steps of a workflow need. */
-export interface StepPorts {
+/** The dependencies of workflow steps. */
+export interface StepDeps {
   clock: Clock;
   control: Control;
-  requests: RequestPorts;
-  /** The present state of the cluster, in which faults look for their targets. */
+  requests: RequestDeps;
+  /** Takes a snapshot of the cluster, from which faults select their targets. */
   context: () => Promise<FaultContext>;
   /** Called before a target is hit. */
   onStrike: (strike: Strike) => Promise<Watched>;
-  /** Called for everything that people want to read. */
+  /** Reports progress to the user. */
   say: (text: string, at_ms?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
   report: (finding: Finding) => void;
-  /** Aborts when the step has to end, with an `End` as its reason. The step takes its faults back then. */
+  /** Aborts when the step has to end, with an `End` as its reason. The step then heals its faults. */
   signal: AbortSignal;
   /** Names the experiment in `flotilla chaos ls`. */
   owner: string;
 }
 
-/** Whether a step was stopped by its deadline or by that of a step around it, and not because the workflow was aborted. */
+/** Whether a step was stopped by its own or an ancestor's deadline, rather than by an abort. */
 export const hasTimedOut = (signal: AbortSignal): boolean => signal.reason === ("DeadlineExceed" satisfies End);

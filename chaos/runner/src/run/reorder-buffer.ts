@@ -1,13 +1,13 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 /**
- * Lines wait this long, since some things are only known a while after they have happened: that a process was killed is told once it is
- * proven, and then another leader may have been seen already.
+ * Lines are buffered this long, because some events are reported late: a kill is only reported once it is verified, and by then a new
+ * leader may have been observed.
  */
 const WAIT_MS = 500;
 
-/** Passes lines on in the order of their times. */
-export class InOrder {
+/** Prints lines in chronological order. */
+export class ReorderBuffer {
   private readonly clock: Clock;
   private readonly print: (text: string, at_ms: number) => void;
   private waiting: { text: string; at_ms: number }[] = [];
@@ -24,7 +24,7 @@ export class InOrder {
     this.timer ??= this.clock.setTimeout(() => this.pass(this.clock.monotonic() - WAIT_MS), WAIT_MS);
   }
 
-  /** Passes on everything that waits. */
+  /** Prints all buffered lines. */
   flush(): void {
     this.timer?.cancel();
     this.pass(Number.POSITIVE_INFINITY);

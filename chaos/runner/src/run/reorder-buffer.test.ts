@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
-import { InOrder } from "./in-order.ts";
+import { ReorderBuffer } from "./reorder-buffer.ts";
 
-test("what is known late is still told in the order in which it happened", () => {
+test("events that are reported late are still printed in chronological order", () => {
   const clock = new FakeClock();
   const printed: string[] = [];
-  const lines = new InOrder(clock, (text) => printed.push(text));
+  const lines = new ReorderBuffer(clock, (text) => printed.push(text));
   const start_ms = clock.monotonic();
   clock.advance(300);
   lines.add("cp2 leads", start_ms + 300);

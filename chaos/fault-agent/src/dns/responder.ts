@@ -7,14 +7,14 @@ const SERVFAIL = 2;
 const RECURSION_AVAILABLE = 0x80;
 const TTL_S = 5;
 
-/** Makes the function that answers a message, or returns undefined for those that the real server shall answer. */
-export function wrongAnswers({ patterns, random: isRandom }: DnsFault, random: Random): (message: Buffer) => Buffer | undefined {
+/** Returns a function that builds the faulty response to a query, or returns undefined if the query should reach the real server. */
+export function faultyResponder({ patterns, random: isRandom }: DnsFault, random: Random): (message: Buffer) => Buffer | undefined {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/\.$/, "").toLowerCase()));
   return (message) => {
     const query = decodeOrUndefined(message);
     const question = query?.type === "query" ? query.questions?.[0] : undefined;
-    if (!question || (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))) return undefined;
-    const { id, questions } = query!;
+    if (!query || !question || (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))) return undefined;
+    const { id, questions } = query;
     if (!isRandom) return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
     const { name, type } = question;
     const answers: Answer[] = type === "A" || type === "AAAA" ? [{ name, type, ttl: TTL_S, data: address(type, random) }] : [];
@@ -26,12 +26,14 @@ function decodeOrUndefined(message: Buffer): ReturnType<typeof decode> | undefin
   try {
     return decode(message);
   } catch {
-    // The decoder throws all kinds of errors for what is no DNS message. Such a packet passes unchanged.
+    // The decoder throws arbitrary errors for malformed messages. Such packets pass through unchanged.
     return undefined;
   }
 }
 
 function address(type: "A" | "AAAA", random: Random): string {
   if (type === "A") return random.bytes(4).join(".");
-  return Buffer.from(random.bytes(16)).toString("hex").match(/.{4}/g)!.join(":");
+  return Buffer.from(random.bytes(16))
+    .toString("hex")
+    .replace(/.{4}(?=.)/g, "$&:");
 }

@@ -1,15 +1,15 @@
 import type { Component, PodRef } from "@flotilla/rpc/control";
-import { idOf, type PodTarget, placeOf } from "../components.ts";
+import { idOf, locatePod, type PodTarget } from "../components.ts";
 import { type FaultContext, NoTargetError } from "../fault-kind.ts";
 import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 
-/** One end of a connection. */
-export type End =
+/** One side of a connection. */
+export type Peer =
   | { kind: "pod"; id: string; name: string; place: PodRef; addresses: readonly string[] }
   | { kind: "component"; id: string; name: string; component: Component; addresses: readonly string[]; ports: readonly number[] }
   | { kind: "outside"; name: string; addresses: readonly string[]; ports: readonly number[] };
 
-/** The TCP ports on which components listen. Their pods share the address of the machine, so only ports tell them apart. */
+/** The TCP ports on which components listen. Their pods use the host network, so only ports distinguish them. */
 const PORTS: Record<string, number[]> = {
   etcd: [2379, 2380],
   "kube-apiserver": [6443, 6444],
@@ -17,8 +17,8 @@ const PORTS: Record<string, number[]> = {
   "kube-controller-manager": [10257],
 };
 
-/** @throws NoTargetError if the pod has no network of its own that could be hit */
-export function endOf({ pod, component }: PodTarget, { machines }: FaultContext): End {
+/** @throws NoTargetError if the pod has no network namespace of its own, or no IP address */
+export function peerOf({ pod, component }: PodTarget, { machines }: FaultContext): Peer {
   const id = idOf(pod);
   const { name = "" } = pod.metadata;
   const { nodeName = "", hostNetwork = false } = pod.spec ?? {};
@@ -29,11 +29,11 @@ export function endOf({ pod, component }: PodTarget, { machines }: FaultContext)
   if (hostNetwork) throw new NoTargetError(`${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`);
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
   if (addresses.length === 0) throw new NoTargetError(`${id} has no IP address yet`);
-  return { kind: "pod", id, name, place: placeOf(pod), addresses };
+  return { kind: "pod", id, name, place: locatePod(pod), addresses };
 }
 
-/** Reads an entry of `externalTargets`: an address, a range or a name, each with or without a port. flotillad resolves external names. */
-export function outsideEnd(text: string, { services, namespace }: FaultContext): End {
+/** Parses an entry of `externalTargets`: an IP address, CIDR or hostname, with an optional port. flotillad resolves external names. */
+export function externalPeer(text: string, { services, namespace }: FaultContext): Peer {
   // More than one colon belongs to an IPv6 address.
   const [, address = text, port] = /^([^:]*):(\d+)$/.exec(text) ?? [];
   const inCluster = resolveInCluster(address, services, namespace);
@@ -41,13 +41,13 @@ export function outsideEnd(text: string, { services, namespace }: FaultContext):
 }
 
 /**
- * Returns the addresses of the Services behind which only these ends answer. Pods that ask such a Service see its address instead of
- * the pod's. If others answer, too, a packet to the Service doesn't tell who will get it.
+ * Returns the cluster IPs of the Services whose endpoints are all among these peers. Clients of a Service see its cluster IP instead of the
+ * pod IP. With other endpoints, the destination of a packet to the Service is unknown.
  */
-export function serviceAddresses(ends: readonly End[], services: readonly ServiceAddresses[]): string[] {
-  const answers = (address: string, port: number) =>
-    ends.some((end) => end.addresses.includes(address) && (end.kind === "pod" || end.ports.includes(port)));
+export function serviceAddresses(peers: readonly Peer[], services: readonly ServiceAddresses[]): string[] {
+  const isBackend = (address: string, port: number) =>
+    peers.some((peer) => peer.addresses.includes(address) && (peer.kind === "pod" || peer.ports.includes(port)));
   return services
-    .filter(({ endpoints }) => endpoints.length > 0 && endpoints.every(({ address, port }) => answers(address, port)))
+    .filter(({ endpoints }) => endpoints.length > 0 && endpoints.every(({ address, port }) => isBackend(address, port)))
     .flatMap(({ addresses }) => addresses);
 }

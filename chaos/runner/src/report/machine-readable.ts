@@ -3,7 +3,7 @@ import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
 import { outputsText } from "./outputs.ts";
 
-/** The results for programs. Times are in milliseconds; `null` means that something never happened. */
+/** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
 export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: string): string {
   const results = runs.map(({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, observations }) => ({
     seed,

@@ -3,20 +3,20 @@ import { parseDuration, rfc3339 } from "@flotilla/base";
 import type { SelectorKey } from "../kinds/fault-kind.ts";
 import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
 
-/** Holds the object until its fault is healed. */
+/** Blocks deletion until the fault is healed. */
 export const FINALIZER = "chaos-mesh/records";
 /** If a fault can't be healed, its object can't be deleted. This annotation with the value "forced" allows it. */
 const CLEAN = "chaos-mesh.chaos-mesh.org/cleanFinalizer";
 const EVENTS_MAX = 100;
 
-/** Whether a fault should have its effect now, and when that ends by itself. */
-export type Wish = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "deleted" | "paused" | "over" };
+/** Whether a fault should be active now, and when it expires. */
+export type DesiredState = { phase: "Run"; end_ms?: number } | { phase: "Stop"; why: "deleted" | "paused" | "over" };
 
 /**
- * Decides what an object asks for. A duration counts from the creation of the object, and a pause doesn't make it longer.
+ * Computes an object's desired state. A duration counts from the object's creation, and pausing doesn't extend it.
  * @param now_ms Unix time
  */
-export function wishOf({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): Wish {
+export function desiredState({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): DesiredState {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
   const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + parseDuration(spec.duration)!;
@@ -27,8 +27,8 @@ export function wishOf({ metadata, spec }: Stored<ChaosObject>, isInstant: boole
 
 export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean => metadata.annotations?.[PAUSE] === "true";
 
-/** Whether a deleted object may go. */
-export const mayGo = ({ metadata, status }: ChaosObject, isInstant: boolean): boolean =>
+/** Whether the finalizer of a deleted object can be removed. */
+export const canRemoveFinalizer = ({ metadata, status }: ChaosObject, isInstant: boolean): boolean =>
   metadata.annotations?.[CLEAN] === "forced" ||
   isInstant ||
   !(status?.experiment.containerRecords ?? []).some(({ phase }) => phase === "Injected");
@@ -51,7 +51,7 @@ export function recorded(
   now_ms: number,
 ): TargetRecord {
   const last = record.events.at(-1);
-  // Each change of the status causes another attempt at once, so a failure that repeats is recorded only the first time.
+  // Each status change triggers an immediate retry, so a repeated failure is only recorded once, to avoid a hot loop.
   if (failed && last?.type === "Failed" && last.operation === operation && last.message === message) return record;
   const event = { type: failed ? "Failed" : "Succeeded", operation, message, timestamp: rfc3339(now_ms) } as const;
   const events = [...record.events, event].slice(-EVENTS_MAX);
@@ -63,9 +63,9 @@ export function recorded(
 
 /** @param records undefined if no target was found @param paused whether the object has the annotation, also after its time is over */
 export function statusOf(
-  wish: Wish,
+  desired: DesiredState,
   records: readonly TargetRecord[] | undefined,
-  paused = wish.phase === "Stop" && wish.why === "paused",
+  paused = desired.phase === "Stop" && desired.why === "paused",
 ): ChaosStatus {
   const condition = (type: ChaosCondition["type"], isTrue: boolean): ChaosCondition => ({ type, status: isTrue ? "True" : "False" });
   const all = (phase: TargetRecord["phase"]) => records?.every((record) => record.phase === phase) === true;
@@ -76,6 +76,6 @@ export function statusOf(
       condition("AllRecovered", all("Not Injected")),
       condition("Paused", paused),
     ],
-    experiment: { desiredPhase: wish.phase, ...(records ? { containerRecords: [...records] } : {}) },
+    experiment: { desiredPhase: desired.phase, ...(records ? { containerRecords: [...records] } : {}) },
   };
 }

@@ -7,23 +7,23 @@ import { createCa, issue } from "@flotilla/pki";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { bind, Channel, Code, hotPathDial, RpcError, startServer } from "@flotilla/rpc";
 import { KVService, RangeRequest, RangeResponse, WatchRequest, WatchResponse, WatchService } from "@flotilla/rpc/etcd";
-import { StoreProxy } from "./store-proxy.ts";
+import { EtcdProxy } from "./etcd-proxy.ts";
 
 const env = { now_ms: systemClock.now(), random: seededRandom(1) };
-const authority = createCa("etcd-ca", env);
+const ca = createCa("etcd-ca", env);
 const identity = (commonName: string) => {
   const usages = ["server", "client"] as const;
-  return { ca: authority.cert, ...issue(authority, { subject: { commonName }, altNames: ["127.0.0.1"], usages }, env) };
+  return { ca: ca.cert, ...issue(ca, { subject: { commonName }, altNames: ["127.0.0.1"], usages }, env) };
 };
 
-test("answers to watches are held, and everything else passes, also errors", async (t) => {
+test("watch responses are dropped, and everything else passes through, including errors", async (t) => {
   const kv = bind(KVService, {
     range: ({ key }) => RangeResponse.create({ count: key.length }),
     compact: () => Promise.reject(new RpcError(Code.OUT_OF_RANGE, "compacted")),
   });
   const watch = bind(WatchService, { watch: (conversation) => conversation.send(WatchResponse.create({ created: true })) });
   const member = await startServer({ address: "127.0.0.1:0", tls: { options: identity("member") }, services: [kv, watch] });
-  const proxy = new StoreProxy(`127.0.0.1:${member.port}`, identity("member"), identity("api-server"));
+  const proxy = new EtcdProxy(`127.0.0.1:${member.port}`, identity("member"), identity("api-server"));
   proxy.server.listen(0, "127.0.0.1");
   await once(proxy.server, "listening");
   const { port } = proxy.server.address() as AddressInfo;

@@ -2,35 +2,33 @@ import { openTap, type Receive } from "@flotilla/linux/netns/tap.ts";
 import type { NetworkInterface } from "@flotilla/rpc/control/agent";
 import { type HeldRules, holdRules } from "../held-rules.ts";
 
-/** Marks and priorities of chains come from the fault's id, in this many bits. */
+/** Packet marks and chain priorities are a hash of the fault's ID with this many bits. */
 const ORDER_BITS = 24;
 const MARK = 0xf0000000;
 
-export interface Way {
+export interface Diversion {
   card: NetworkInterface;
   receive: Receive;
 }
 
-/** Leads packets of several network cards through this process. If that fails for one of them, the others are left alone, too. */
-export async function openDetours(id: string, ways: readonly Way[], workDir: string): Promise<HeldRules[]> {
-  const opened = await Promise.allSettled(ways.map((way, index) => openDetour(id, index, way, workDir)));
-  const detours = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+/** Diverts packets of several network interfaces through this process. If one fails, the others are rolled back. */
+export async function divertAll(id: string, diversions: readonly Diversion[], workDir: string): Promise<HeldRules[]> {
+  const opened = await Promise.allSettled(diversions.map((target, index) => divert(id, index, target, workDir)));
+  const diverted = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = opened.find((each) => each.status === "rejected");
-  if (!failure) return detours;
-  await Promise.all(detours.map((detour) => detour.release()));
+  if (!failure) return diverted;
+  await Promise.all(diverted.map((diversion) => diversion.release()));
   throw failure.reason;
 }
 
 /**
- * Leads packets that would leave through a network card through this process instead:
+ * Diverts the egress packets of a network interface through this process:
  *
- *   sender ──▶ card, egress hook ──▶ tap ──▶ this process ──▶ tap, ingress hook ──▶ card ──▶ receiver
- *
- * Connections don't notice it, whether they were open before or not. Each fault has its own number. It is the priority of the
- * fault's chain and part of the mark of the packets that come back. A packet skips the chains up to its mark, so that it passes
- * every fault of the card once.
+ *   sender ──▶ interface, egress hook ──▶ tap ──▶ this process ──▶ tap, ingress hook ──▶ interface ──▶ receiver
+ *  This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
+ *  the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
  */
-async function openDetour(id: string, index: number, { card, receive }: Way, workDir: string): Promise<HeldRules> {
+async function divert(id: string, index: number, { card, receive }: Diversion, workDir: string): Promise<HeldRules> {
   const name = `flt-${id}-${index}`;
   const tap = openTap(name, card.network, workDir, receive);
   const order = orderOf(id);
@@ -48,7 +46,7 @@ async function openDetour(id: string, index: number, { card, receive }: Way, wor
   }
 }
 
-/** A number for a fault that hardly any other has. */
+/** Hashes a fault's ID to a number that is unlikely to collide. */
 function orderOf(id: string): number {
   let order = 0;
   for (const char of id) order = (order * 31 + char.charCodeAt(0)) % 2 ** ORDER_BITS;

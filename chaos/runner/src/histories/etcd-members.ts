@@ -1,15 +1,15 @@
 import { MemberClient } from "@flotilla/checkers";
 import type { EtcdAccessReply } from "@flotilla/rpc/control";
 
-/** Connects to the members of the store as a client. */
-export interface StoreMembers {
+/** Opens client connections to etcd members. */
+export interface EtcdMembers {
   count: number;
-  /** Opens a connection to a member. Numbers beyond the last member begin with the first one again. */
+  /** Connects to a member. The index wraps around. */
   connect(member: number): MemberClient;
 }
 
-/** @param reach returns a unix socket that leads to an address inside of the cluster's network */
-export async function storeMembers(access: EtcdAccessReply, reach: (address: string) => Promise<string>): Promise<StoreMembers> {
+/** @param reach returns a Unix socket that forwards to an address in the cluster network */
+export async function etcdMembers(access: EtcdAccessReply, reach: (address: string) => Promise<string>): Promise<EtcdMembers> {
   const { members, ca, cert, key } = access;
   const sockets = await Promise.all(members.map(({ address }) => reach(address)));
   return {

@@ -13,27 +13,27 @@ import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import type { Load } from "../experiment/types.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
 import type { LoadClient } from "../watch/loads.ts";
-import type { StoreMembers } from "./store-members.ts";
+import type { EtcdMembers } from "./etcd-members.ts";
 
 const WATCHERS_MAX = 3;
-const ANSWER_LIMIT_MS = 30_000;
-const WATCH_LIMIT_MS = 20_000;
-const CALL_LIMIT_MS = 2000;
+const RESPONSE_TIMEOUT_MS = 30_000;
+const WATCH_TIMEOUT_MS = 20_000;
+const CALL_TIMEOUT_MS = 2000;
 const RETRY_MS = 100;
 
-/** Clients of the store that record what they do and see, so that it can be judged whether a correct store could have answered so. */
-export class StoreHistory {
+/** etcd clients that record their operations and watch events, to be checked for linearizability and watch guarantees. */
+export class EtcdHistory {
   private readonly clock: Clock;
   private readonly random: Random;
   private readonly log: Logger;
-  private readonly members: StoreMembers;
+  private readonly members: EtcdMembers;
   private readonly load: Load;
   private readonly prefix: string;
   private readonly recording: Recording;
   private readonly watchers: EtcdWatcher[] = [];
   private watching: Promise<void>[] = [];
 
-  constructor(ports: { clock: Clock; random: Random; log: Logger; members: StoreMembers }, load: Load, experiment: string) {
+  constructor(ports: { clock: Clock; random: Random; log: Logger; members: EtcdMembers }, load: Load, experiment: string) {
     this.clock = ports.clock;
     this.random = ports.random;
     this.log = ports.log;
@@ -43,7 +43,7 @@ export class StoreHistory {
     this.recording = new Recording(ports.clock);
   }
 
-  /** Begins to watch the keys, at different members. */
+  /** Starts watching the keys on different members. */
   async start(): Promise<void> {
     const first = await this.untilAnswered((member) => this.once({ kind: "get", key: this.prefix }, member));
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
@@ -53,12 +53,12 @@ export class StoreHistory {
     this.watching = this.watchers.map((watcher) => watcher.run());
   }
 
-  /** Makes the clients of the load. Each has a connection of its own, to another member after each failure. */
+  /** Creates the load's clients. Each has its own connection, and fails over to the next member after an error. */
   clients(): LoadClient[] {
     return Array.from({ length: this.load.clients }, (_, i) => {
       const name = `c${i + 1}`;
       const chooser = new OperationChooser(name, this.prefix, this.random);
-      // Serializable reads are what clients use that read from the nearest member. Every other client is such a reader.
+      // With serializable reads, every other client is read-only, like a client that reads from its nearest member.
       const onlyReads = this.load.store!.reads === "serializable" && i % 2 === 1;
       let member = i;
       let client = this.members.connect(member);
@@ -83,12 +83,12 @@ export class StoreHistory {
     });
   }
 
-  /** Judges everything that was seen. Call it when all clients have stopped. */
+  /** Checks the recorded history. Call after all clients have stopped. */
   async judge(): Promise<HistoryResult> {
     const { name } = this.load;
     try {
       const last = await this.lastWrite();
-      await Promise.all(this.watchers.map((watcher) => watcher.reach(last, WATCH_LIMIT_MS)));
+      await Promise.all(this.watchers.map((watcher) => watcher.reach(last, WATCH_TIMEOUT_MS)));
       return this.withoutPrefix({ name, ...validateHistory(this.recording.operations, this.recording.streams) });
     } catch (error) {
       const undecided = `the history is incomplete: ${(error as Error).message}`;
@@ -102,7 +102,7 @@ export class StoreHistory {
     }
   }
 
-  /** Shortens the keys in all messages, because their prefix says nothing to people. */
+  /** Strips the key prefix from all messages, for readability. */
   private withoutPrefix(result: HistoryResult): HistoryResult {
     return JSON.parse(JSON.stringify(result).replaceAll(this.prefix, "")) as HistoryResult;
   }
@@ -116,15 +116,15 @@ export class StoreHistory {
     return last.revision!;
   }
 
-  /** Tries one member after another. @throws the last error when the time is up */
-  private untilAnswered(ask: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
-    return retry(this.clock, { timeout_ms: ANSWER_LIMIT_MS, interval_ms: RETRY_MS }, ask);
+  /** Retries on each member in turn. @throws the last error on timeout */
+  private untilAnswered(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
+    return retry(this.clock, { timeout_ms: RESPONSE_TIMEOUT_MS, interval_ms: RETRY_MS }, request);
   }
 
   private async once(input: KvInput, member: number): Promise<KvOutput> {
     const client = this.members.connect(member);
     const limit = new AbortController();
-    const timer = this.clock.setTimeout(() => limit.abort(), CALL_LIMIT_MS);
+    const timer = this.clock.setTimeout(() => limit.abort(), CALL_TIMEOUT_MS);
     try {
       return await this.call(client, input, limit.signal);
     } finally {

@@ -6,7 +6,7 @@ import type { ClusterView } from "./cluster-view.ts";
 import { leaderOf, nextLeader } from "./leaders.ts";
 import { Replacements } from "./replacements.ts";
 
-export interface AftermathPorts {
+export interface RecoveryObserverDeps {
   clock: Clock;
   log: Logger;
   view: ClusterView;
@@ -16,11 +16,11 @@ export interface AftermathPorts {
   over: AbortSignal;
 }
 
-/** Tells `Aftermath` about a strike that it watches. */
+/** Callbacks that notify `RecoveryObserver` about a strike. */
 export interface Watched {
   /** Call it when the strike is done, with the Unix time at which it was. Returns that time on the monotonic clock. */
   struck: (unix_ms: number) => number;
-  /** Call it when the fault was taken back. */
+  /** Call when the fault is healed. */
   healed: () => void;
 }
 
@@ -28,11 +28,11 @@ type Election = Observations["elections"][number];
 type AwaitedMetric = keyof Observations["waited_ms"];
 type Moment = number | "never" | undefined;
 
-/** Watches what a cluster does about faults: notices lost machines, elects new leaders, and replaces lost pods. */
-export class Aftermath {
+/** Observes how a cluster recovers: node failure detection, leader elections and pod replacement. */
+export class RecoveryObserver {
   /** When the first target was hit. */
   struck_ms: number | undefined;
-  private readonly ports: AftermathPorts;
+  private readonly ports: RecoveryObserverDeps;
   private readonly replacements = new Replacements();
   private readonly elections: Promise<Election | undefined>[] = [];
   private readonly detections: Promise<Moment>[] = [];
@@ -40,18 +40,18 @@ export class Aftermath {
   private readonly reschedulings: Promise<Moment>[] = [];
   private readonly waited_ms: Observations["waited_ms"] = {};
 
-  constructor(ports: AftermathPorts) {
+  constructor(ports: RecoveryObserverDeps) {
     this.ports = ports;
   }
 
-  /** Begins to watch what a strike leads to. Call it just before the strike. */
+  /** Starts observing the recovery from a strike. Call just before the strike. */
   async expect({ hits }: Strike): Promise<Watched> {
     const { clock, view, over } = this.ports;
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.ports) })));
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
     const struck = Promise.withResolvers<number | undefined>();
-    // The injection may fail, and nobody calls `struck` then.
+    // If the injection fails, `struck` is never called.
     over.addEventListener("abort", () => struck.resolve(undefined), { once: true });
     for (const { component, old } of leaders) this.elections.push(this.election(component, old, struck.promise, ended));
     if (hits.machines.length + hits.pods.length > 0) {
@@ -83,7 +83,7 @@ export class Aftermath {
       healed: () => {
         healed.abort();
         this.replacements.returned(hits.machines);
-        view.lookAgain(); // the pods of these machines may be ready already
+        view.lookAgain(); // the pods on these nodes may be ready already
       },
     };
   }
@@ -109,7 +109,7 @@ export class Aftermath {
     return at_ms;
   }
 
-  /** Notes how long something had been awaited in vain when its fault ended. That may be longer than its limit. */
+  /** Records how long an event had been pending when its fault ended, which may exceed its limit. */
   private gaveUp(metric: AwaitedMetric, since_ms: number | undefined): undefined {
     if (since_ms !== undefined) this.waited_ms[metric] = Math.max(this.waited_ms[metric] ?? 0, this.ports.clock.monotonic() - since_ms);
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
-import { mayGo, newRecord, recorded, statusOf, wishOf } from "./life.ts";
+import { canRemoveFinalizer, desiredState, newRecord, recorded, statusOf } from "./lifecycle.ts";
 import type { ChaosObject } from "./types.ts";
 
 const CREATED_MS = Date.UTC(2026, 0, 1);
@@ -11,19 +11,19 @@ const object = (metadata: object = {}, spec: object = {}): Stored<ChaosObject> =
 
 test("a fault lasts for its duration, counted from its creation, or until it is deleted", () => {
   const minute = object({}, { duration: "1m" });
-  assert.deepEqual(wishOf(minute, false, CREATED_MS + 59_000), { phase: "Run", end_ms: CREATED_MS + 60_000 });
-  assert.deepEqual(wishOf(minute, false, CREATED_MS + 60_000), { phase: "Stop", why: "over" });
-  assert.deepEqual(wishOf(object(), false, CREATED_MS + 1e9), { phase: "Run" });
-  assert.deepEqual(wishOf(object({ deletionTimestamp: "now" }), false, CREATED_MS), { phase: "Stop", why: "deleted" });
+  assert.deepEqual(desiredState(minute, false, CREATED_MS + 59_000), { phase: "Run", end_ms: CREATED_MS + 60_000 });
+  assert.deepEqual(desiredState(minute, false, CREATED_MS + 60_000), { phase: "Stop", why: "over" });
+  assert.deepEqual(desiredState(object(), false, CREATED_MS + 1e9), { phase: "Run" });
+  assert.deepEqual(desiredState(object({ deletionTimestamp: "now" }), false, CREATED_MS), { phase: "Stop", why: "deleted" });
 });
 
-test("the annotation pauses a fault, but not one that is over at once", () => {
+test("the annotation pauses a fault, unless it is instantaneous", () => {
   const paused = object({ annotations: { "experiment.chaos-mesh.org/pause": "true" } });
-  assert.deepEqual(wishOf(paused, false, CREATED_MS), { phase: "Stop", why: "paused" });
-  assert.deepEqual(wishOf(paused, true, CREATED_MS), { phase: "Run" });
+  assert.deepEqual(desiredState(paused, false, CREATED_MS), { phase: "Stop", why: "paused" });
+  assert.deepEqual(desiredState(paused, true, CREATED_MS), { phase: "Run" });
 });
 
-test("the status tells what has been done to each target", () => {
+test("the status records what was done to each target", () => {
   const injected = recorded(newRecord("default/web"), "Apply", "paused", false, CREATED_MS);
   const failed = recorded(newRecord("default/db"), "Apply", "no answer", true, CREATED_MS);
   const conditions = (records: Parameters<typeof statusOf>[1]) =>
@@ -35,8 +35,11 @@ test("the status tells what has been done to each target", () => {
   assert.equal(recorded(injected, "Recover", "resumed", false, CREATED_MS).recoveredCount, 1);
 });
 
-test("a deleted object goes when its fault is healed, or when somebody insists", () => {
+test("the finalizer is removed once the fault is healed, or when forced", () => {
   const status = statusOf({ phase: "Stop", why: "deleted" }, [recorded(newRecord("a"), "Apply", "", false, CREATED_MS)]);
-  assert.equal(mayGo({ ...object(), status }, false), false);
-  assert.equal(mayGo({ ...object({ annotations: { "chaos-mesh.chaos-mesh.org/cleanFinalizer": "forced" } }), status }, false), true);
+  assert.equal(canRemoveFinalizer({ ...object(), status }, false), false);
+  assert.equal(
+    canRemoveFinalizer({ ...object({ annotations: { "chaos-mesh.chaos-mesh.org/cleanFinalizer": "forced" } }), status }, false),
+    true,
+  );
 });

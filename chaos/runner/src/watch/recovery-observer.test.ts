@@ -4,10 +4,10 @@ import { type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { Aftermath } from "./aftermath.ts";
 import { ClusterView } from "./cluster-view.ts";
+import { RecoveryObserver } from "./recovery-observer.ts";
 
-test("pods of a machine that comes back before they were replaced count as replaced", async (t) => {
+test("pods of a node that recovers before they are replaced count as replaced", async (t) => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const view = new ClusterView({ clock, random: seededRandom(1), log: silentLogger, api });
@@ -20,9 +20,9 @@ test("pods of a machine that comes back before they were replaced count as repla
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
   await api.patch(Pods, "web-1", { type: "merge", body: { status: ready } }, { namespace: "default", subresource: "status" });
   await view.start(over.signal);
-  const aftermath = new Aftermath({ clock, log: silentLogger, view, storeLeader: async () => "", say: () => {}, over: over.signal });
+  const observer = new RecoveryObserver({ clock, log: silentLogger, view, storeLeader: async () => "", say: () => {}, over: over.signal });
   const hits = { leaders: [], machines: ["worker1"], pods: [] };
-  const watched = await aftermath.expect({
+  const watched = await observer.expect({
     id: "worker1",
     what: "worker1",
     hits,
@@ -32,6 +32,6 @@ test("pods of a machine that comes back before they were replaced count as repla
   watched.struck(clock.now());
   clock.advance(5000);
   watched.healed();
-  const { rescheduled_ms } = await aftermath.settled();
+  const { rescheduled_ms } = await observer.settled();
   assert.equal(rescheduled_ms, clock.monotonic());
 });

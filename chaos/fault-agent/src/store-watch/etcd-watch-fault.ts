@@ -2,32 +2,30 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import type { EtcdWatchTask, KeyFiles } from "@flotilla/rpc/control/agent";
-import type { FaultPorts, RunningFault } from "../agent.ts";
+import type { FaultDeps, RunningFault } from "../agent.ts";
 import { holdRules } from "../held-rules.ts";
-import { StoreProxy } from "./store-proxy.ts";
+import { EtcdProxy } from "./etcd-proxy.ts";
 
 /**
- * Leads the connections of a machine's API server to the store through proxies, one for each member. Open connections can't change
- * their way, so they are reset.
+ * Redirects the etcd connections of a node's API server through one proxy per member. Established connections can't be redirected, so they
+ * are reset.
  */
-export async function startStoreWatchFault(
-  { id, workDir }: Pick<FaultPorts, "id" | "workDir">,
-  task: EtcdWatchTask,
-): Promise<RunningFault> {
+export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" | "workDir">, task: EtcdWatchTask): Promise<RunningFault> {
   const { network, address, client, ca, members } = task;
   const identity = ({ cert, key }: KeyFiles) => ({ ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) });
   const proxies = await Promise.all(
     members.map(async (member) => {
-      const proxy = new StoreProxy(`${member.address}:${member.port}`, identity(member.server!), identity(client!));
+      if (!member.server || !client) throw new Error("the task has no etcd certificates");
+      const proxy = new EtcdProxy(`${member.address}:${member.port}`, identity(member.server), identity(client));
       proxy.server.listen(0, address);
       await once(proxy.server, "listening");
       return { proxy, member, port: (proxy.server.address() as AddressInfo).port };
     }),
   );
   const match = ({ address, port }: (typeof members)[number]) => `ip daddr ${address} tcp dport ${port}`;
-  const ways = proxies.map(({ member, port }) => `${match(member)} dnat ip to ${address}:${port};`).join(" ");
+  const redirects = proxies.map(({ member, port }) => `${match(member)} dnat ip to ${address}:${port};`).join(" ");
   const resets = members.map((member) => `${match(member)} reject with tcp reset;`).join(" ");
-  const lead = `chain lead { type nat hook output priority -100; ${ways} }`;
+  const lead = `chain lead { type nat hook output priority -100; ${redirects} }`;
   const close = `chain close { type filter hook output priority 0; ${resets} }`;
   const closeProxies = () => {
     for (const { proxy } of proxies) proxy.close();

@@ -9,7 +9,6 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 
-/** The method of etcd's API that sends changes. */
 const WATCH = "/etcdserverpb.Watch/Watch";
 
 interface Identity {
@@ -18,13 +17,10 @@ interface Identity {
   key: string | Buffer;
 }
 
-/**
- * Stands between an API server and a member of the store. What the member answers to watches goes no further. All other requests
- * and answers pass unchanged.
- */
-export class StoreProxy {
+/** A proxy between an API server and an etcd member that drops watch responses. All other requests and responses pass through unchanged. */
+export class EtcdProxy {
   readonly server: Http2SecureServer;
-  /** Number of watches whose answers don't arrive. */
+  /** Number of stalled watches. */
   held = 0;
   private readonly member: string;
   private readonly client: Identity;
@@ -32,8 +28,8 @@ export class StoreProxy {
 
   /**
    * @param member its address and port
-   * @param server with which the API server takes this proxy for the member
-   * @param client with which the member takes this proxy for the API server
+   * @param server the member's identity, presented to the API server
+   * @param client the API server's identity, presented to the member
    */
   constructor(member: string, server: Identity, client: Identity) {
     this.member = member;
@@ -47,13 +43,13 @@ export class StoreProxy {
     });
   }
 
-  /** Ends all connections. The API server opens them again, and continues its watches where they stood still. */
+  /** Closes all connections. The API server reconnects and resumes its watches where they stalled. */
   close(): void {
     this.server.close();
     for (const session of this.sessions) session.destroy();
   }
 
-  /** If one of the two connections ends, the other one ends, too. */
+  /** Closes `other` when `session` closes. */
   private join(session: Http2Session, other: Http2Session): void {
     this.sessions.add(session);
     session.on("error", () => {}); // `close` follows

@@ -1,0 +1,32 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { toHtml } from "../report/html.ts";
+import { toJson, toJUnit } from "../report/machine-readable.ts";
+import type { Outcome } from "../run/run-all.ts";
+import type { SavedReport } from "./overview.ts";
+
+/** Writes the report as JSON, JUnit XML and HTML, and returns the path of the HTML file. */
+export function writeReport(dir: string, outcome: Outcome, replay: string, date: string): string {
+  mkdirSync(dir, { recursive: true });
+  const path = join(dir, `${outcome.experiment.metadata.name}-${date.replaceAll(/[-:]/g, "")}`);
+  writeFileSync(`${path}.json`, toJson(outcome, date));
+  writeFileSync(`${path}.xml`, toJUnit(outcome));
+  writeFileSync(`${path}.html`, toHtml(outcome, replay, date));
+  return `${path}.html`;
+}
+
+/** Reads the reports in a directory, skipping other JSON files. */
+export function readReports(dir: string): SavedReport[] {
+  let names: string[] = [];
+  try {
+    names = readdirSync(dir).filter((name) => name.endsWith(".json"));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
+  return names.flatMap((name) => {
+    const report = JSON.parse(readFileSync(join(dir, name), "utf8")) as Partial<SavedReport>;
+    const { experiment, date, verdict, runs } = report;
+    if (!experiment || !date || !verdict || !runs) return [];
+    return { experiment, date, verdict, runs, page: join(dir, name.replace(/json$/, "html")) };
+  });
+}
