@@ -6,7 +6,7 @@ metadata:
 spec:
   description: The etcd leader hangs for ten seconds.
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

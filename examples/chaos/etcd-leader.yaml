@@ -12,7 +12,7 @@ spec:
       api: { verb: write }
       perSecond: 50
       clients: 4
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 50

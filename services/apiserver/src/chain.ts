@@ -18,7 +18,7 @@ export interface ChainDeps {
   authenticator: Authenticator;
   authorizer: Authorizer;
   limits: Limits;
-  /** Undefined if the flags ask for no audit log. */
+  /** Undefined if auditing is disabled. */
   audit: Audit | undefined;
   kernel: Kernel;
   special: SpecialOperations;
@@ -64,7 +64,7 @@ const authorize: Filter = (deps, call, next) => {
   call.annotations["authorization.k8s.io/decision"] = decision.allowed ? "allow" : "forbid";
   call.annotations["authorization.k8s.io/reason"] = decision.reason;
   if (decision.allowed) return next(call);
-  // The message contains text from the request. This header keeps browsers from taking it for a page with scripts.
+  // The message echoes request text. This header prevents browsers from sniffing it as HTML.
   call.responseHeaders["X-Content-Type-Options"] = "nosniff";
   throw accessDenied(call.user, attributes, decision.reason);
 };
@@ -80,7 +80,7 @@ const serve: Filter = async (deps, call) => {
   return dispatch(deps.kernel, deps.special, call);
 };
 
-/** The steps of every request, over HTTP or gRPC, in their order. Admission is not among them: it belongs to the writes in registry/. */
+/** The handler chain for every request, over HTTP or gRPC, in order. Admission is not a filter: it runs inside the writes in registry/. */
 const CHAIN: readonly Filter[] = [waitUntilReady, authenticate, withAudit, withImpersonation, limit, authorize, aggregate, serve];
 
 export function createChain(deps: ChainDeps): Next {

@@ -39,7 +39,7 @@ export interface Config {
   disableAdmission: string[];
   /** Undefined without --admission-control-config-file. */
   pluginSettings: PluginSettings | undefined;
-  /** The ranges of service addresses: one, or one of each IP family. Services get the first family by default. */
+  /** The service CIDRs: one, or one per IP family. Services get the first family by default. */
   serviceCidrs: IpRange[];
   nodePorts: { first: number; last: number };
   eventTtl_seconds: number;
@@ -57,8 +57,8 @@ export interface Config {
 }
 
 /**
- * Turns the flags into the configuration, and reads the files that they name.
- * @throws FlagError naming a flag that is missing or wrong, and Error naming a file that can't be read.
+ * Builds the configuration from the flags, and reads the files they reference.
+ * @throws FlagError for a missing or invalid flag, and Error for an unreadable file.
  */
 export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Promise<Config> {
   const file = (path: string | undefined) => (path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8"));
@@ -185,7 +185,7 @@ function portRange(text: string): { first: number; last: number } {
   return { first: Number(first), last: Number(last) };
 }
 
-/** Returns the bind address or, if that stands for all addresses, the host's first external IPv4 address, as upstream does. */
+/** Returns the bind address or, if that is the wildcard address, the node's first external IPv4 address, as upstream does. */
 function firstAddress(bind: string): string {
   if (bind !== "0.0.0.0" && bind !== "::") return bind;
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);

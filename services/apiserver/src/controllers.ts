@@ -26,7 +26,7 @@ export interface ControllersDeps {
 
 type Settings = Pick<Config, "advertiseAddress" | "securePort" | "serviceCidrs" | "aggregation">;
 
-/** The work that the server does by itself, without requests. */
+/** The controllers that run inside the API server. */
 export class Controllers {
   private readonly deps: ControllersDeps;
   private readonly settings: Settings;
@@ -39,8 +39,8 @@ export class Controllers {
   }
 
   /**
-   * Fills the caches, creates the objects that every cluster has, and then keeps everything in order.
-   * @returns when the server can answer requests
+   * Syncs the caches, creates the default objects, and starts the controllers.
+   * @returns when the server can serve requests
    * @throws Error if `stop` is called before that
    */
   async start(): Promise<void> {
@@ -86,7 +86,7 @@ export class Controllers {
     hooks.finish("start-cluster-authentication-info-controller");
   }
 
-  /** Ends the work, and removes this server's address from the cluster, so that no new clients come. */
+  /** Stops the controllers, and removes this server from the `kubernetes` endpoints, so that it gets no new clients. */
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.service?.leave();

@@ -39,37 +39,39 @@ export interface CoreDeps extends MainDeps {
   dial?: Dial;
   /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */
   onEtcdRestored?: (reason: string) => void;
-  /** Reaches the kubelets. By default it uses real sockets. */
+  /** Creates the kubelet client. By default it uses real sockets. */
   kubelets?: (store: EtcdStore, config: KubeletConfig) => KubeletClient;
-  /** Knows which authorities the listening sockets trust. They are published in the cluster. */
+  /** Provides the client CAs that the listeners trust, which are published in the cluster. */
   certificates: Pick<Certificates, "current" | "onRenewed">;
-  /** Reads signing requests and certificates. A browser has none that answers at once, so there only their PEM blocks are checked. */
+  /** Parses CSRs and certificates. Browsers have no synchronous crypto API, so there only the PEM blocks are checked. */
   cryptography?: Cryptography;
 }
 
 /** A complete API server, except for its listening sockets. */
 export interface Core {
-  /** Answers requests. Until the server is ready, they get 503. */
+  /** Serves a request. Returns 503 until the server is ready. */
   readonly handle: (call: Call) => Promise<Reply>;
   /** Identifies a caller whose request hasn't been read yet. `handle` does so again. @throws ApiError Unauthorized, ServiceUnavailable */
   readonly authenticate: (call: Call) => Promise<User>;
   readonly metrics: RequestMetrics;
-  /** Starts the server's own work. Resolves when it is ready: its caches are filled, and default objects such as roles exist. */
+  /**
+   * Starts the background controllers. Resolves when the server is ready: its caches are synced, and default objects such as roles exist.
+   */
   start(): Promise<void>;
-  /** Ends the server's own work, so that no new clients come. Requests are still answered. */
+  /** Begins a graceful shutdown: stops the controllers and deregisters the server. Requests are still served. */
   leave(): Promise<void>;
   /** Releases everything else. The listening sockets must have been closed before. */
   close(): Promise<void>;
 }
 
 /**
- * Creates all layers of the API server, from the lowest to the highest. Each gets the parts that it needs as arguments, so the compiler
- * refuses a wrong order. Only a function that uses a part from further down would escape it, so there is none.
+ * Wires up the layers of the API server, from lowest to highest. Each receives its dependencies as arguments, so the compiler enforces the
+ * order. A closure over a later component would defeat that, so there is none.
  */
 export function createCore(deps: CoreDeps, config: Config): Core {
   const { clock, random, log, certificates } = deps;
 
-  // What the server stores, who may do what, and which kinds there are.
+  // Storage, authorization and resource definitions.
   const storage = createStorage(deps, config);
   const { store } = storage;
   const authorizer = createAuthorizer(store, config.authorizationModes);
@@ -79,7 +81,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   registerProcessMetrics(metrics);
   registerStorageMetrics(metrics, store);
 
-  // How objects are read and written.
+  // Admission and the registry.
   const admission = buildAdmission(deps, config, { store, definitions, authorizer, metrics });
   const network = createServiceNetwork(deps, config, store);
   const hooks = new Map([
@@ -89,7 +91,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const { minRequestTimeout_seconds } = config;
   const kernel: Kernel = { clock, random, log, definitions, store, authorizer, admission, hooks, minRequestTimeout_seconds };
 
-  // What else a request passes through, or who answers it.
+  // The remaining filters and the handlers.
   const legacyTokens = new LegacyTokenUse(kernel);
   const authentication = createAuthentication(deps, config, { store, metrics, legacyTokens });
   const { authenticator, tokens } = authentication;
@@ -138,7 +140,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
       return started;
     },
     async leave() {
-      // From here on /readyz fails. Load balancers get this time to notice it and send requests elsewhere.
+      // From here on /readyz fails. The delay lets load balancers notice and route requests elsewhere.
       readiness.leaving = true;
       if (config.shutdownDelay_ms > 0) await sleep(clock, config.shutdownDelay_ms);
       storage.stop();

@@ -1,4 +1,4 @@
-// The API server without its listeners, for programs that run it in their own process and bring their own transport.
+// The API server without its listeners, for embedding in another process with its own transport.
 export { createCore } from "./core.ts";
 export { grpcApi } from "./grpc/server.ts";
 export { HttpHandler } from "./http/handler.ts";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { FileReload } from "./file-reload.ts";
 
-test("changed files are used if they fit together; a refusal is reported once and leaves the old contents in use", async () => {
+test("changed files are applied if they are consistent; an error is reported once and the old contents stay in use", async () => {
   const files: Record<string, string> = { cert: "1", key: "1" };
   const clock = new FakeClock();
   const said: string[] = [];
@@ -33,7 +33,7 @@ test("changed files are used if they fit together; a refusal is reported once an
   assert.deepEqual(await become("2", "2"), []);
   assert.deepEqual(await become(undefined, "2"), ["no cert"]);
   assert.deepEqual(await become("3", "2"), ["3 is not of 2"]);
-  // The change has been taken back, so there is nothing to do.
+  // The change was reverted, so there is nothing to do.
   assert.deepEqual(await become("2", "2"), []);
   reload.stop();
   assert.deepEqual(await become("4", "4"), []);

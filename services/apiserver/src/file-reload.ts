@@ -14,7 +14,7 @@ export interface FileUser {
   refused(message: string): void;
 }
 
-/** Checks files for changes every two seconds, and passes on their new contents, so that a change needs no restart. */
+/** Polls files every two seconds and passes on changed contents, so that a change needs no restart. */
 export class FileReload {
   private readonly clock: Clock;
   private readonly paths: readonly string[];

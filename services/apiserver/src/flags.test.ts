@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { parseFlags } from "@flotilla/process";
 import { FLAGS } from "./flags.ts";
 
-/** `flotilla up` lets the API server read its flags before anything starts, so that a wrong one is reported at once. */
+/** `flotilla up` parses the API server's flags before anything starts, so that an invalid one fails fast. */
 for (const [flag, why] of [
   ["authorization-mode=Node,Everything", /authorization-mode "Everything" is not a valid mode$/],
   ["authorization-mode=Node,Node", /authorization-mode "Node" has mode specified more than once$/],

@@ -3,7 +3,7 @@ import { createApiServer } from "./assemble.ts";
 import { readConfig } from "./config.ts";
 import { FLAGS } from "./flags.ts";
 
-/** Time for the watches' last events, which tell their clients to list again, to be sent. */
+/** Time to flush the final watch events, which make clients relist. */
 const EXIT_DELAY_MS = 250;
 
 await runMain(

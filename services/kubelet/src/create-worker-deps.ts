@@ -39,7 +39,7 @@ export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts
   const probes = new ProbeManager({
     clock,
     random,
-    reach: host.reach,
+    probeClient: host.probeClient,
     starved: host.isStarved,
     changed: (uid) => emitters.pod.send(uid),
     probed: (result) => metrics?.probed(result),

@@ -213,7 +213,7 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
   }
   h.runtime.execCode = () => 0;
   assert.ok(h.runtime.calls.includes("stop warming 5"));
-  assert.ok(h.runtime.calls.includes("cancel endless:v1"), "nobody needs the image any more");
+  assert.ok(h.runtime.calls.includes("cancel endless:v1"), "no pod needs the image anymore");
   assert.deepEqual(
     h.events("FailedPostStartHook").filter((e) => e.involvedObject.name === "warming"),
     [],

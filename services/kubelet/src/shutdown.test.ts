@@ -33,7 +33,7 @@ test("on node shutdown, regular pods terminate before critical ones, and new pod
     assert.deepEqual([phase, reason, message], ["Failed", "Terminated", "Pod was terminated in response to imminent node shutdown."]);
   }
   await h.api.create(Pods, makePod("late"));
-  await eventually("the refusal", () => h.pod("late")?.status?.reason === "NodeShutdown");
+  await eventually("the rejection", () => h.pod("late")?.status?.reason === "NodeShutdown");
   const ready = await eventually("NotReady", () => h.node()!.status!.conditions!.find((c) => c.type === "Ready" && c.status === "False"));
   assert.equal(ready.message, "node is shutting down");
 });

@@ -51,7 +51,7 @@ function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject):
     throw apiError("BadRequest", "the namespace of the provided object does not match the namespace sent on the request");
 }
 
-/** If a webhook or policy has left malformed managedFields, the object gets back those that it had before. */
+/** Restores the previous managedFields if a webhook or policy left them malformed. */
 function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, before: ObjectMeta["managedFields"]): void {
   const problem = managersProblem(object);
   if (problem === undefined) return;
@@ -62,10 +62,7 @@ function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, 
   );
 }
 
-/**
- * Returns the admission of a subresource such as `scale`. The changes of plug-ins to the Scale are written into the object behind
- * it.
- */
+/** Adapts admission to a subresource such as `scale`. Mutations of the Scale are written back to the parent object. */
 export function throughView(admission: Admission, view: ScaleView, shown: ResourceDefinition): Admission {
   return {
     async mutate(attributes, object, old) {

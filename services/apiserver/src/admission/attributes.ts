@@ -4,7 +4,7 @@ import type { AdmissionAttributes } from "./plugin.ts";
 type RequestDetails = Pick<AdmissionAttributes, "operation" | "definition" | "namespace" | "name" | "dryRun" | "reservation"> &
   Partial<Pick<AdmissionAttributes, "requestedName" | "subresource">>;
 
-/** Returns what plug-ins get to know about a request, in the same form for every operation. */
+/** Builds the admission attributes of a request, in the same form for every operation. */
 export function admissionAttributes(
   { user, query, warnings, annotations }: Pick<Call, "user" | "warnings" | "annotations"> & Partial<Pick<Call, "query">>,
   { operation, definition, namespace, name, requestedName = "", subresource = "", dryRun, reservation }: RequestDetails,

@@ -3,19 +3,19 @@ import { aggregate } from "../request/errors.ts";
 import type { AdmissionPlugin } from "./plugin.ts";
 import { type AdmissionDeps, PLUGINS } from "./plugins/index.ts";
 
-/** Upstream does this outside of admission, so users can neither name it nor turn it off. */
+/** Upstream does this outside of admission, so it cannot be enabled or disabled by flag. */
 const ALWAYS = new Set(["RBACEscalation"]);
-/** Upstream's plug-in for a kind that this server does not have. Turning it on or off is accepted and changes nothing. */
+/** An upstream plugin for a kind that this server does not serve. Enabling or disabling it is a no-op. */
 const NOTHING_TO_DO = "ClusterTrustBundleAttest";
 /**
- * Upstream's plug-ins that are missing here. Turning one on is an error, so that nobody relies on it; turning it off is fine. The list of
- * plug-ins comes first, so a name may stay here when somebody adds its plug-in.
+ * Upstream plugins that are not implemented. Enabling one is an error, so that nobody relies on it; disabling it is fine. PLUGINS takes
+ * precedence, so a name may stay here after its plugin is added.
  */
 const MISSING = ["EventRateLimit", "ImagePolicyWebhook", "NamespaceAutoProvision", "PodNodeSelector", "PodTolerationRestriction"];
 
 /**
- * Returns the plug-ins that run by default or are turned on, without those that are turned off.
- * @throws FlagError with upstream's message for a name that no plug-in has, or that is both turned on and off.
+ * Returns the default and explicitly enabled plugins, minus the disabled ones.
+ * @throws FlagError with upstream's message for an unknown plugin, or one that is both enabled and disabled.
  */
 export function enabledPlugins(deps: AdmissionDeps, enable: readonly string[], disable: readonly string[]): AdmissionPlugin[] {
   const all = PLUGINS.map(({ create, byDefault }) => ({ plugin: create(deps), byDefault }));

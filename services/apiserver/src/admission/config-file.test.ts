@@ -29,7 +29,7 @@ const settings = (text: string) => {
   return readPluginSettings(path);
 };
 
-test("PodSecurity gets its defaults and exemptions from the file, or from one that it names", async () => {
+test("PodSecurity reads its defaults and exemptions inline or from a referenced file", async () => {
   writeFileSync(join(dir, "own.yaml"), CONFIGURATION);
   const own = await settings(FILE("path: own.yaml"));
   assert.deepEqual(await settings(FILE(`configuration: ${CONFIGURATION}`)), own);
@@ -53,7 +53,7 @@ test("PodSecurity gets its defaults and exemptions from the file, or from one th
   assert.equal(await answer({}, { runtimeClassName: "sandboxed" }), "");
 });
 
-test("wrong files, and settings that no plug-in here has, are refused", async () => {
+test("invalid files and unsupported plugin settings are rejected", async () => {
   await assert.rejects(settings(FILE("configuration: {kind: PodSecurityConfiguration}")), /apiVersion: Required value/);
   const unknown = FILE(`configuration: ${CONFIGURATION.replace("baseline", "strict")}`);
   await assert.rejects(settings(unknown), /defaults\.enforce: Unsupported value: "strict"/);

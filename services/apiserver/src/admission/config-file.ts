@@ -13,7 +13,7 @@ export interface PluginSettings {
 const text = { type: "string" };
 const texts = { ...list(text), default: [] };
 
-/** The other plug-ins have no settings here. A file with some is refused, so that nobody relies on them. */
+/** Only PodSecurity is configurable. Settings for other plugins are rejected rather than silently ignored. */
 const plugin = object(
   { name: choice("PodSecurity"), path: text, configuration: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
   ["name"],
@@ -59,8 +59,8 @@ interface PodSecurityDocument {
 }
 
 /**
- * Reads the file and those that it names. Their paths are relative to its folder.
- * @throws ConfigFileError that names each wrong field; Error that names a file which can't be read
+ * Reads the admission configuration and the files it references, relative to its directory.
+ * @throws ConfigFileError listing each invalid field; Error if a file can't be read
  */
 export async function readPluginSettings(path: string): Promise<PluginSettings> {
   const { plugins } = readConfigFile<AdmissionDocument>(await readFile(path, "utf8"), FILE, `the admission configuration ${path}`);

@@ -25,7 +25,7 @@ export interface AdmissionConfig extends Pick<AdmissionDeps, "tolerations"> {
   disableAdmission: readonly string[];
 }
 
-/** Creates the admission chain with the plug-ins that the flags choose. `close` ends its connections to webhooks. */
+/** Builds the admission chain from the enabled plugins. `close` closes its webhook connections. */
 export function buildAdmission(
   deps: BaseDeps,
   config: AdmissionConfig,

@@ -32,7 +32,7 @@ import { attributesFor, MemoryStore } from "./testing/rig.ts";
 
 const definitions = builtinDefinitions();
 const random = seededRandom(1);
-/** Contains objects that make the plug-ins for pods, claims and services do their work. */
+/** Seeded with objects that exercise the plugins for pods, PVCs and Services. */
 const store = new MemoryStore()
   .seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } })
   .seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } })
@@ -136,7 +136,7 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
     };
     for (const path of fieldPaths(structOf(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
-      // To try every value in every way at every path would take minutes. So each path gets other pairs of values and ways.
+      // The full product of paths, values and write methods would take minutes, so the value/method pairs rotate across paths.
       for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + invocation) % names.length]!, path, value);
       invocation++;
     }
@@ -145,8 +145,8 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
 }
 
 /**
- * Returns "" for a refusal that blames the client, otherwise a description of the error. As upstream, some errors about patches
- * have the code 500, but no reason. An error that nobody expected would be no ApiError.
+ * Returns "" for a client error, otherwise a description. As upstream, some patch errors have code 500 without a reason. An unexpected
+ * error is not an ApiError.
  */
 function faultOf(error: Error): string {
   const refused = error instanceof ApiError && ((error.status.code ?? 500) < 500 || error.reason === undefined);

@@ -11,7 +11,7 @@ export interface AdmissionAttributes {
   readonly name: string;
   /** The name in the path of a request that creates an object. It is "" unless an apply or update creates the object. */
   readonly requestedName: string;
-  /** Whether the client sent the object without the name that it has by now. */
+  /** Whether the client omitted the name, so that the current one was assigned later. */
   readonly wasNameless?: boolean;
   readonly subresource: string;
   /** Kind of the objects that plug-ins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
@@ -23,11 +23,11 @@ export interface AdmissionAttributes {
   readonly user: User;
   readonly dryRun: boolean;
   readonly warnings: string[];
-  /** Plug-ins add to it what they reserve for the write, such as quota. It is given back unless the object is written. */
+  /** Collects what plugins reserve for the write, such as quota. It is released unless the write succeeds. */
   readonly reservation: Reservation;
-  /** Notes for the audit log, under keys such as "pod-security.kubernetes.io/enforce-policy". */
+  /** Audit annotations, with keys such as "pod-security.kubernetes.io/enforce-policy". */
   readonly annotations: Record<string, string>;
-  /** Knows which plug-ins have to run a second time. It is only set while the object is being mutated. */
+  /** Tracks which plugins must be reinvoked. Only set during the mutating phase. */
   readonly rounds?: MutationRounds;
 }
 
@@ -45,7 +45,7 @@ export interface AdmissionPlugin {
   validate?(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void> | void;
 }
 
-/** Returns the error with which a plug-in refuses an object. A generated name isn't known during mutation, so its prefix stands for it. */
+/** Returns the Forbidden error of an admission plugin. A generated name isn't known during mutation, so generateName is used instead. */
 export const forbiddenError = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
   forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
 

@@ -13,7 +13,7 @@ export class MutationRounds {
   again = false;
   private readonly plugins = new Map<string, Reinvocation>();
 
-  /** Returns what a plug-in remembers from the first round to the second. */
+  /** Returns a plugin's reinvocation state, which persists across rounds. */
   of(plugin: string): Reinvocation {
     let known = this.plugins.get(plugin);
     if (!known) this.plugins.set(plugin, (known = new Reinvocation(this)));
@@ -24,7 +24,7 @@ export class MutationRounds {
 /** Decides which webhooks or policies of one plug-in run in the current round. It knows them by their ids. */
 export class Reinvocation {
   private readonly rounds: MutationRounds;
-  /** Ids of those that have seen the object, and want to see it again if it changes. */
+  /** IDs of the webhooks or policies that have run and must be reinvoked if the object changes. */
   private waiting: string[] = [];
   private readonly due = new Set<string>();
   /** The object as this plug-in left it in the last round, in JSON. */
@@ -43,13 +43,13 @@ export class Reinvocation {
     return this.rounds.round === 0 || this.due.has(id);
   }
 
-  /** Notes that the webhook or policy has seen the object. `policy` is its reinvocationPolicy. */
+  /** Records that the webhook or policy has run. `policy` is its reinvocationPolicy. */
   done(id: string, changed: boolean, policy: string | undefined): void {
     if (changed) this.repeat();
     if (policy === "IfNeeded") this.waiting.push(id);
   }
 
-  /** Asks for a second round, with all those that have seen the object so far and have IfNeeded. */
+  /** Requests a second round for all that have run so far with reinvocationPolicy IfNeeded. */
   repeat(): void {
     this.rounds.again = true;
     this.callBack();

@@ -25,11 +25,11 @@ import type { LegacyResource, Priorities, RemoteVersion } from "./merge.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
 import { type ProxyClient, RemoteClient, RemoteError } from "./remote-client.ts";
 
-/** Time until an extension server that answers is probed again. One that doesn't answer is probed again after RETRY_MS. */
+/** Probe interval for an available extension server. An unavailable one is probed again after RETRY_MS. */
 const PROBE_MS = 30_000;
 const RETRY_MS = 1_000;
 
-/** Number of extension servers that are probed at the same time, so that one that hangs doesn't keep the others waiting. */
+/** Number of concurrent probes, so that one hung extension server doesn't block the others. */
 const WORKERS = 10;
 
 interface Remote extends RemoteVersion {
@@ -57,7 +57,7 @@ export class Aggregator {
     return [...this.byName.values()];
   }
 
-  /** Follows the APIServices until the signal aborts. */
+  /** Watches APIServices until the signal aborts. */
   start(kernel: LoadedKernel, signal: AbortSignal): void {
     const { store } = kernel;
     const services = cachedEvents(store, "apiservices");
@@ -71,7 +71,7 @@ export class Aggregator {
       workers: WORKERS,
       reconcile: (name) => this.probe(name),
     });
-    // Only a changed spec leads to a new probe. This loop itself changes the status with the result of each probe.
+    // Only spec changes trigger a probe, since this controller writes each probe's result to the status.
     availability.watch(services, ownKey, { changed: ({ spec }, old) => !jsonEqual(spec, old.spec) });
     availability.watch(cachedChanges(store, "services"), ({ metadata }) => this.apiServicesUsing(metadata.namespace, metadata.name));
     availability.watch(cachedChanges(store, "endpointslices"), ({ metadata }) =>
@@ -82,9 +82,9 @@ export class Aggregator {
   }
 
   /**
-   * Returns a reply that forwards the request to an extension server, or undefined if this server answers the request itself.
+   * Returns a reply that proxies the request to an extension server, or undefined if it is served locally.
    * @throws ApiError BadRequest if the request came over gRPC, since extension servers only speak HTTP.
-   * @throws ApiError ServiceUnavailable if the extension server didn't answer its last probe. Discovery then marks it as stale.
+   * @throws ApiError ServiceUnavailable if the extension server failed its last probe. Discovery then marks it as stale.
    */
   route(call: Call): Reply | undefined {
     if (this.byName.size === 0) return undefined;
@@ -171,7 +171,7 @@ export class Aggregator {
     const remote = this.byName.get(name);
     if (!remote) return undefined;
     const verdict = await this.checkAvailability(remote);
-    // The APIService may have got another extension server during the probe. That one gets a probe of its own.
+    // The APIService may have been pointed at another extension server during the probe. That one is probed separately.
     if (this.byName.get(name) !== remote) return undefined;
     const available = verdict.status === "True";
     if (available !== remote.available) this.revision++;
@@ -219,8 +219,7 @@ export class Aggregator {
 }
 
 /**
- * Whether the APIService's status says that it is available. That may come from another API server, and counts until this one has
- * finished its first probe.
+ * Whether the APIService has the Available condition. Another API server may have set it; it is trusted until this server's first probe.
  */
 function hasAvailableCondition({ status }: APIService): boolean {
   return isConditionTrue(status?.conditions, "Available");

@@ -13,7 +13,7 @@ import type { Certificates } from "../tls/certificates.ts";
 const NAMESPACE = "kube-system";
 const NAME = "extension-apiserver-authentication";
 const KEY = `${NAMESPACE}/${NAME}`;
-/** Time to wait after a change, so that several changes in a row are handled together. */
+/** Debounce delay, so that consecutive changes are handled together. */
 const DEBOUNCE_MS = 100;
 
 type Data = Record<string, string>;

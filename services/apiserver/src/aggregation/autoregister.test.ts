@@ -10,7 +10,7 @@ const crd = (...served: string[]) => ({
   status: { conditions: [{ type: "Established", status: "True" }] },
 });
 
-test("each version that this server serves gets an APIService, and those of users are left alone", async () => {
+test("each locally served version gets an APIService, and user-created ones are not modified", async () => {
   const { store, kernel, run, stop } = kernelRig();
   const theirs = { metadata: { name: "v1.theirs.example.com" }, spec: { service: { name: "s", namespace: "n" } } };
   store.seed("apiservices", theirs);

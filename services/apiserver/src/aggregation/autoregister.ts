@@ -11,14 +11,14 @@ import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities
 const MANAGED_LABEL = "kube-aggregator.kubernetes.io/automanaged";
 
 /**
- * Groups that this server only serves until an add-on for them is installed. They get no APIService, since Helm and `kubectl
- * create` refuse to install an add-on whose APIService exists already.
+ * Groups that this server only serves until an addon for them is installed. They get no APIService, since Helm and `kubectl create` fail to
+ * install an addon whose APIService already exists.
  */
 const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
 
 /**
- * Maintains an APIService for each group and version that this server serves itself (kube-aggregator's autoregister). Those of
- * built-in groups are only created once, at the start. Those of custom resources come and go with their definitions.
+ * Maintains an APIService for each locally served group and version (kube-aggregator's autoregister controller). Those of built-in groups
+ * are created once, at startup. Those of custom resources follow their CRDs.
  */
 export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store } = kernel;
@@ -46,7 +46,7 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
     },
   });
 
-  /** Deletes an APIService that was created here. Those of extension servers are left alone. */
+  /** Deletes an auto-managed APIService. Those of extension servers are never deleted. */
   async function removeManaged(name: string): Promise<void> {
     const api = cachedObject(store, "apiservices", "", name);
     if (api?.metadata.labels?.[MANAGED_LABEL] === undefined || api.spec?.service) return;
@@ -56,7 +56,7 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
 
   for (const name of builtin.keys()) controller.queue.add(name);
   controller.watch(cachedEvents(store, "customresourcedefinitions"), (crd) => servedVersions(crd).map(nameOf));
-  // After a user's own APIService for a custom resource's group has been deleted, the one from here is created again.
+  // If a user-created APIService for a CRD's group is deleted, the auto-managed one is recreated.
   controller.watch(cachedEvents(store, "apiservices"), ownKey, { on: ["add", "delete"] });
   controller.start(signal);
 }

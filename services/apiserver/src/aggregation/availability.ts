@@ -14,7 +14,7 @@ export const AVAILABLE: Verdict = { status: "True", reason: "Passed", message: "
 
 const unavailable = (reason: string, message: string): Verdict => ({ status: "False", reason, message });
 
-/** Checks the server's Service and EndpointSlices. Returns undefined if the server itself must be asked. */
+/** Checks the extension server's Service and EndpointSlices. Returns undefined if the server itself must be probed. */
 export function checkServiceEndpoints(
   api: APIService,
   service: Service | undefined,

@@ -1,6 +1,8 @@
 import type { User } from "../request/call.ts";
 
-/** Returns the headers that tell an extension server who the user is. It believes them because this server is its front proxy. */
+/**
+ * Returns the X-Remote-* headers that identify the user to an extension server, which trusts them because this server is its front proxy.
+ */
 export function identityHeaders(user: User): Record<string, string | string[]> {
   const headers: Record<string, string | string[]> = { "X-Remote-User": bytes(user.name), "X-Remote-Group": user.groups.map(bytes) };
   if (user.uid) headers["X-Remote-Uid"] = bytes(user.uid);

@@ -1,7 +1,7 @@
 /** Merges this server's discovery and OpenAPI documents with those of the extension servers. All functions are pure. */
 import { compareVersions } from "@flotilla/api";
 
-/** A group and version that an extension server serves, with the server's last answer. */
+/** A group and version that an extension server serves, with its last discovery response. */
 export interface RemoteVersion {
   group: string;
   version: string;

@@ -124,7 +124,7 @@ test("an event only contains a body that the request's operation has read", asyn
   assert.equal((await eventsOf(level, never, apiError("Forbidden", "no")))[0]!.responseStatus !== undefined, true);
 });
 
-test("ResponseComplete is recorded even if the client disconnects before a long-running answer begins", async () => {
+test("ResponseComplete is recorded even if the client disconnects before a long-running response starts", async () => {
   const gone = AbortSignal.abort();
   const watch = { type: "watch" } as Reply;
   const events = await eventsOf([{ level: "Metadata" }], { ...callOf("GET", "/api/v1/pods?watch=1"), signal: gone }, watch);

@@ -15,9 +15,7 @@ export interface AuditDeps {
   definitions: Pick<Definitions, "find">;
 }
 
-/**
- * Records what the policy asks for: that a request arrives, that a long-running answer begins, and that the answer is complete.
- */
+/** Emits the audit events that the policy requires, at the stages RequestReceived, ResponseStarted and ResponseComplete. */
 export class Audit {
   private readonly deps: AuditDeps;
   private readonly policy: AuditPolicy;

@@ -6,21 +6,21 @@ export interface Sink {
   readonly name: "log" | "webhook";
   /** Resolves when the events have been written. @throws Error if they are lost. */
   write(events: readonly AuditEvent[]): Promise<void>;
-  /** Gives the writes that are under way a last chance to finish, and closes the sink. */
+  /** Lets in-flight writes finish for a limited time, and closes the sink. */
   close(): Promise<void>;
 }
 
 /** Takes the events of requests, and passes them on to a sink. */
 export interface AuditBackend {
   /**
-   * Resolves to true when the request may go on, or to false if the event is lost and the request must not run without it. Never
-   * rejects, since losses are reported where they happen.
+   * Resolves to true when the request may proceed, or to false if the event was lost and the request must be rejected. Never rejects, since
+   * losses are reported where they happen.
    */
   record(event: AuditEvent): Promise<boolean>;
   close(): Promise<void>;
 }
 
-/** Writes each event before its request goes on. With `strict`, a request doesn't run if its event is lost. */
+/** Writes each event before its request proceeds. With `strict`, the request is rejected if its event is lost. */
 export function blockingBackend(sink: Sink, strict: boolean, lost: ReportLoss): AuditBackend {
   return {
     async record(event) {

@@ -7,8 +7,8 @@ import { isMutating } from "../request/request-info.ts";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 /**
- * Remembers the body when the request's own operation reads it. Auditing never reads a body itself: that of a refused request may
- * never arrive, and that of a proxied request must go to the other server.
+ * Captures the body when the handler reads it. Auditing never reads a body itself: that of a rejected request may never arrive, and that of
+ * a proxied request must go to the backend.
  */
 export function captureBody(call: Call): () => Uint8Array | undefined {
   if (!call.info.isResource || !isMutating(call.info)) return () => undefined;
@@ -29,7 +29,7 @@ export function decodeRequestBody(definitions: Pick<Definitions, "find">, call: 
     const text = Buffer.from(bytes).toString();
     return mediaType.endsWith("yaml") ? readYaml(text, false).tree : parseJson(text);
   } catch {
-    // Whatever is wrong with the body, the response says it, and the event is written without the body.
+    // The response reports the decoding error; the event is written without the body.
     return undefined;
   }
 }

@@ -8,7 +8,7 @@ import { fit } from "./truncate.ts";
 
 const eventOf = (id: number, more: object = {}): AuditEvent => ({ auditID: String(id), level: "Request", ...more }) as AuditEvent;
 
-/** A sink whose writes only end when `end` is called, if `held` is set. */
+/** A sink whose writes block until `end` is called, if `held` is set. */
 class HeldSink implements Sink {
   readonly name = "webhook";
   readonly batches: string[] = [];

@@ -17,9 +17,9 @@ export interface BatchOptions {
 }
 
 /**
- * The batch mode of auditing: requests leave their events here and go on at once (upstream's plugin/buffered).
- * 1. At most `bufferMax` events wait, and at most `concurrencyMax` batches are being sent. Further events are lost and counted.
- * 2. A full batch is sent at once, any other after `wait_ms`. `close` sends what is left.
+ * The batch audit mode: requests enqueue their events without blocking (upstream's plugin/buffered).
+ * 1. At most `bufferMax` events are queued, and at most `concurrencyMax` batches are in flight. Further events are dropped and counted.
+ * 2. A full batch is sent immediately, any other after `wait_ms`. `close` flushes the rest.
  */
 export class BufferedBackend implements AuditBackend {
   private readonly clock: Clock;
@@ -89,7 +89,7 @@ export class BufferedBackend implements AuditBackend {
     const { batchMax, concurrencyMax } = this.options;
     while (this.ready) {
       await this.throttle?.take(this.closing.signal);
-      // While closing, batches don't wait for earlier ones, since closing the sink ends all writes.
+      // While closing, batches don't wait for earlier ones, since closing the sink aborts all writes.
       if (this.sending.size >= concurrencyMax && !this.closing.signal.aborted) await Promise.race(this.sending);
       this.timer?.cancel();
       this.timer = undefined;

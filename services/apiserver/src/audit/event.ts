@@ -37,7 +37,7 @@ export interface AuditContext {
   body(): Uint8Array | undefined;
 }
 
-/** What is known once there is an answer. */
+/** The fields that are only known once there is a response. */
 export interface Outcome {
   code: number;
   status?: Status;

@@ -34,7 +34,7 @@ test("a full file is rotated, and only `maxBackups` old files are kept", () =>
     assert.equal(readFileSync(join(dir, "audit.log"), "utf8"), LINE(4));
   }));
 
-test("rotated files are deleted by age; other files in the folder stay", () =>
+test("rotated files are deleted by age; other files in the directory are kept", () =>
   inTempDir(async (dir, open, clock) => {
     const other = open({ path: join(dir, "audit-other.log") });
     await other.write(LINE(0));
@@ -73,14 +73,14 @@ test("several rotations within a millisecond overwrite nothing, compressed or no
   }
 });
 
-test("a write to a full disk fails without ending the process", { skip: !existsSync("/dev/full") && "no /dev/full here" }, async () => {
+test("a write to a full disk fails without crashing the process", { skip: !existsSync("/dev/full") && "no /dev/full here" }, async () => {
   const file = new LogFile(new FakeClock(), { path: "/dev/full", maxSize_bytes: 0, maxBackups: 0, maxAge_ms: 0, compress: false });
   await assert.rejects(file.write(LINE(1)), /ENOSPC/);
   await assert.rejects(file.write(LINE(2)), /ENOSPC/);
   await file.close();
 });
 
-test("no part of a line stays in the file if the disk has no room for the rest", () =>
+test("a partially written line is truncated when the disk is full", () =>
   inTempDir(async (dir) => {
     const path = join(dir, "audit.log");
     const program = `

@@ -33,10 +33,9 @@ const closeFile = promisify(close);
 const truncateFile = promisify(ftruncate);
 
 /**
- * A log file that rotates itself: when name.ext is full, it is renamed to name-TIME.ext, as by lumberjack, which upstream uses.
- * If the disk is full, the lines that don't fit are lost, but the process goes on.
- * 1. Lines are in the file in the order of the calls to `write`. Lines that can't be written are reported to their callers, and no
- *    part of them stays in the file.
+ * A self-rotating log file: when name.ext is full, it is renamed to name-TIME.ext, as by upstream's lumberjack. If the disk is full, lines
+ * are dropped, but the process keeps running.
+ * 1. Lines are written in the order of the calls to `write`. Failed writes are reported to their callers, and leave no partial line.
  * 2. `fd` is open for appending at `path`; `size_bytes` is its length.
  */
 export class LogFile {
@@ -73,7 +72,7 @@ export class LogFile {
   }
 
   private async writeAll(): Promise<void> {
-    // Waits, so that lines of the same turn of the event loop are written together.
+    // Yield, so that lines from the same event loop tick are written together.
     await undefined;
     while (this.waiting.length > 0) {
       const piece = this.takePiece();

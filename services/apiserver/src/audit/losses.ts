@@ -4,7 +4,7 @@ import type { AuditMetrics } from "./metrics.ts";
 /** Reports that a plug-in has lost events, and why. */
 export type ReportLoss = (plugin: string, count: number, error: Error) => void;
 
-/** Shortest time between two log lines about the same plug-in, since thousands of events are lost while a receiver is away. */
+/** Minimum interval between log lines per plugin, since thousands of events are lost while a receiver is down. */
 const QUIET_MS = 1_000;
 
 /** Counts lost events, and logs their number at most once a second. */

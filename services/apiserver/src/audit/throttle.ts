@@ -16,7 +16,7 @@ export class Throttle {
     this.filled_ms = clock.monotonic();
   }
 
-  /** Resolves when the caller may go on, or at once when the signal aborts. Only one caller may wait at a time. */
+  /** Resolves when a token is available, or immediately when the signal aborts. Only one caller may wait at a time. */
   async take(signal: AbortSignal): Promise<void> {
     const now = this.clock.monotonic();
     this.tokens = Math.min(this.burst, this.tokens + ((now - this.filled_ms) / 1000) * this.perSecond);

@@ -11,10 +11,10 @@ export interface TokenUser {
   audiences: readonly string[];
 }
 
-/** The parts of a call that take what an authenticator has to say about a token: to the audit log, and to the client. */
+/** The request fields that an authenticator may write to: audit annotations and client warnings. */
 export type AuthenticationOutput = Pick<Call, "annotations" | "warnings">;
 
-/** Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the next authenticator is asked. */
+/** Authenticates one kind of token. Returns undefined if it doesn't accept the token, so that the next authenticator is tried. */
 export type TokenAuthenticator = (
   token: string,
   audiences: readonly string[],
@@ -41,15 +41,15 @@ export interface Authenticator {
 }
 
 interface AuthenticatorSettings {
-  /** Whether a request without credentials may go to this path. */
+  /** Whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean;
   audiences: readonly string[];
   frontProxies: readonly string[];
 }
 
 /**
- * Creates an authenticator that looks at a front proxy's headers first, then at the client certificate, then at the token. A
- * caller without any of them is anonymous, if that is allowed.
+ * Creates an authenticator that tries a front proxy's headers, then the client certificate, then the bearer token. A caller without any of
+ * them is anonymous, if that is allowed.
  */
 export function createAuthenticator(
   tokens: readonly TokenAuthenticator[],
@@ -87,9 +87,7 @@ function withAuthenticatedGroup(user: User): User {
 
 const users = new WeakMap<ClientCertificate, User>();
 
-/**
- * Returns the user of a client certificate. It is remembered, since all requests of a connection come with the same certificate.
- */
+/** Returns the user of a client certificate. It is cached, since all requests on a connection share the certificate. */
 function userOf(certificate: ClientCertificate): User {
   let user = users.get(certificate);
   if (!user) users.set(certificate, (user = describe(certificate)));

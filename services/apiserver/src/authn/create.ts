@@ -23,14 +23,14 @@ export interface Authentication {
   readonly authenticator: Authenticator;
   /** Issues the tokens of service accounts. */
   readonly tokens: ServiceAccountTokens;
-  /** Begins to read the configuration again whenever its file changes. */
+  /** Starts reloading the configuration whenever its file changes. */
   start(): void;
   stop(): void;
 }
 
 /**
- * Creates the authenticator with all kinds of tokens that the flags allow, in the order in which they are tried.
- * @param legacyTokens is told whenever a client uses a token that is kept in a Secret
+ * Creates the authenticator chain from all token authenticators that the flags enable.
+ * @param legacyTokens is notified whenever a client uses a Secret-based token
  */
 export function createAuthentication(
   deps: BaseDeps,

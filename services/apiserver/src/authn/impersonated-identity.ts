@@ -32,8 +32,8 @@ export function requireAllowed(authorizer: Authorizer, attributes: Attributes): 
 type Target = Parameters<typeof checkOf>[2];
 
 /**
- * Checks that the caller may use each part of the wanted user: its name, UID, groups and extra fields.
- * @param verb the verb of the mode. All but "impersonate" are constrained, and allow less
+ * Authorizes the caller for each attribute of the impersonated user: name, UID, groups and extra fields.
+ * @param verb the verb of the mode. All but "impersonate" are constrained
  * @throws ApiError Forbidden
  */
 export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: string, { user, uid, groups, extra }: Wanted): void {

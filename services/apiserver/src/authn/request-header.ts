@@ -1,8 +1,6 @@
 import type { User } from "../request/call.ts";
 
-/**
- * Names of the headers in which front proxies tell who the user is (--requestheader-*). Extension servers get the same settings.
- */
+/** Names of the headers in which front proxies pass the user (--requestheader-*). Extension servers get the same settings. */
 export interface RequestHeaderConfig {
   /** CAs of front proxies in PEM. Undefined if no front proxy is trusted. */
   clientCa: string | undefined;

@@ -18,7 +18,7 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
     });
   return async (token) => {
     const given = Buffer.from(token);
-    // Every token is compared, and each in constant time, so that the time doesn't tell how close a guess was.
+    // Every token is compared in constant time, to prevent timing attacks.
     let found: (typeof users)[number]["user"] | undefined;
     for (const known of users) if (known.token.length === given.length && timingSafeEqual(known.token, given)) found = known.user;
     return found;

@@ -17,9 +17,8 @@ export function requirements(fieldSelector: string | undefined): { field: string
 }
 
 /**
- * Returns the name of the requested object. If a field selector narrows a list or watch to one name, that name counts, so that a
- * role can allow it by resourceNames. The deletion of a collection never has a name, so such a role can't allow it. A request whose
- * selectors can't be read has no name either.
+ * Returns the name of the requested object. If a field selector narrows a list or watch to one name, that name is used, so that a role can
+ * allow it by resourceNames. A deletecollection never has a name, and neither does a request with unparsable selectors.
  */
 function nameOf(info: RequestInfo, fieldSelector: string | undefined, labelSelector: string | null): string {
   if (info.name !== "" || (info.verb !== "list" && info.verb !== "watch")) return info.name;

@@ -32,7 +32,7 @@ export interface Authorizer {
   authorize(attributes: Attributes): Decision;
   /** Returns all rules that apply to a user in a namespace, for SelfSubjectRulesReview and for checks against escalation. */
   rulesFor(user: User, namespace: string): PolicyRule[];
-  /** Returns why the rules may not be all that the user may do. */
+  /** Returns the errors that may make the result of `rulesFor` incomplete. */
   problemsOf?(user: User, namespace: string): string[];
 }
 

@@ -12,7 +12,7 @@ test("unknown and repeated modes are refused, and at least one is required", () 
   assert.throws(() => create(), { message: "at least one authorization-mode must be passed" });
 });
 
-test("everybody may read the health paths, but a single check needs a role", () => {
+test("health endpoints need no authorization, but individual checks do", () => {
   const authorizer = create("RBAC");
   const anonymous = { name: "system:anonymous", groups: ["system:unauthenticated"] };
   const may = (path: string, verb = "get") =>

@@ -12,7 +12,7 @@ const MODES = new Map<string, (store: EtcdStore) => Authorizer>(
     RBAC: (store) => new RbacAuthorizer(store),
   }),
 );
-/** Everybody may read these paths, so that probes work before the roles have been read. Paths below them need a role. */
+/** These paths need no authorization, so that probes work before roles are loaded. Their subpaths do. */
 const HEALTH_PATHS = new Set(["/healthz", "/livez", "/readyz"]);
 
 /** Returns what is wrong with the value of --authorization-mode, or undefined. */

@@ -22,7 +22,7 @@ export type Kind =
  */
 export class NodeRelations {
   private readonly store: Pick<EtcdStore, "cache">;
-  /** Maps each node to the keys of its pods. It is built on first use, and then follows the changes of the cache. */
+  /** Maps each node to the keys of its pods. It is built on first use, then updated from cache events. */
   private podsOf: Map<string, Set<string>> | undefined;
 
   constructor(store: Pick<EtcdStore, "cache">) {

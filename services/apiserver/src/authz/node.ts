@@ -8,7 +8,7 @@ import { ruleAllows } from "./rules.ts";
 
 const NODE_USER = "system:node:";
 const LEASES = "kube-node-lease";
-/** Tells a node that a list of its permissions is not complete. */
+/** The evaluationError that marks a node's rule list as incomplete. */
 export const NO_LIST = "node authorizer does not support user rule resolution";
 const ALLOWED: Decision = { allowed: true, reason: "" };
 const noOpinion = (reason: string): Decision => ({ allowed: false, denied: false, reason });
@@ -153,7 +153,7 @@ function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decis
   return selects(a, node) ? ALLOWED : noOpinion("can only list/watch/deletecollection resourceslices with nodeName field selector");
 }
 
-/** Whether a request for a collection only asks for objects of this node. */
+/** Whether a collection request selects only the objects of this node. */
 const selects = ({ fieldSelector }: Attributes, node: string): boolean =>
   requirements(fieldSelector).some(({ field, value }) => field === "spec.nodeName" && value === node);
 

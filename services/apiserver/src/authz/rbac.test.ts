@@ -21,7 +21,7 @@ const jane = { name: "jane", groups: ["dev"] };
 const may = (authorizer: RbacAuthorizer, resource: string, user = jane) =>
   authorizer.authorize(checkOf(user, "get", { resource, namespace: "ns", name: "x" })).allowed;
 
-test("aggregated roles can select other aggregated roles, even in a circle", () => {
+test("aggregated roles can select other aggregated roles, even in a cycle", () => {
   const store = new MemoryStore().seed(
     "clusterroles",
     ...Array.from({ length: 8 }, (_, i) => role(`r${i}`, GET(`kind${i}`), { at: `${i}` }, { at: `${(i + 1) % 8}` })),
@@ -45,7 +45,7 @@ test("each of a hundred roles that all select each other counts once", () => {
   assert.equal(authorizer.rulesFor(jane, "ns").length, 100);
 });
 
-test("decisions about very long paths are not remembered", () => {
+test("decisions about very long paths are not cached", () => {
   const authorizer = new RbacAuthorizer(new MemoryStore() as never);
   const ask = (path: string) => authorizer.authorize({ ...checkOf(jane, "get", { resource: "" }), isResource: false, path });
   for (let i = 0; i < 100; i++) ask(`/${i}${"x".repeat(10_000)}`);
@@ -84,7 +84,7 @@ test("a decision names the binding that allows a request, or the roles that bind
     'RBAC: allowed by RoleBinding "b/ns" of ClusterRole "reader" to ServiceAccount "bot/ns"',
   );
   assert.equal(reason("jane", "ns"), 'RBAC: clusterrole.rbac.authorization.k8s.io "gone" not found');
-  // In a ClusterRoleBinding, a service account without a namespace is nobody.
+  // In a ClusterRoleBinding, a service account subject without a namespace matches no user.
   assert.equal(reason("system:serviceaccount::bot", "other"), "");
   assert.deepEqual(authorizer.problemsOf(jane, "ns"), ['clusterrole.rbac.authorization.k8s.io "gone" not found']);
 });

@@ -24,8 +24,8 @@ interface Index {
 }
 
 /**
- * Decides by the roles and bindings in the watch cache. Its index of grants is rebuilt when an object of these four kinds
- * changes, and decisions are remembered until then.
+ * Authorizes by the roles and bindings in the watch cache. The grant index is rebuilt when an object of these four kinds changes, and
+ * decisions are cached until then.
  */
 export class RbacAuthorizer implements Authorizer {
   private readonly sources: WatchCache[];
@@ -50,7 +50,7 @@ export class RbacAuthorizer implements Authorizer {
     const known = this.decisions.get(key);
     if (known) return known;
     const decision = this.decide(a);
-    // Clients may ask for paths of any length. Long ones are not remembered, so that they cannot fill the memory.
+    // Clients control the path length, so long keys are not cached, to bound memory.
     if (key.length > KEY_LENGTH_MAX) return decision;
     if (this.decisions.size >= DECISIONS_MAX) this.decisions.clear();
     this.decisions.set(key, decision);
@@ -89,7 +89,7 @@ export class RbacAuthorizer implements Authorizer {
     const version = this.sources.map((cache) => `${cache.lastRevision}.${cache.size}.${cache.unreadableValues.size}`).join();
     if (version === this.builtAt) return;
     this.decisions.clear();
-    // A stored role that can't be read grants nothing. All others still count, so that one bad value doesn't lock everybody out.
+    // An unreadable role grants nothing. All others still apply, so that one corrupt value doesn't lock out all users.
     this.index = this.build();
     this.builtAt = version;
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventHook } from "./event-lease.ts";
 
-test("events share leases, which end after --event-ttl even if the store renews them", async () => {
+test("events share leases, which are revoked after --event-ttl even if etcd renews them", async () => {
   let now_s = 0;
   const leases = new Map<string, number>();
   const store = {

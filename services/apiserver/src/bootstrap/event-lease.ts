@@ -3,12 +3,12 @@ import { Code, RpcError } from "@flotilla/rpc";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 
-/** Events created within this part of their lifetime share a lease, since one lease for each would burden the store. */
+/** Events created within this fraction of their TTL share a lease, since one lease each would overload etcd. */
 const SHARE_FRACTION = 0.05;
 
 /**
- * Writes events with a lease, so that the store deletes them after --event-ttl. But a store with a new leader gives all leases their
- * full time again, so events would stay for ever if its leader changes often. Therefore this server also ends its leases itself.
+ * Attaches a lease to events, so that etcd deletes them after --event-ttl. A new etcd leader resets all lease TTLs, so frequent leader
+ * changes would keep events forever. This server therefore also revokes its expired leases.
  */
 export function eventHook(
   store: Pick<EtcdStore, "grantLease" | "revokeLease">,

@@ -23,7 +23,7 @@ const LABELS = { component: "apiserver", provider: "kubernetes" };
 export interface Advertised {
   address: string;
   port: number;
-  /** The ranges from which Services get their addresses. The first address of the first range is that of the Service `kubernetes`. */
+  /** The service CIDRs. The first address of the first CIDR belongs to the Service `kubernetes`. */
   serviceRanges: readonly IpRange[];
 }
 

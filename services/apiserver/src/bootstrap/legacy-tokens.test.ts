@@ -5,7 +5,7 @@ import { kernelRig } from "../registry/testing/kernel.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { LegacyTokenUse, startLegacyTokenTracking } from "./legacy-tokens.ts";
 
-test("a Secret gets the day on which its token is used, with one write for each day", async () => {
+test("a Secret is labeled with the day of its token's last use, with one write per day", async () => {
   const { kernel, store, run, clock } = kernelRig();
   store.seed("secrets", { metadata: { name: "old", namespace: "ns", uid: "s1", labels: { a: "1" } } });
   const use = new LegacyTokenUse(kernel);
@@ -22,7 +22,7 @@ test("a Secret gets the day on which its token is used, with one write for each 
   assert.equal(store.writes, 2);
 });
 
-test("a ConfigMap tells since when uses are recorded; it is repaired and created again", async () => {
+test("a ConfigMap records when tracking began; it is repaired and recreated", async () => {
   const { kernel, store, run, stop, clock } = kernelRig();
   const name = "kube-apiserver-legacy-service-account-token-tracking";
   const since = () => (cachedObject(store, "configmaps", "kube-system", name) as ConfigMap | undefined)?.data;

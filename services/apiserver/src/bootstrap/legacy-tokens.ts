@@ -16,8 +16,8 @@ const dayOf = (time_ms: number): string => rfc3339(time_ms).slice(0, 10);
 type LegacyTokenDeps = Pick<Kernel, "clock" | "log" | "definitions" | "store">;
 
 /**
- * Labels Secrets whose token is used with the current day (KEP-2799). From that, administrators and the controller manager know
- * which tokens nobody needs any more.
+ * Labels Secrets with the day on which their token was last used (KEP-2799), so that administrators and the controller manager can find
+ * unused tokens.
  */
 export class LegacyTokenUse {
   private readonly kernel: LegacyTokenDeps;
@@ -62,8 +62,7 @@ export class LegacyTokenUse {
 }
 
 /**
- * Maintains the ConfigMap that tells since when the use of tokens is recorded. Before a token counts as unused, it must have been
- * observed for long enough.
+ * Maintains the ConfigMap that records when token tracking began. A token only counts as unused after it has been tracked for long enough.
  */
 export function startLegacyTokenTracking(kernel: LoadedKernel, signal: AbortSignal): void {
   const definition = kernel.definitions.get("", "v1", "configmaps");

@@ -2,8 +2,8 @@ import { READ, rule, WRITE } from "../authz/policy-rule.ts";
 import type { BootstrapRole } from "./role.ts";
 
 /**
- * Returns the label that adds a role's rules to one of the roles for people: view, edit or admin. Each of them includes the one
- * before it. Extensions can add rules by the same labels.
+ * Returns the label that aggregates a role's rules into a user-facing role: view, edit or admin. Each includes the previous one. Extensions
+ * can add rules by the same labels.
  */
 const label = (role: string) => ({ [`rbac.authorization.k8s.io/aggregate-to-${role}`]: "true" });
 
@@ -69,7 +69,7 @@ export const USER_ROLES: BootstrapRole[] = [
       rule(["impersonate"], "", ["serviceaccounts"]),
       rule(WRITE, "", ["pods", "pods/attach", "pods/exec", "pods/portforward", "pods/proxy"]),
       rule(["create"], "", ["pods/eviction"]),
-      // Endpoints are missing on purpose. Who writes them can reach pods of other namespaces through an Ingress (CVE-2021-25740).
+      // Endpoints are omitted on purpose: write access to them exposes pods of other namespaces through an Ingress (CVE-2021-25740).
       rule(WRITE, "", [...CORE_EDIT, "secrets", "serviceaccounts", "services/proxy"]),
       rule(WRITE, EVENT_GROUPS, ["events"]),
       rule(["create"], "", ["serviceaccounts/token"]),

@@ -24,7 +24,7 @@ function may(name: string, permission: string, groups: string[] = []): boolean {
   return authorizer.authorize(checkOf(user, verb, asked)).allowed;
 }
 
-/** The roles for people. Each may do more than the one before it. */
+/** The user-facing roles, from least to most privileged. */
 const PEOPLE = ["view", "edit", "admin"];
 
 for (const [permission, least] of [

@@ -21,7 +21,7 @@ const account = (name: string) => [{ kind: "ServiceAccount" as const, name, name
 const CONTROLLER = "system:controller:";
 const controllerAccount = (role: string) => account(role.slice(CONTROLLER.length));
 
-/** Paths that everybody may read, even without authentication. They tell the server's health and version. */
+/** Health and version paths, which are readable without authentication. */
 const PUBLIC_URLS = ["/healthz", "/livez", "/readyz", "/version", "/version/"];
 const DISCOVERY_URLS = [
   "/api",
@@ -211,7 +211,7 @@ export const BINDINGS: BootstrapBinding[] = [
     role: "system:service-account-issuer-discovery",
     subjects: group("system:serviceaccounts"),
   },
-  // Nobody is bound to it, since the Node authorizer decides about kubelets. Clusters without that can add the group of nodes here.
+  // This binding has no subjects, since the Node authorizer handles kubelets. Clusters without it can add the system:nodes group here.
   { name: "system:node", role: "system:node", subjects: [] },
   { name: "system:node-proxier", role: "system:node-proxier", subjects: user("system:kube-proxy") },
   { name: "system:kube-controller-manager", role: "system:kube-controller-manager", subjects: user("system:kube-controller-manager") },

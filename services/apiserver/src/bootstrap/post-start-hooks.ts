@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 
-/** What upstream's aggregator starts in several parts. Ours starts all of it at once. */
+/** Upstream's aggregator has several post-start hooks. Ours finishes them all at once. */
 export const AGGREGATOR_HOOKS = [
   "start-kube-aggregator-informers",
   "apiservice-status-local-available-controller",
@@ -13,9 +13,8 @@ export const AGGREGATOR_HOOKS = [
 ] as const;
 
 /**
- * The parts of the server's start, in upstream's order. Each has the name of upstream's post-start hook that does the same work, because
- * monitoring asks for `/readyz/poststarthook/NAME`, and `/readyz?exclude=poststarthook/NAME`. Hooks whose work this server doesn't have
- * are not listed.
+ * The startup steps, in upstream's order. Each is named after the equivalent upstream post-start hook, because monitoring uses
+ * `/readyz/poststarthook/NAME` and `/readyz?exclude=poststarthook/NAME`. Hooks without an equivalent here are omitted.
  */
 const POST_START_HOOKS = [
   "start-apiserver-admission-initializer",
@@ -39,14 +38,14 @@ const POST_START_HOOKS = [
 
 type PostStartHook = (typeof POST_START_HOOKS)[number];
 
-/** Remembers which parts of the start are finished. */
+/** Tracks which post-start hooks have finished. */
 export class PostStartHooks {
   readonly names: readonly PostStartHook[] = POST_START_HOOKS;
   private readonly finished = new Set<PostStartHook>();
   private readonly clock: Clock;
   private readonly graceDeadline_ms: number;
 
-  /** @param grace_ms for so long, an unfinished start doesn't mean that the server must be started again */
+  /** @param grace_ms how long unfinished hooks don't fail the liveness check */
   constructor(clock: Clock, grace_ms: number) {
     this.clock = clock;
     this.graceDeadline_ms = clock.monotonic() + grace_ms;
@@ -60,7 +59,7 @@ export class PostStartHooks {
     return this.finished.has(hook);
   }
 
-  /** Whether the hook is finished, or still has time for that. */
+  /** Whether the hook has finished, or is still within the grace period. */
   isLive(hook: PostStartHook): boolean {
     return this.isFinished(hook) || this.clock.monotonic() < this.graceDeadline_ms;
   }

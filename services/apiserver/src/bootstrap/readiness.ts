@@ -2,19 +2,19 @@ import { apiError } from "@flotilla/api";
 import { type Clock, raceTimeout } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
 
-/** How long a request waits for the server to become ready before it gets the answer 503. */
+/** How long a request waits for the server to become ready before it gets a 503. */
 const WAIT_MS = 2_000;
 const HEALTH_PATH = /^\/(healthz|livez|readyz)(\/|$)/;
 
 /**
- * Holds requests back until the caches are filled and the default roles exist. Before that, the server would wrongly answer that
- * a user isn't allowed to do something, and components would give up.
+ * Blocks requests until the caches are synced and the default roles exist. Before that, the server would wrongly return Forbidden, and
+ * components would give up.
  */
 export class Readiness {
   private readonly clock: Clock;
   private waiting: (() => void)[] = [];
   private open = false;
-  /** Whether the server is about to end. It still answers, but load balancers should send requests elsewhere. */
+  /** Whether the server is shutting down. It still serves requests, but load balancers should route them elsewhere. */
   leaving = false;
 
   constructor(clock: Clock) {

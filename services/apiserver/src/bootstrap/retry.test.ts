@@ -4,7 +4,7 @@ import type { Logger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { retryUntilSuccess } from "./retry.ts";
 
-test("a start that fails is tried again until it succeeds or the server stops", async () => {
+test("a failed bootstrap step is retried until it succeeds or the server stops", async () => {
   const clock = new FakeClock();
   const ports = { clock, log: { warn() {} } as unknown as Logger };
   let left = 3;

@@ -3,7 +3,7 @@ import { type Clock, type Logger, sleep } from "@flotilla/base";
 const RETRY_MS = 1_000;
 
 /**
- * Repeats `work` until it succeeds, so that a short failure of the store doesn't leave the server unready for ever.
+ * Retries `work` until it succeeds, so that a brief etcd outage doesn't leave the server permanently unready.
  * @throws The error of the last attempt, if the signal has aborted.
  */
 export async function retryUntilSuccess(

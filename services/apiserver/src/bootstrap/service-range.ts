@@ -5,7 +5,7 @@ import { cachedObject } from "../storage/cached.ts";
 
 const NAME = "kubernetes";
 
-/** Creates the ServiceCIDR with the server's own ranges (--service-cluster-ip-range), unless it exists already. */
+/** Creates the default ServiceCIDR from --service-cluster-ip-range, unless it exists. */
 export async function ensureServiceRange(kernel: LoadedKernel, ranges: readonly IpRange[]): Promise<void> {
   if (cachedObject(kernel.store, "servicecidrs", "", NAME)) return;
   const definition = kernel.definitions.get("networking.k8s.io", "v1", "servicecidrs");
@@ -17,6 +17,6 @@ export async function ensureServiceRange(kernel: LoadedKernel, ranges: readonly 
     spec: { cidrs: ranges.map(formatCidr) },
     status: { conditions: [{ ...ready, lastTransitionTime: rfc3339(kernel.clock.now()) }] },
   });
-  // Waits for the cache to contain the new ranges, since addresses are taken from the ranges in the cache.
+  // Wait for the cache to sync, since addresses are allocated from the cached ServiceCIDRs.
   await kernel.store.fresh();
 }

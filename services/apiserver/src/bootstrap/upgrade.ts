@@ -32,10 +32,7 @@ export async function upgradeStored(kernel: LoadedKernel): Promise<void> {
   await kernel.store.swap(KEY, mark?.revision ?? 0, Buffer.from(JSON.stringify({ metadata: {}, version: VERSION })));
 }
 
-/**
- * Logs an API error instead of throwing it. An object that can't be read or has just been deleted must neither keep other objects
- * from being upgraded nor the server from starting.
- */
+/** Logs API errors instead of throwing. An unreadable or just-deleted object must not block the upgrade of others, or server startup. */
 async function logApiErrors({ log }: Kernel, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
   try {
     await work();

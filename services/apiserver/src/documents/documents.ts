@@ -41,8 +41,8 @@ export interface DocumentSources {
 const JSON_TYPE = "application/json";
 
 /**
- * Answers requests for paths that aren't resources: discovery, OpenAPI, health, version and metrics. Discovery and OpenAPI
- * documents are built when they are first requested, and kept until a kind is added or removed.
+ * Serves non-resource paths: discovery, OpenAPI, health, version and metrics. Discovery and OpenAPI documents are built lazily, and cached
+ * until a kind is added or removed.
  */
 export class Documents {
   private readonly sources: DocumentSources;
@@ -62,7 +62,7 @@ export class Documents {
     if (/^\/(healthz|livez|readyz)(\/|$)/.test(path)) return healthReply(path, checks, call.query, this.health);
     if (path === "/metrics") {
       const { metrics } = this.sources;
-      // Go's handler has this parameter, too: only these metrics are wanted.
+      // As in Go's handler, this parameter filters metrics by name.
       const names = call.query.getAll("name[]").filter((name) => metrics.getSingleMetric(name));
       const wanted = await Promise.all(names.map((name) => metrics.getSingleMetricAsString(name)));
       const body = call.query.has("name[]") ? `${wanted.join("\n\n")}\n` : await metrics.metrics();

@@ -7,7 +7,7 @@ import type { EtcdStore } from "../storage/etcd-store.ts";
 import { healthReply } from "./health.ts";
 import { healthChecks } from "./health-checks.ts";
 
-test("an unfinished start fails /readyz at once, and /livez after its grace period", () => {
+test("unfinished post-start hooks fail /readyz immediately, and /livez after the grace period", () => {
   const clock = new FakeClock();
   const store = { ready: true, fault: undefined as string | undefined };
   const hooks = new PostStartHooks(clock, 60_000);

@@ -13,7 +13,7 @@ export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: Post
   ];
   return [
     { name: "ping", on: ALL, check: () => undefined },
-    // Upstream's check finds a log that can't be written. Here, that would block the whole process, and nobody would get this answer.
+    // Upstream's check detects a blocked log. Here, that would block the whole process, including this response.
     { name: "log", on: ALL, check: () => undefined },
     { name: "etcd", on: ALL, check: () => store.fault },
     { name: "informer-sync", on: ["readyz"], check: () => (store.ready ? undefined : "caches are not filled") },

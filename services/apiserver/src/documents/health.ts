@@ -7,7 +7,7 @@ export interface HealthCheck extends NamedCheck {
   on: readonly ("healthz" | "livez" | "readyz")[];
 }
 
-/** Answers health checks as upstream does: /readyz, /readyz?verbose, /readyz/NAME and /readyz?exclude=NAME. */
+/** Serves health checks as upstream does: /readyz, /readyz?verbose, /readyz/NAME and /readyz?exclude=NAME. */
 export function healthReply(path: string, checks: readonly HealthCheck[], query: URLSearchParams, metrics?: HealthMetrics): Reply {
   const endpoint = path.split("/")[1] as HealthCheck["on"][number];
   const present = checks.filter(({ on }) => on.includes(endpoint));

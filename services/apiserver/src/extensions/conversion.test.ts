@@ -7,7 +7,7 @@ import { webhookConverter } from "./conversion.ts";
 const THING = { apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "x" } };
 const CONVERTED = { ...THING, apiVersion: "example.com/v2" };
 
-/** Converts an object by a webhook that knows only `reviewVersion` and whose answer `change` makes from a right one. */
+/** Converts an object with a webhook that only supports `reviewVersion`. `change` alters its otherwise valid response. */
 function convert(reviewVersion: string, change: (response: object) => object) {
   const webhook = { clientConfig: { url: "https://example.com" }, conversionReviewVersions: [reviewVersion] };
   const crd = { spec: { group: "example.com", names: { kind: "Thing" }, conversion: { webhook } } } as CustomResourceDefinition;
@@ -18,7 +18,7 @@ function convert(reviewVersion: string, change: (response: object) => object) {
   return webhookConverter({ webhooks: { post }, random: seededRandom(1) }, crd)([THING], "v2");
 }
 
-test("a webhook gets the version of ConversionReview that it asks for, and only in v1 it must repeat the UID", async () => {
+test("a webhook gets its preferred ConversionReview version, and must echo the UID only in v1", async () => {
   const withoutUid = (response: object) => ({ ...response, uid: "" });
   assert.deepEqual(await convert("v1beta1", withoutUid), [CONVERTED]);
   await assert.rejects(convert("v1", withoutUid), /failed: expected response.uid=".+", got ""/);

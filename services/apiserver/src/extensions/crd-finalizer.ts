@@ -11,15 +11,15 @@ import { CRDS, crdDefinition, writeStatus } from "./definition.ts";
 import { isTerminating, withCondition } from "./status.ts";
 
 const FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
-/** How many definitions are cleaned at the same time, and how many instances of each are deleted at the same time. */
+/** Concurrency: CRDs finalized in parallel, and instances deleted in parallel per CRD. */
 const WORKERS = { definitions: 5, instances: 16 };
 const RECHECK_MS = 200;
 const RECHECK_MS_MAX = 5_000;
 const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:authenticated"] };
 
 /**
- * Deletes the instances of a deleted definition, then removes its finalizer (apiextensions-apiserver/pkg/controller/finalizer).
- * @param instancesOf returns the definition's kind, or undefined if the kind was never served
+ * Deletes the instances of a terminating CRD, then removes its finalizer (apiextensions-apiserver/pkg/controller/finalizer).
+ * @param instancesOf returns the CRD's kind, or undefined if the kind was never served
  */
 export function startCrdFinalizer(kernel: Kernel, instancesOf: (crd: string) => ResourceDefinition | undefined, signal: AbortSignal): void {
   const controller = new Reconciler(kernel, {
@@ -32,7 +32,7 @@ export function startCrdFinalizer(kernel: Kernel, instancesOf: (crd: string) => 
       await setTerminatingCondition(kernel, name);
       const instances = instancesOf(name);
       if (instances && !(await isEmptied(kernel, instances, signal))) {
-        // Instances with finalizers may stay for long, so the pause between two checks grows with the time since the deletion.
+        // Instances with finalizers may linger, so the requeue delay grows with the time since the deletion.
         const lasted_ms = kernel.clock.now() - Date.parse(deletionTimestamp);
         return { requeueAfter_ms: Math.min(Math.max(lasted_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
       }

@@ -42,7 +42,7 @@ test("a definition becomes established even if the first writes of its status fa
   stop.abort();
 });
 
-test("if two definitions want the same names, one gets them, and the other gets them after the first is deleted", async () => {
+test("if two CRDs claim the same names, one gets them, and the other after the first is deleted", async () => {
   const { store, run, stop, established } = rig();
   store.seed(CRDS, crd("foos", "Foo"), crd("bars", "Foo"));
   await run(1_000);
@@ -53,7 +53,7 @@ test("if two definitions want the same names, one gets them, and the other gets 
   stop.abort();
 });
 
-test("a deleted definition stays until its instances are deleted, and then goes even if some writes fail", async () => {
+test("a deleted CRD remains until its instances are deleted, and is then removed even if some writes fail", async () => {
   const { store, kernel, run, stop, served } = rig();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);

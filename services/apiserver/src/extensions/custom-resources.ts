@@ -6,13 +6,12 @@ import { startNaming } from "./naming.ts";
 import { ServedKinds } from "./served-kinds.ts";
 
 /**
- * Follows the CustomResourceDefinitions in the store until the signal aborts:
+ * Watches CustomResourceDefinitions until the signal aborts:
  *
- *   created ──► naming accepts its names: Established ──► this process serves its kind
- *   deleted ──► the cleaner deletes its instances, then removes its finalizer ──► the kind is withdrawn
- *
- * Every replica does all of this. If one has written a change, the others see it and do nothing. Call this after the store has
- * been read, so that definitions that are already Established are served when it returns.
+ *   created ──► the naming controller accepts its names: Established ──► this process serves its kind
+ *   deleted ──► the finalizer controller deletes its instances, then its finalizer ──► the kind is unregistered
+ *  Every replica runs these controllers; their writes are idempotent. Call this after the caches have synced, so that Established CRDs are
+ *  served when it returns.
  */
 export function startCustomResources(kernel: LoadedKernel, signal: AbortSignal): void {
   const kinds = new ServedKinds(kernel);

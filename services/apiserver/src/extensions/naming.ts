@@ -20,11 +20,11 @@ export function startNaming(kernel: Kernel, signal: AbortSignal): void {
       const crd = cachedObject(store, CRDS, "", name);
       if (!crd || !next(crd)) return;
       await writeStatus(kernel, name, next);
-      // The next definition must be compared with the names that were accepted just now.
+      // Sync the cache, so that the next CRD is checked against the names that were just accepted.
       await store.fresh();
     },
   });
-  // If a definition gives up names, other definitions of its group may get them. So those with rejected names are checked again.
+  // If a CRD releases names, others in its group may get them, so those with rejected names are requeued.
   controller.watch(cachedEvents(store, CRDS), (crd) => [
     crd.metadata.name,
     ...others(crd)

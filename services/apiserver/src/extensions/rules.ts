@@ -44,7 +44,7 @@ interface BrokenRule {
   error: unknown;
 }
 
-/** A part of the schema that has rules, or contains parts that have rules. */
+/** A schema node that has rules, or descendants with rules. */
 interface RuleNode {
   schema: Structural;
   rules: (CompiledRule | BrokenRule)[];
@@ -65,9 +65,8 @@ export function compileRules(schema: Structural): RuleCheck | undefined {
 }
 
 /**
- * Checks a schema's default value against the rules of the schema: as an update that keeps the value, and as a new value. Errors name
- * `path`, the place of the default.
- * @param budget is shared by all defaults of a definition, as in upstream. The default that uses it up gets an error
+ * Checks a schema's default value against its rules, both as a no-op update and as a new value. Errors are reported at `path`.
+ * @param budget is shared by all defaults of a CRD, as in upstream. The default that exhausts it gets an error
  */
 export function checkDefault(schema: Structural, path: string, errors: FieldErrors, budget: Budget = newBudget()): void {
   if (budget.left < 0) return;

@@ -76,7 +76,7 @@ function checkDefaults(schema: Structural, path: string, errors: FieldErrors, bu
   for (const [name, property] of properties) checkDefaults(property, `${path}.properties[${name}]`, errors, budget);
 }
 
-/** The parts of a definition in the order in which upstream checks them. It compiles rules when it gets there, and we do so at last. */
+/** The fields of a CRD in upstream's validation order. Upstream compiles rules inline, whereas we compile them last. */
 const ORDER = ["metadata", "spec.group", "spec.scope", "spec.versions[", "spec.versions", "spec.version", "spec.names", "spec.validation"];
 
 function rank({ field, message }: FieldError): number {

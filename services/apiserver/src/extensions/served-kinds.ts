@@ -16,7 +16,7 @@ import { compileRules } from "./rules.ts";
 import { isEstablished, isTerminating } from "./status.ts";
 
 interface Served {
-  /** The parts of the CustomResourceDefinition from which the definitions were made. */
+  /** The CRD fields from which the definitions were built. */
   source: unknown;
   definitions: ResourceDefinition[];
   /** The kind in the version in which its objects are stored, which may be a version that isn't served. */
@@ -44,8 +44,8 @@ export class ServedKinds {
   }
 
   /**
-   * Returns the definition's kind in the version in which its objects are stored, or undefined if the kind isn't served. So they can
-   * be deleted although the webhook that converts them has gone already.
+   * Returns the CRD's kind in its storage version, or undefined if the kind isn't served. This lets instances be deleted after the
+   * conversion webhook has been removed.
    */
   of(name: string): ResourceDefinition | undefined {
     return this.served.get(name)?.stored;
@@ -99,7 +99,7 @@ export class ServedKinds {
   }
 }
 
-/** Objects can still be changed, so that their finalizers can be removed. As in upstream, discovery doesn't say so. */
+/** Updates remain allowed, so that finalizers can be removed. As in upstream, discovery doesn't advertise them. */
 const withoutCreate = (definition: ResourceDefinition): ResourceDefinition => ({
   ...definition,
   advertisedVerbs: definition.verbs.filter((verb) => !["create", "update", "patch"].includes(verb)),

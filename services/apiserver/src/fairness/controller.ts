@@ -18,8 +18,8 @@ const ENSURE_MS = 60_000;
 const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfiguration.name ?? "";
 
 /**
- * Updates the Dangling condition of each FlowSchema, which tells whether its priority level exists, and creates deleted default
- * objects again. Every replica does this. If one has written a change, the others see it and do nothing.
+ * Updates the Dangling condition of each FlowSchema, which reports whether its priority level exists, and recreates deleted default
+ * objects. Every replica does this; the writes are idempotent.
  */
 export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): void {
   const { store, clock } = kernel;

@@ -17,18 +17,16 @@ export interface LimitsConfig {
   requestTimeout_ms: number;
 }
 
-/** Limits how many requests are served at the same time. */
+/** Limits the number of in-flight requests. */
 export interface Limits extends Pick<Inflight, "run"> {
   /** Returns a debugging page about the limits, or undefined if the request isn't for such a page. */
   page?(call: Call): Reply | undefined;
 }
 
-/** A request may wait in a queue for this part of its timeout, as upstream. */
+/** A request may be queued for this fraction of its timeout, as upstream. */
 const WAIT_PART = 1 / 4;
 
-/**
- * Returns API priority and fairness. If that is turned off or there are no seats, returns simple limits on concurrent requests.
- */
+/** Returns API Priority and Fairness or, if that is disabled or there are no seats, the max-in-flight limiter. */
 export function createLimits(
   clock: Clock,
   definitions: Definitions,

@@ -47,7 +47,7 @@ function callOf(user: string, path = "/api/v1/namespaces/a/pods/x", groups = ["s
   } as unknown as Call;
 }
 
-/** Sends requests that run until the test ends them. */
+/** Sends requests that block until the test releases them. */
 class Held {
   readonly started: string[] = [];
   readonly failed: string[] = [];

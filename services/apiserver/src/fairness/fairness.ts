@@ -90,7 +90,7 @@ export class FlowController {
     }
   }
 
-  /** Resolves when the request has its seats. The result must be called when the request ends. */
+  /** Resolves when the request has its seats. The result must be called when the request finishes. */
   private admit(call: Call, level: PriorityLevel, queue: Queue | undefined, seats: number, flow: Flow): Done | Promise<Done> {
     if (this.fits(level, seats)) return level.begin(seats, queue);
     if (!queue) throw tooManyRequests(level, "concurrency-limit");
@@ -181,7 +181,7 @@ export class FlowController {
       else this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
     }
     for (const [name, level] of this.levels) {
-      // A level whose configuration is gone finishes its requests, but no seats are reserved for it any more.
+      // A level whose configuration was deleted drains its requests, but no longer has reserved seats.
       if (level.quiescing) level.limits = { ...level.limits, nominal: 0, lendable: 0, borrowable: Number.POSITIVE_INFINITY };
       if (level.quiescing && level.idle) this.levels.delete(name);
     }

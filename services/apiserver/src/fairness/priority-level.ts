@@ -27,7 +27,7 @@ export interface Waiting {
   start(done: Done): void;
 }
 
-/** Frees the seats of a request that has ended. @param seconds how long it ran */
+/** Frees the seats of a finished request. @param seconds how long it ran */
 export type Done = (seconds: number) => void;
 
 export interface Queue {
@@ -42,7 +42,7 @@ export interface Queue {
   nextStart: number;
 }
 
-/** How long a request is assumed to run. When it ends, the real time replaces this estimate. */
+/** The estimated duration of a request. It is corrected by the actual duration when the request finishes. */
 const ESTIMATE_SECONDS = 0.003;
 
 /**
@@ -75,7 +75,7 @@ export class PriorityLevel {
     return this.running + this.waitingCount === 0;
   }
 
-  /** Applies a new configuration. Waiting requests keep their places, and new ones use the new queues. */
+  /** Applies a new configuration. Waiting requests stay in their queues, and new ones use the new queues. */
   configure(limits: LevelLimits): void {
     this.limits = limits;
     this.quiescing = false;
@@ -101,7 +101,7 @@ export class PriorityLevel {
 
   wait(waiting: Waiting): void {
     const { queue } = waiting;
-    // An empty queue can't save up time that it didn't use. So it starts level with the queue that is served next.
+    // An idle queue doesn't accumulate credit, so it starts at the virtual time of the queue that is served next.
     const { next } = this;
     const floor = next ? Math.min(this.virtualTime, next.queue.nextStart) : this.virtualTime;
     if (queue.waiting.length === 0) queue.nextStart = Math.max(queue.running > 0 ? queue.nextStart : 0, floor);

@@ -1,11 +1,11 @@
 import type { PriorityLevel } from "./priority-level.ts";
 
 /**
- * Returns whether `level` may take `seats` more. Each level owns a share of the server's seats. Other levels may use the lendable
- * part of it while it is free. A level gets the seats in two cases:
- * - They are within the part of its share that it never lends.
- * - They are within its share plus what it may borrow, and the parts that other levels never lend stay free.
- * KEP-1040 computes limits every ten seconds from a forecast. Deciding at each request makes the forecast unnecessary.
+ * Returns whether `level` may take `seats` more. Each level owns a share of the server's seats, and other levels may borrow its lendable
+ * seats while they are free. A level gets the seats in two cases:
+ * - They are within its non-lendable seats.
+ * - They are within its share plus its borrowing limit, and the non-lendable seats of other levels stay free.
+ * KEP-1040 computes limits every ten seconds from a forecast. Deciding per request makes the forecast unnecessary.
  */
 export function mayRun(level: PriorityLevel, seats: number, levels: Iterable<PriorityLevel>, total: number): boolean {
   const { nominal, lendable, borrowable } = level.limits;
@@ -21,7 +21,7 @@ export function mayRun(level: PriorityLevel, seats: number, levels: Iterable<Pri
   return taken <= total;
 }
 
-/** Returns the levels with waiting requests, sorted by the used part of their share, lowest first. */
+/** Returns the levels with waiting requests, sorted by seat utilization, lowest first. */
 export function byNeed(levels: Iterable<PriorityLevel>): PriorityLevel[] {
   const used = (level: PriorityLevel) => level.seatsRunning / Math.max(1, level.limits.nominal);
   return [...levels].filter(({ waitingCount }) => waitingCount > 0).sort((a, b) => used(a) - used(b));

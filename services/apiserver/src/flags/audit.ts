@@ -50,7 +50,7 @@ type Given = Flags<typeof AUDIT_FLAGS>;
 
 const DAY_MS = 24 * 3_600_000;
 const MEGABYTE = 1024 * 1024;
-/** How many posts may be under way at the same time. This limits the events kept in memory if the receiver doesn't answer. */
+/** Maximum number of in-flight webhook requests. This bounds the events in memory if the receiver doesn't respond. */
 const POSTS_MAX = 15;
 
 /** @throws FlagError if a flag has a wrong value; Error that names a file if it can't be read */

@@ -58,7 +58,7 @@ async function oidcSettings(flags: Given): Promise<AuthenticationSettings["oidc"
   return { document: { jwt: [jwt] }, algorithms };
 }
 
-/** Addresses are unique without a prefix. Other names might also exist at another issuer. */
+/** Email addresses are unique without a prefix. Other names might collide with those of another issuer. */
 function usernamePrefix(given: string | undefined, claim: string, url: string): string {
   if (given) return given === "-" ? "" : given;
   return claim === "email" ? "" : `${url}#`;

@@ -11,7 +11,7 @@ export interface CallDeps {
   random: Random;
 }
 
-/** What a gRPC request asks for, with the verb and the query parameters of the equivalent REST request. */
+/** The verb, query parameters and body of the REST request that is equivalent to a gRPC request. */
 export interface RestEquivalent {
   verb: string;
   query: Record<string, string | number | boolean | string[] | undefined>;

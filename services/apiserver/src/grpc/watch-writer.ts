@@ -9,10 +9,7 @@ const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
 /** Highest number of events in one message. Sharing a message is efficient, but messages must not become too large. */
 const EVENTS_MAX = 500;
 
-/**
- * Streams a watch until `over` aborts, which means that the call has ended.
- * Events that are caused by the same change are sent in one message.
- */
+/** Streams a watch until `signal` aborts, which means that the call has finished. Events from the same change are sent in one message. */
 export function writeWatch(
   replies: ResponseStream<WatchReply>,
   def: ResourceDefinition,

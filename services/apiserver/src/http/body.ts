@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { apiError } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 
-/** Highest size of a request's body, as upstream. An object must also fit into the store's limit for a request. */
+/** Maximum size of a request body, as upstream. An object must also fit into etcd's request size limit. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024;
 
 /** Reads the whole body. @throws ApiError RequestEntityTooLarge; ApiError BadRequest if the client disconnects early */

@@ -80,7 +80,7 @@ class HttpCall implements Call {
   }
 }
 
-/** Tells that the client has disconnected. The AbortSignal is created only on demand, since most requests don't need it. */
+/** Signals that the client has disconnected. The AbortSignal is created lazily, since most requests don't need it. */
 export class Disconnection {
   private disconnected = false;
   private controller: AbortController | undefined;

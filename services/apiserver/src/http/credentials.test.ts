@@ -44,7 +44,7 @@ check(
   { impersonate: { user: "jane", groups: [], extra: { "a/b": ["x", "z,z"], "%zz": ["y"] } } },
 );
 
-test("a WebSocket client can send its token as a subprotocol, which nobody else gets to see", () => {
+test("a WebSocket client can send its token as a subprotocol, which is then stripped", () => {
   const secret = `base64url.bearer.authorization.k8s.io.${Buffer.from("abc").toString("base64url")}`;
   const offer = (protocols: string, upgrade = "websocket") => {
     const request = requestOf(["Upgrade", upgrade], ["Sec-WebSocket-Protocol", protocols]);

@@ -95,7 +95,7 @@ const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 
 /**
  * Returns the bearer token that a WebSocket client sends as a subprotocol, since browsers can't send an Authorization header. The
- * subprotocol is removed from the headers, so that nobody else gets the token. The client must offer another one for the answer.
+ * subprotocol is stripped from the headers, so that the token doesn't leak. The client must offer another one for the response.
  */
 function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "bearerToken"> {
   if (headers.upgrade?.toLowerCase() !== "websocket") return {};

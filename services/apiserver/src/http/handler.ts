@@ -16,7 +16,7 @@ import { writeWatch } from "./watch-writer.ts";
 import { acceptWebSocket, isWebSocketUpgrade } from "./websocket-response.ts";
 
 export interface HttpHandlerConfig {
-  /** Requests that take longer are ended with an error, except for watches and streams. */
+  /** Timeout for all requests except watches and streams. */
   requestTimeout_ms: number;
   /** Probability from 0 to 1 that a request makes its HTTP/2 client open a new connection, which may lead to another server. */
   goawayChance: number;
@@ -39,7 +39,7 @@ export class HttpHandler {
   private readonly deps: HttpHandlerDeps;
   private readonly config: HttpHandlerConfig;
   private readonly handler: Handler;
-  /** Functions that end the open watches. */
+  /** Callbacks that close the open watches. */
   private readonly watches = new Set<() => void>();
   private running = 0;
   private stopping = false;
@@ -55,12 +55,12 @@ export class HttpHandler {
     this.handler = handler;
   }
 
-  /** Whether requests are being answered. Watches and streams don't count. */
+  /** Whether requests are in flight, excluding watches and streams. */
   get busy(): boolean {
     return this.running > 0;
   }
 
-  /** Ends all watches regularly, and from now on each response asks its client to close the connection. */
+  /** Gracefully closes all watches. From now on, each response makes its client close the connection. */
   drain(): void {
     this.stopping = true;
     for (const end of this.watches) end();
@@ -164,8 +164,8 @@ export class HttpHandler {
   }
 
   /**
-   * Prepares the connection for an early response, which is sent before the request's body was read. The rest of a short body is read and
-   * forgotten, so that the client can use the connection again.
+   * Prepares the connection for a response that is sent before the request body was read. The rest of a short body is drained, so that the
+   * connection can be reused.
    */
   private discardBody(request: IncomingMessage, response: ServerResponse): void {
     if (request.complete) return;
@@ -176,8 +176,8 @@ export class HttpHandler {
   }
 
   /**
-   * Asks the client to open a new connection if this server is stopping. While it runs, it does so at random (`goawayChance`),
-   * which distributes HTTP/2 clients among the servers.
+   * Makes the client reconnect (GOAWAY or Connection: close) if this server is stopping. Otherwise sends GOAWAY with probability
+   * `goawayChance`, to balance HTTP/2 clients across servers.
    */
   private maybeGoAway(request: IncomingMessage, response: ServerResponse): void {
     // Over HTTP/2 the request is an Http2ServerRequest, which has a stream.
@@ -188,7 +188,7 @@ export class HttpHandler {
   }
 }
 
-/** After an early response, so much of a body is still read, as in Go's HTTP server. */
+/** Maximum number of body bytes drained after an early response, as in Go's HTTP server. */
 const DISCARD_BYTES_MAX = 256 * 1024;
 /** How long a connection stays open after an early response while the body is still arriving, as in Go's HTTP server. */
 const LINGER_MS = 500;

@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import { parseRequestInfo } from "../request/request-info.ts";
 import { RequestMetrics, servedBy } from "./metrics.ts";
 
-test("a client can't fill the memory with subresources that it invents", async () => {
+test("unknown subresources don't increase label cardinality", async () => {
   const pods = { subresources: [{ name: "log" }] } as unknown as Pick<ResourceDefinition, "subresources">;
   const metrics = new RequestMetrics(new FakeClock(), servedBy({ find: (_, __, resource) => (resource === "pods" ? pods : undefined) }));
   const ask = (path: string) => metrics.begin(parseRequestInfo("GET", `/api/v1/namespaces/a/pods/x/${path}`, new URLSearchParams()))(404);

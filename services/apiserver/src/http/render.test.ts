@@ -10,7 +10,7 @@ const configMaps = builtinDefinitions().find("", "v1", "configmaps")!;
 
 const entry = (object: object) => new Entry("", 1, Buffer.from(JSON.stringify(object)), "0", object as KubeObject);
 const a = entry({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, data: { k: "v" } });
-/** Another program wrote this one into the store, with its fields in another order. */
+/** Another etcd client wrote this one, with a different field order. */
 const b = entry({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b" } });
 
 async function listed(definition: ResourceDefinition, entries: Entry[], format: Partial<Format> = {}): Promise<string> {

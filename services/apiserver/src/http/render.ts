@@ -127,7 +127,7 @@ function listJson(def: ResourceDefinition, entries: readonly StoredObject[], met
     if (startsWith(entry.json, opening)) return entry.json;
     return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);
   });
-  // Each item is copied once, straight to its place. It gets a new opening brace, and all but the first get a comma.
+  // Each item is copied once, directly to its final offset. It gets a new opening brace, and all but the first get a comma.
   const size = texts.reduce((sum, text) => sum + text.length - opening.length + 2, start.length + LIST_END.length);
   const body = Buffer.allocUnsafe(size);
   let at = start.copy(body);

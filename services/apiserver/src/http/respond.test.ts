@@ -12,7 +12,7 @@ async function answer(url: string, userAgent: string, contentType = "application
   return sent;
 }
 
-test("JSON is indented for people, and for everybody who asks for it", async () => {
+test("JSON is pretty-printed for interactive clients and on request", async () => {
   const [plain, indented] = ['{"a":1}\n', '{\n  "a": 1\n}'];
   assert.equal(await answer("/api", "kubectl/v1.36.0"), plain);
   assert.equal(await answer("/api", "curl/8.5.0"), indented);

@@ -9,10 +9,10 @@ const gzipAsync = promisify(gzip);
 /** Smaller bodies aren't compressed, since that would take longer than sending them. The limit is upstream's. */
 const GZIP_BYTES_MIN = 128 * 1024;
 
-/** curl, wget and browsers show the answer to a person. */
+/** User agents that get pretty-printed JSON by default. */
 const INTERACTIVE_CLIENTS = /^(curl|Wget|Mozilla\/5\.0)/;
 
-/** Whether JSON is indented. The parameter `pretty` decides, or else the kind of client. OpenAPI documents are for programs. */
+/** Whether to pretty-print JSON, by the `pretty` parameter or else the user agent. OpenAPI documents never are. */
 function isIndented({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">, contentType: string): boolean {
   if (!contentType.startsWith("application/json") || url.startsWith("/openapi/")) return false;
   const pretty = url.includes("pretty") && new URLSearchParams(url.split("?")[1]).get("pretty");
@@ -46,8 +46,7 @@ export async function send(
 export function statusOf(error: unknown, log: Logger): Status {
   if (error instanceof ApiError) return error.status;
   const { code, details, message } = error as { code?: number; details?: string; message?: string };
-  // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that the store
-  // can't be reached. This isn't a bug, and the client may try again.
+  // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that etcd is unreachable. This isn't a bug, and the client may retry.
   if (code === 14 || code === 4)
     return apiError("ServiceUnavailable", `etcd is unavailable: ${details ?? message}`, { retryAfterSeconds: 1 }).status;
   if (message && isTooLarge(error)) return errorWithoutReason(message).status;

@@ -27,7 +27,7 @@ function trusting({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeader
 
 export interface HttpServer {
   port: number;
-  /** Accepts no new connections, ends watches, waits for running requests, and then closes all connections. */
+  /** Stops accepting connections, closes watches, drains in-flight requests, and then closes all connections. */
   stop(): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ export async function startHttp(
   } as SecureServerOptions);
   certificates.onRenewed((renewed) => server.setSecureContext(trusting(renewed, config.requestHeader)));
   const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
-  // An error in one request must not end the server.
+  // An error in one request must not crash the server.
   const lost = (error: Error) => log.error("request lost", { error });
   const sockets = new Set<Duplex>();
   server.on("secureConnection", (socket) => {

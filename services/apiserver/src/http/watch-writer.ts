@@ -30,8 +30,8 @@ export interface WatchWriterOptions {
 }
 
 /**
- * Streams a watch as lines of JSON or as frames of protobuf. Resolves when the client or the server has ended it.
- * @param open contains a function that ends the watch regularly, for as long as the watch runs
+ * Streams a watch as JSON lines or protobuf frames. Resolves when the client or the server has closed it.
+ * @param open holds a callback that gracefully closes the watch, while the watch is open
  */
 export function writeWatch(
   response: StreamResponse,

@@ -81,7 +81,7 @@ class WebSocketResponse extends Writable implements StreamResponse {
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     for (const message of this.framing(chunk)) this.socket.send(message, { binary: typeof message !== "string" });
     if (this.socket.bufferedAmount <= UNSENT_BYTES_MAX) return done();
-    // The ping is sent after all messages before it. So when it has been sent, there is room for more.
+    // The ping is flushed after all earlier messages, so its callback signals that the buffer has drained.
     this.socket.ping(undefined, false, () => done());
   }
 

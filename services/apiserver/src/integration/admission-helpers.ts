@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import type { Caller } from "./caller.ts";
 
-/** A busy machine may need so long for what usually takes a moment. */
+/** Generous, because a loaded host can be very slow. */
 const TIMEOUT_MS = 180_000;
 
 /** Helpers for the tests of admission in a running server. */
 export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
-/**
- * Repeats a request until its answer is as wanted, since admission uses a new configuration only a moment after it is written.
- */
+/** Polls until the response matches, since admission picks up a new configuration asynchronously. */
 export async function eventually<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
   const end = performance.now() + TIMEOUT_MS;
   for (;;) {

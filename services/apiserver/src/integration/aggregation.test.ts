@@ -89,7 +89,7 @@ test("a missing service makes the group unavailable", async () => {
 });
 
 test("every replica forwards requests to the extension server with the user's identity", async () => {
-  /** What the extension server was asked, without the probes of the API servers, which may come at any time. */
+  /** The requests that the extension server received, without the API servers' probes, which may come at any time. */
   const asked = () => server.asked.filter(({ path }) => path !== "/apis/widgets.example.com/v1");
   await admin.post(API_SERVICES, apiService({ namespace: "default", name: "widgets", port: server.port }));
   await available("True Passed");

@@ -115,7 +115,7 @@ test("the status and the scale know the owners in other versions", async () => {
   assert.deepEqual(owners(await v1.get()), { a: "chroma", s: "", t: "", k: "replicas" });
 });
 
-test("the webhook isn't asked while all managers use the stored version", async () => {
+test("the webhook isn't called while all managers use the storage version", async () => {
   const { v1 } = widget("alone");
   const asked = hooks.asked.length;
   await v1.apply("a", { spec: { size: 1, chroma: "red" } });

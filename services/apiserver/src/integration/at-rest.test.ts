@@ -40,7 +40,7 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
     harness.stop();
   });
 
-  /** Returns the value in the store itself. */
+  /** Returns the raw value in etcd. */
   function stored(dir: string, name: string): string {
     const key = resourcePrefix(dir, "default") + name;
     const { stdout } = spawnSync("etcdctl", ["--endpoints", harness.storeUrl, "get", "--print-value-only", key], {

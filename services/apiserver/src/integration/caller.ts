@@ -33,8 +33,8 @@ export class Caller {
     this.harness = harness;
     const { cert, key, token } = credentials;
     const pair = { ca: harness.authorities.ca.cert, ...(cert && key ? { cert, key } : {}) };
-    // Connections share the parsed certificates. An agent tells clients apart by the texts. Tests open thousands of connections, and by
-    // default a third of their processor time would be for a key exchange that withstands quantum computers.
+    // Connections share the parsed certificates. An agent distinguishes clients by the PEM strings. Tests open thousands of connections,
+    // and by default the post-quantum key exchange would take a third of their CPU time.
     this.tls = { ...pair, secureContext: createSecureContext({ ...pair, ecdhCurve: "X25519" }) };
     this.token = token;
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runSearch } from "./cost/run.ts";
 
-/** It does a fixed amount of work and is measured in the same process, so it shows how fast this machine is at the moment. */
+/** A fixed workload, measured in the same process, that calibrates for the host's current speed. */
 const REFERENCE = "CEL: errors in a loop";
 /** The most expensive input costs less than twice the reference. Milder superlinear costs show only in the longer search. */
 const TIMES_REFERENCE_MAX = 15;

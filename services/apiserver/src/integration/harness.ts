@@ -29,13 +29,13 @@ export interface CommandResult {
 }
 
 export interface HarnessOptions {
-  /** "etcd" uses a real etcd instead of this project's store. */
+  /** "etcd" runs upstream's etcd instead of Flotilla's. */
   store?: "ours" | "etcd";
-  /** Returns additional flags for all API servers. They may name files in `folder`. */
+  /** Returns additional flags for all API servers. They may name files in `dir`. */
   flags?: (dir: string) => string[];
 }
 
-/** Starts real processes for the integration tests: a member of the store, API servers, and kubectl. */
+/** Starts real processes for the integration tests: one etcd member, API servers, and kubectl. */
 export class Harness {
   readonly dir = mkdtempSync(join(tmpdir(), "flotilla-apiserver-"));
   private readonly children: ChildProcess[] = [];
@@ -58,7 +58,7 @@ export class Harness {
   }
 
   async start(replicas: number): Promise<void> {
-    // This ends all processes even if the test run crashes.
+    // Kill all processes even if the test run crashes.
     process.once("exit", () => this.stop());
     [this.grpcPort = 0, ...this.ports] = await freePorts(3 + replicas);
     this.writeCredentials();
@@ -83,7 +83,7 @@ export class Harness {
     ]);
   }
 
-  /** Kills etcd, lets `change` work on its data directory, and starts it again. */
+  /** Kills etcd, runs `change` on its data directory, and restarts it. */
   async restartEtcd(change: (dataDir: string) => void): Promise<void> {
     const exited = once(this.etcd!, "exit");
     this.etcd!.kill("SIGKILL");
@@ -137,7 +137,7 @@ export class Harness {
     ]);
   }
 
-  /** Kills a replica and starts it again. Resolves when the new process is ready. */
+  /** Kills and restarts a replica. Resolves when the new process is ready. */
   async restart(replica: number, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     await this.kill(replica, signal);
     this.startReplica(replica);
@@ -192,7 +192,7 @@ export class Harness {
     return child;
   }
 
-  /** @throws Error with the end of the replica's log if it ends or doesn't become ready */
+  /** @throws Error with the tail of the replica's log if it exits or doesn't become ready */
   async ready(replica: number): Promise<void> {
     const child = this.replicas.get(replica)!;
     const admin = Caller.admin(this);

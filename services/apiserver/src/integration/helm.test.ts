@@ -61,7 +61,7 @@ describe("Helm 4", () => {
   const replicas = async () =>
     (await harness.kubectl(kubectl(), ["get", "deployment", "web", "--ignore-not-found", "-o", "jsonpath={.spec.replicas}"])).stdout;
 
-  test("the chart of Flotilla is installed, for one pod, for a pod per machine, and for a class", async () => {
+  test("the Flotilla chart installs as a single pod, as a pod per node, and as a classroom", async () => {
     const chart = join(ROOT, "deploy/helm/flotilla");
     const output = [await helmOutput("install", "one", chart), await helmOutput("install", "class", chart, ...CLASS)];
     output.push(await helmOutput("install", "many", chart, "--set=podPerMachine=true"));

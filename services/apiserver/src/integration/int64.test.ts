@@ -1,4 +1,4 @@
-/** Whole numbers of 64 bits come back as they were written, whichever way they take into the cluster and out of it. */
+/** 64-bit integers round-trip exactly through every write and read path. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -152,7 +152,7 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
   }
 });
 
-test("every way to read shows all digits", async () => {
+test("every read path preserves all digits", async () => {
   await admin.post(meters(), meter("r", MOST));
   const path = meters("/r");
   const status = await asked(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MOST - 1n}}}`);

@@ -59,7 +59,7 @@ describe("kubectl on every kind", () => {
     assert.equal(await run("get", "horizontalpodautoscalers.v2.autoscaling", "web", "-o", `jsonpath=${metric}`), "autoscaling/v2:70");
   });
 
-  test("component statuses show which components answer", async () => {
+  test("component statuses show which components are healthy", async () => {
     const shown = await run("get", "cs");
     assert.match(shown, /^etcd-0 +Healthy +ok *$/m);
     assert.match(shown, /^NAME +STATUS +MESSAGE +ERROR *$/m);

@@ -189,7 +189,7 @@ describe("an API server in operation", () => {
     assert.equal((await rest.call("GET", "/version")).status, 200, "open connections stay");
   });
 
-  test("a server that is stopped reports that it isn't ready, ends its watches regularly, and finishes running requests", async () => {
+  test("on shutdown the server fails readiness, closes watches gracefully, and drains in-flight requests", async () => {
     const watch = rest.watch(`${PATH}?watch=1`, () => false);
     await new Promise((resolve) => setTimeout(resolve, 200));
     const stopped = harness.kill(0, "SIGTERM");

@@ -97,7 +97,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
     for (const [query, expected] of table) assert.equal(await listed(query), expected, query);
   });
 
-  test("if the store has deleted a revision, the response is 410 Gone with a token to continue", {
+  test("if the revision was compacted, the response is 410 Gone with a continue token", {
     skip: !hasEtcdctl() && "no etcdctl here",
   }, async () => {
     const first = (await rest.call("GET", `${PATH}?limit=10`)).body;

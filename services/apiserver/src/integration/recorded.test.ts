@@ -14,7 +14,7 @@ const CASES = readFileSync(new URL("differential/recorded.jsonl", import.meta.ur
   .split("\n")
   .map((line) => JSON.parse(line) as RecordedCase);
 
-/** Upstream's kube-apiserver gave the recorded answers. `npm run compare -- api --record` asks it again. */
+/** The responses were recorded from upstream's kube-apiserver. `npm run compare -- api --record` records them again. */
 describe("answers of upstream's kube-apiserver to the same requests", () => {
   const harness = new Harness();
   let client: Client;

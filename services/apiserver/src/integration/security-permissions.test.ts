@@ -74,7 +74,7 @@ describe("attacks on the API server by users who have some permissions", () => {
     assert.deepEqual([...new Set(names)], ["t"]);
   });
 
-  test("who may only update or patch objects can't create them", async () => {
+  test("the update and patch verbs don't allow creating objects", async () => {
     const changer = await holding("changer", {
       verbs: ["get", "update", "patch"],
       apiGroups: ["", "coordination.k8s.io"],

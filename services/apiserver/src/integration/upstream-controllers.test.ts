@@ -9,7 +9,7 @@ import { eventually } from "@flotilla/testing";
 import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
 
-/** Runs upstream's controllers with this API server, if KUBE_CONTROLLER_MANAGER or the PATH contains the program. */
+/** Runs upstream's controllers against this API server, if kube-controller-manager is in KUBE_CONTROLLER_MANAGER or on the PATH. */
 const PROGRAM = [
   process.env["KUBE_CONTROLLER_MANAGER"] ?? "",
   ...(process.env["PATH"] ?? "").split(":").map((dir) => join(dir, "kube-controller-manager")),
@@ -63,7 +63,7 @@ describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-co
     return spawn(PROGRAM!, flags, { stdio: ["ignore", log, log], cwd: harness.dir });
   }
 
-  /** Waits until something is true. A failure shows the end of the program's log. */
+  /** Polls until a condition holds. A failure shows the tail of the controller manager's log. */
   const holds = (what: string, check: () => Promise<boolean>) =>
     eventually(what, check).catch((error) => {
       assert.fail(`${error.message}: ${readFileSync(join(harness.dir, "upstream.log"), "utf8").slice(-2_000)}`);

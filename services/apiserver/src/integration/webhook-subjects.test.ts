@@ -18,7 +18,7 @@ const POLICY = {
   rules: [{ level: "Request", resources: [{ resources: ["configmaps"] }] }, { level: "Metadata" }],
 };
 
-describe("what webhooks are asked, and what becomes of their answers", () => {
+describe("admission webhook requests and responses", () => {
   const harness = new Harness({ flags: (dir) => [`--audit-policy-file=${dir}/policy.json`, `--audit-log-path=${dir}/audit.log`] });
   const hooks = new HookServer();
   let admin: Caller;

@@ -3,9 +3,8 @@ import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 
 /**
- * Describes the records that say which Service has a number, such as a port or an address. A Service and its records are always
- * written and deleted in one transaction. So no failure leaves a number taken that no Service has, and two Services never get the
- * same number, also if several API servers try that at the same time.
+ * Allocation records map a number, such as a port or an address, to its Service. A Service and its records are always written and deleted
+ * in one transaction. So no failure leaks an allocation, and two Services never get the same number, even through concurrent API servers.
  */
 export interface AllocationRecords {
   /** The resource under which the records are cached. */
@@ -27,7 +26,7 @@ export const numberRecords = (pool: string): AllocationRecords => ({
   ownerOf: (stored) => stored["owner"] as string | undefined,
 });
 
-/** Returns the change that gives a number to an owner, or "taken" if it belongs to somebody else. */
+/** Returns the change that allocates a number to an owner, or "taken" if it has another owner. */
 export async function claimIn(
   store: Pick<EtcdStore, "cache" | "read">,
   records: AllocationRecords,

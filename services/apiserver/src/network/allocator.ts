@@ -40,12 +40,12 @@ export class Allocator {
     return `${this.first}-${this.last}`;
   }
 
-  /** Returns whether nobody has the number, as far as the cache shows it. */
+  /** Returns whether the number is unallocated according to the cache. */
   isFree(number: number): boolean {
     return this.store.cache(this.records.resource).get(this.records.key(number)) === undefined;
   }
 
-  /** Returns the record with which a certain number belongs to the owner, or "taken" if somebody else has it. */
+  /** Returns the record that allocates a specific number to the owner, or "taken" if it has another owner. */
   claim(number: number, owner: string): Promise<Companion | "taken"> {
     return claimIn(this.store, this.records, number, owner);
   }
@@ -65,7 +65,7 @@ export class Allocator {
     return { chosen, claim: { key: this.records.key(chosen), revision: 0, value: this.records.record(chosen, owner) } };
   }
 
-  /** Returns the change that gives a number back, or undefined if the owner doesn't have it. */
+  /** Returns the change that releases a number, or undefined if the owner doesn't hold it. */
   release(number: number, owner: string): Promise<Companion | undefined> {
     return releaseIn(this.store, this.records, this.records.key(number), owner);
   }

@@ -8,12 +8,12 @@ import { ServiceAddresses } from "./service-addresses.ts";
 import type { ServiceNetwork } from "./service-hook.ts";
 
 export interface ServiceNetworkConfig {
-  /** The ranges of service addresses: one, or one of each IP family. */
+  /** The service CIDRs: one, or one per IP family. */
   serviceCidrs: readonly IpRange[];
   nodePorts: { first: number; last: number };
 }
 
-/** How many of the lowest node ports are used last at most, so that users can choose them explicitly. */
+/** Maximum size of the static band: the lowest node ports, which are allocated last so that users can request them explicitly. */
 const RESERVED_PORTS_MAX = 86;
 
 export function createServiceNetwork(

@@ -2,7 +2,7 @@ import type { IpFamily } from "@flotilla/base";
 import type { Companion } from "../storage/etcd-store.ts";
 import type { Reservations } from "./service-hook.ts";
 
-/** The first port that upstream shows for a dry run. It is no node port, so nobody takes it for the one that the Service will get. */
+/** The first port that upstream shows for a dry run. It is outside the node port range, so it can't be confused with a real allocation. */
 const PORT_SHOWN = 32_769;
 
 /** What dry runs need to know about addresses and ports. */
@@ -13,13 +13,13 @@ export interface Free {
 }
 
 /**
- * Answers the requests for addresses and ports during a dry run, without reserving any. As in upstream, a Service that asks for no certain
- * address is shown with the network address of the range, and wanted addresses are only checked for their range.
+ * Simulates address and port allocation for a dry run. As in upstream, a Service that requests no specific address shows the CIDR's network
+ * address, and requested addresses are only checked against the CIDR.
  */
 export function dryRunReservations({ families, addresses, ports }: Free): Reservations {
   /** The Service's highest node port so far. As in upstream, a port that names no node port gets the number after it. */
   let highest: number | undefined;
-  /** Stands for a record. A dry run writes none, but a Service can't have the same number twice. */
+  /** A placeholder record. A dry run writes none, but must still detect duplicates within the Service. */
   const placeholder = (number: string | number): Companion => ({ key: String(number), revision: 0, value: undefined });
   return {
     families,

@@ -77,7 +77,7 @@ export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: Cl
   if (ipFamilies.length < 2) spec.ipFamilies = wantsBoth ? [first, first === "IPv4" ? "IPv6" : "IPv4"] : [first];
 }
 
-/** A client that only changes the policy to SingleStack means that the second address and family shall go. */
+/** Changing only the policy to SingleStack releases the secondary address and family. */
 function releaseSecond(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
   if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) spec.clusterIPs = before.clusterIPs.slice(0, 1);
   if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies)) spec.ipFamilies = before.ipFamilies.slice(0, 1);

@@ -22,7 +22,7 @@ interface RepairDeps {
   log: Logger;
 }
 
-/** Something that Services have and that is recorded: their addresses, or their ports. */
+/** A kind of allocation: cluster IPs or node ports. */
 interface Kind {
   name: "address" | "port";
   resource: string;
@@ -30,7 +30,7 @@ interface Kind {
   prefix: string;
   heldBy(service: KubeObject): string[];
   ownerOf(record: KubeObject): string | undefined;
-  /** Whether the server has made the record. A user's own IPAddress is never removed. */
+  /** Whether the API server created the record. A user-created IPAddress is never removed. */
   isOurs(record: KubeObject): boolean;
   claim(held: string, owner: string): Promise<Companion | "taken" | "outside">;
   release(held: string, owner: string): Promise<Companion | undefined>;
@@ -59,9 +59,8 @@ const portKind = ({ ports: deps }: ServiceNetwork): Kind => ({
 });
 
 /**
- * Repairs differences between Services and the records of their addresses and node ports. Services are written together with their
- * records, so there are only differences if somebody else has changed a record, for example deleted an IPAddress, or if an earlier
- * version of this server has left some.
+ * Reconciles Services with the allocation records of their addresses and node ports. Both are written together, so they only diverge if
+ * another client changed a record, for example by deleting an IPAddress, or if an earlier server version leaked some.
  */
 export class ReservationRepair {
   private readonly store: EtcdStore;
@@ -151,7 +150,7 @@ class KindRepair {
     if (owner && !this.heldBy(owner).includes(held)) await this.change(await this.kind.release(held, owner));
   }
 
-  /** If the record has changed meanwhile, its event comes and is looked at again. */
+  /** If the record changed concurrently, its event triggers another reconcile. */
   private async change(record: Companion | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;

@@ -31,7 +31,7 @@ function world(...ranges: object[]) {
     await clock.advanceAsync(time_ms);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
-  /** Writes the record of an address or port, which the server does together with the Service. Returns whether nobody was faster. */
+  /** Writes an allocation record, as the server does together with the Service. Returns false on a conflict. */
   const write = async ({ key, revision, value }: Companion) =>
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
   const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), { first: 30_000, last: 30_100, reserved: 8 });
@@ -42,7 +42,7 @@ function world(...ranges: object[]) {
 test("several servers choose different addresses at the same time, from all ready ranges", async () => {
   const w = world(range("a", ["10.0.0.0/29", "fd00::/64"]), range("b", ["10.0.1.0/30"]), range("c", ["10.0.2.0/24"], "False"));
   const other = new ServiceAddresses({ ...w.ports, random: seededRandom(4) });
-  /** If another server was faster, the address is chosen again, as when a Service is written. */
+  /** On a conflict, another address is chosen, as when a Service is written. */
   const give = async (from: ServiceAddresses, owner: string) => {
     for (;;) {
       const choice = await from.claimAny(owner, "IPv4", []);

@@ -23,9 +23,9 @@ import { Allocator, type Choice } from "./allocator.ts";
 
 export const MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
 export const MANAGER = "ipallocator.k8s.io";
-/** Larger ranges have a part that is used last, so that users can choose addresses from it. */
+/** Larger CIDRs have a static band that is allocated last, so that users can request addresses from it. */
 const UNDIVIDED_MAX = 16;
-/** Addresses are chosen from this many first ones of a range. A /64 of IPv6 has far more than can be counted. */
+/** Only this many addresses at the start of a CIDR are allocated dynamically. An IPv6 /64 is too large to enumerate. */
 const CHOICE_MAX = 2 ** 32;
 
 interface ServiceAddressesDeps {
@@ -46,8 +46,8 @@ export class ServiceAddresses {
   }
 
   /**
-   * Returns the IPAddress with which a certain address belongs to the owner. "outside" means that no ready range contains the
-   * address, and "taken" that somebody else has it.
+   * Returns the IPAddress that allocates a specific address to the owner; "outside" if no ready ServiceCIDR contains it; or "taken" if it
+   * has another owner.
    */
   async claim(address: string, owner: string): Promise<Companion | "taken" | "outside"> {
     const position = this.positionOf(address);
@@ -59,7 +59,7 @@ export class ServiceAddresses {
     return this.positionOf(address) !== undefined;
   }
 
-  /** Returns the first address of a range, such as 10.96.0.0. It stands for the network, so no Service gets it. */
+  /** Returns the network address of a CIDR, such as 10.96.0.0, which is never allocated. */
   networkAddress(family: IpFamily): string | undefined {
     const [range] = this.ranges(family);
     return range && addressAt(range, 0);
@@ -74,7 +74,7 @@ export class ServiceAddresses {
     return undefined;
   }
 
-  /** Returns the change that gives an address back, or undefined if the owner doesn't have it. */
+  /** Returns the change that releases an address, or undefined if the owner doesn't hold it. */
   release(address: string, owner: string): Promise<Companion | undefined> {
     return releaseIn(this.deps.store, IP_ADDRESSES, resourcePrefix(IP_ADDRESSES.resource) + canonical(address), owner);
   }
@@ -127,10 +127,10 @@ export class ServiceAddresses {
   }
 }
 
-/** The last address of an IPv4 range is for broadcasts, and the first one of every range stands for the network. */
+/** The last address of an IPv4 CIDR is the broadcast address, and the first of every CIDR is the network address. */
 const lastOf = (range: IpRange): bigint => sizeOf(range) - (range.bits === 32 ? 2n : 1n);
 
-/** Returns an address as the name of its IPAddress has it. */
+/** Returns the canonical form of an address, which is the name of its IPAddress. */
 const canonical = (address: string): string => {
   const ip = parseIp(address);
   return ip ? formatIp(ip) : address;

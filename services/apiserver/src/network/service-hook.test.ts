@@ -125,7 +125,7 @@ async function changes(first: Service["spec"], ...updates: ((spec: NonNullable<S
   return { seen, owned: owned().length };
 }
 
-test("a dual-stack cluster gives Services the addresses that their policy asks for", async () => {
+test("a dual-stack cluster allocates addresses according to ipFamilyPolicy", async () => {
   for (const [spec, wanted] of [
     [{}, "SingleStack IPv4 4"],
     [{ ipFamilies: ["IPv6"] }, "SingleStack IPv6 6"],
@@ -178,7 +178,7 @@ test("if the same Service is created twice, the first one keeps its address", as
   assert.deepEqual(owned(), ["10.96.0.77", "30123"]);
 });
 
-test("a Service that is deleted and at once made again keeps its address and node port", async () => {
+test("a Service that is deleted and immediately recreated keeps its address and node port", async () => {
   const { write, remove, owned, memory } = rig();
   await write(service(WANTED));
   // `kubectl replace --force` creates the new Service as soon as the old one can't be read any more.
@@ -240,7 +240,7 @@ test("a dry run shows which fields a Service will have, and reserves nothing", a
   assert.match(String(await shown({ clusterIP: "9.9.9.9" })), /the provided network does not match the current range/);
   assert.match(String(await shown({ type: "NodePort", ports: [{ port: 80, nodePort: 30_123 }] })), /provided port is already allocated/);
   assert.deepEqual(owned(), before);
-  // Only a real write asks for a port in the range.
+  // Only a real write requires the port to be in range.
   const outside = { type: "NodePort", ports: [{ port: 80, nodePort: 80 }] } as Service["spec"];
   assert.deepEqual(await shown(outside), [["10.96.0.0"], ["IPv4"], [80]]);
   await assert.rejects(hook.checkWrite!(service({ ...outside, clusterIP: "None" }), undefined), /not in the valid range/);

@@ -36,7 +36,7 @@ export interface Reservations {
  * Service. The owner of each is the Service's "namespace/name".
  */
 export function serviceHook(network: ServiceNetwork): StoreHook {
-  /** Allocates without reserving anything. `isChecked` says whether node ports must be in the range, which dry runs don't ask for. */
+  /** Allocates without reserving anything. `isChecked` enforces the node port range, which dry runs skip. */
   const simulate = (isChecked: boolean) => (object: KubeObject, old: KubeObject | undefined) => {
     const free = dryRunReservations(network);
     const includes = (port: number) => !isChecked || network.ports.includes(port);
@@ -192,7 +192,7 @@ export function portsOf(service: KubeObject): number[] {
   return [...new Set(ports.filter((port): port is number => port !== undefined && port !== 0))];
 }
 
-/** Returns the changes that give back what a Service no longer has. */
+/** Returns the changes that release the allocations a Service no longer has. */
 async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<Companion[]> {
   const changes = await Promise.all([
     ...had.addresses.filter((address) => !keeps.addresses.includes(address)).map((address) => addresses.release(address, owner)),

@@ -8,7 +8,7 @@ import { type Address, serviceEndpoint } from "./service-endpoint.ts";
 export interface WebhookTarget {
   url?: string;
   service?: { namespace: string; name: string; path?: string; port?: number };
-  /** Certificate authorities, as PEM in base64. Without it, the machine's authorities are trusted. */
+  /** Base64-encoded PEM CA bundle. Defaults to the system's root CAs. */
   caBundle?: string;
 }
 
@@ -122,7 +122,7 @@ export class WebhookClient {
       const timer = this.clock.setTimeout(() => stop(fail("timeout", "context deadline exceeded")), timeout_ms);
       signal?.addEventListener("abort", abort, { once: true });
       request.on("error", (error: NodeJS.ErrnoException) => {
-        // The webhook closed an idle connection just as this request was using it, so the request is repeated once.
+        // The webhook closed an idle connection just as it was reused, so the request is retried once.
         const stale = request.reusedSocket && error.code === "ECONNRESET" && !isRetry;
         finish(() => (stale ? resolve(this.exchange(exchange, true)) : reject(fail("connection", explain(error, address)))));
       });
@@ -145,7 +145,7 @@ export class WebhookClient {
     const key = `${host}\n${caBundle ?? ""}`;
     const ca = caBundle ? { ca: Buffer.from(caBundle, "base64").toString() } : {};
     const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, ...ca });
-    // This moves the agent to the end of the map, so the first one is the one that was unused for longest.
+    // Move the agent to the end of the map, so that the first one is the least recently used.
     this.agents.delete(key);
     this.agents.set(key, agent);
     if (this.agents.size > AGENTS_MAX) this.forgetIdle();

@@ -6,7 +6,7 @@ import type { Call } from "../request/call.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHooks } from "../storage/hooks.ts";
 
-/** The parts of the server that every operation on objects needs. */
+/** The dependencies that every registry operation needs. */
 export interface Kernel {
   readonly clock: Clock;
   readonly random: Random;
@@ -18,8 +18,8 @@ export interface Kernel {
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
   /**
-   * The value of --min-request-timeout. A watch without timeoutSeconds ends after a random time between this and twice this, so
-   * that not all clients reconnect at once.
+   * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random time between this and twice this, so that
+   * clients don't all reconnect at once.
    */
   readonly minRequestTimeout_seconds: number;
 }
@@ -27,12 +27,12 @@ export interface Kernel {
 declare const cachesAreFilled: unique symbol;
 
 /**
- * A kernel whose caches are filled. The server's own controllers take this type, because in empty caches they would find no objects
- * and create or delete the wrong ones. Only `fillCaches` returns it.
+ * A kernel whose caches are synced. The server's controllers require this type, because with empty caches they would create or delete the
+ * wrong objects. Only `fillCaches` returns it.
  */
 export type LoadedKernel = Kernel & { readonly [cachesAreFilled]: true };
 
-/** Reads all objects from the store. If the store doesn't answer, it waits indefinitely. */
+/** Lists all objects from etcd into the caches. Waits indefinitely if etcd is unavailable. */
 export async function fillCaches(kernel: Kernel): Promise<LoadedKernel> {
   await kernel.store.start();
   return kernel as LoadedKernel;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { pacer } from "./pacer.ts";
 import { apiRig } from "./testing/api.ts";
 
-/** Returns whether the event loop had a turn between the start of a dry run and its response. */
+/** Returns whether a dry run yielded to the event loop before its response. */
 async function givesWay(step_ms: number): Promise<boolean> {
   const { clock, ask } = apiRig();
   let now_ms = 0;
@@ -16,7 +16,7 @@ async function givesWay(step_ms: number): Promise<boolean> {
   return turned;
 }
 
-test("a slow write lets other requests run between its steps, and a quick one doesn't wait", async () => {
+test("a slow write yields to other requests between its steps, and a fast one doesn't", async () => {
   assert.equal(await givesWay(100), true);
   assert.equal(await givesWay(0), false);
 });

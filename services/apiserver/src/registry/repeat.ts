@@ -9,7 +9,7 @@ export interface Repeated {
   work(): Promise<void>;
 }
 
-/** Repeats the work until the signal aborts. It first runs after one period. If it fails, it is repeated sooner. */
+/** Runs the work periodically until the signal aborts, first after one period. Failures are retried with backoff. */
 export function repeat(
   deps: Pick<Kernel, "clock" | "random" | "log">,
   signal: AbortSignal,

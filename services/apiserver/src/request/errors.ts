@@ -27,7 +27,7 @@ export const conflict = (def: Named, name: string, why: string): ApiError =>
 export const unexpected = (field: "UID" | "ResourceVersion", expected: string, actual: string): string =>
   `Precondition failed: ${field} in precondition: ${expected}, ${field} in object meta: ${actual}`;
 
-/** Returns the conflict about a precondition that upstream leaves to its store. @param key the object's key in upstream's store */
+/** Returns the conflict for a precondition that upstream checks in its storage layer. @param key the object's etcd key in upstream */
 export const failedPrecondition = (def: Named, name: string, key: string, problem: string): ApiError =>
   conflict(def, name, `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: ${problem}`);
 
@@ -54,7 +54,7 @@ export const noSuchPath = (): ApiError => new NoSuchPathError();
 
 const BUILT_IN: ReadonlySet<string> = new Set(BUILTIN_RESOURCES.map(({ group }) => group));
 
-/** The error for a resource that a group doesn't have. Groups of Kubernetes itself answer with a Status, and others as for any path. */
+/** The error for an unknown resource. Built-in groups return a Status, and others the plain 404 of any unknown path. */
 export const noSuchResource = (group: string): ApiError =>
   BUILT_IN.has(group) ? apiError("NotFound", "the server could not find the requested resource", {}) : noSuchPath();
 

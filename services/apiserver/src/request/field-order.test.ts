@@ -5,7 +5,7 @@ import { sortByField } from "./field-order.ts";
 
 const ORDER = ["spec.items.name", "spec.items", "spec.items.rule", "spec.other"];
 
-test("errors are sorted by list, item and field, and those about other fields keep their places in front", () => {
+test("errors are sorted by list, item and field, and those about other fields stay in front", () => {
   const errors = new FieldErrors();
   const fields = [
     "metadata.x[2]",

@@ -11,7 +11,7 @@ export function sortByField(errors: FieldErrors, order: readonly string[]): void
   for (const [index, { error }] of keyed.entries()) errors.list[index] = error;
 }
 
-/** Compares the places in lists within an item. */
+/** Compares the indexes of nested lists within an item. */
 function byInner(a: readonly number[], b: readonly number[]): number {
   const at = a.findIndex((position, index) => position !== b[index]);
   return a[at] === undefined || b[at] === undefined ? 0 : a[at] - b[at];

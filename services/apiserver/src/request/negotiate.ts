@@ -23,10 +23,9 @@ const TRANSFORMS = new Map<string | undefined, Format["as"]>([
 ]);
 
 /**
- * Returns the supported format that an Accept header likes best.
+ * Returns the supported format that the Accept header prefers.
  * @param protobuf whether the object can be sent as protobuf. Custom resources can't
- * @param transforms whether the object can be sent as a Table or
- * PartialObjectMetadata. Reviews can't, since they are never stored
+ * @param transforms whether the object can be sent as a Table or PartialObjectMetadata. Reviews can't, since they are never stored
  * @throws ApiError NotAcceptable
  */
 export function negotiate(accept: string | undefined, protobuf: boolean, transforms = true): Format {

@@ -29,7 +29,7 @@ export interface WatchSink {
   /** Sends the collected events. All events of one change of the store are sent together. */
   flush(): void;
   end(): void;
-  /** Whether too much data waits to be sent because the client reads too slowly. The watch is then ended. */
+  /** Whether the send buffer is over its limit because the client reads too slowly. The watch is then closed. */
   readonly overflowing: boolean;
 }
 

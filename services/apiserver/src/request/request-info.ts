@@ -1,4 +1,4 @@
-/** What a request asks for, derived from its method and path (upstream's RequestInfo). */
+/** The attributes of a request, parsed from its method and path (upstream's RequestInfo). */
 export interface RequestInfo {
   isResource: boolean;
   path: string;

@@ -2,7 +2,7 @@ import { type FieldErrors, internalForm, isFieldSelector, type KubeObject } from
 import { parseRequirements } from "@flotilla/api/label-selector-parser.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 
-/** The question of a SubjectAccessReview: may this user do that? */
+/** The spec of a SubjectAccessReview. */
 export interface AccessSpec {
   resourceAttributes?: {
     namespace?: string;
@@ -91,7 +91,7 @@ function checkSelector(
   for (const [index, requirement] of requirements.entries()) check(requirement, `${at}.requirements[${index}]`);
 }
 
-/** Other operators are allowed, since a newer server may ask about them. */
+/** Unknown operators are allowed, since a newer server may send them. */
 function checkOperator({ operator, values = [] }: Requirement, at: string, errors: FieldErrors): void {
   if ((operator === "In" || operator === "NotIn") && values.length === 0) {
     errors.required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
@@ -100,7 +100,7 @@ function checkOperator({ operator, values = [] }: Requirement, at: string, error
   }
 }
 
-/** Says which selectors the answer ignores, as a whole or in part, because nobody understands them. */
+/** Describes which selectors are fully or partially ignored because they can't be parsed. */
 export function selectorProblems({ resourceAttributes: { fieldSelector, labelSelector } = {} }: AccessSpec): string {
   const isSet = (operator = "") => operator === "In" || operator === "NotIn";
   const problem = (name: string, { rawSelector = "", requirements = [] }: Selector, isRaw: boolean, known: readonly Requirement[]) => {
@@ -117,7 +117,7 @@ export function selectorProblems({ resourceAttributes: { fieldSelector, labelSel
   ].join("; ");
 }
 
-/** A LocalSubjectAccessReview may only ask about the namespace in which it is sent. */
+/** A LocalSubjectAccessReview may only refer to its own namespace. */
 export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErrors): void {
   const { resourceAttributes: resource, nonResourceAttributes } = spec;
   if (resource && resource.namespace !== namespace) {

@@ -68,7 +68,7 @@ export function decodeSubresource(
   return object;
 }
 
-/** Runs admission for an object that isn't stored. So whatever a plug-in reserves for it is given back at once. */
+/** Runs admission for an object that isn't stored, so any reservations are released immediately. */
 function admit<T>(
   { admission }: Pick<Kernel, "admission">,
   call: Call,

@@ -47,7 +47,7 @@ function rig(budget: object, status: object) {
   return { evict, left, kernel };
 }
 
-test("of several evictions at the same time, only as many succeed as the budget allows", async () => {
+test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
   const { evict, left } = rig({ minAvailable: 2 }, { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
   const answers = await Promise.all(NAMES.map((name) => evict(name)));
   assert.deepEqual(answers.filter((answer) => answer === "evicted").length, 2);
@@ -63,7 +63,7 @@ test("a dry run uses up nothing, and says whether the budget allows the eviction
   assert.equal(await refused.evict("a", "dryRun=All"), "429 The disruption budget web needs 4 healthy pods and has 4 currently");
 });
 
-test("admission is asked about the eviction, and not about the deletion", async () => {
+test("admission sees the eviction, not the deletion", async () => {
   const { evict, kernel } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   const seen: string[] = [];
   kernel.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);

@@ -32,7 +32,7 @@ import { admitUnstored, decodeSubresource } from "./admit.ts";
 import { beingProcessed, evictionCostOf } from "./budget.ts";
 
 const EVICTION = { schema: "policy/v1.Eviction", group: "policy", version: "v1", kind: "Eviction", alsoIn: ["policy/v1beta1"] };
-/** Admission judges the Eviction, and isn't asked about the deletion that follows from it. */
+/** Admission runs for the Eviction, not for the resulting deletion. */
 const NO_ADMISSION = createAdmission([]);
 const CONFLICT_RETRIES_MAX = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };

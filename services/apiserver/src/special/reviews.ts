@@ -26,9 +26,7 @@ import { admitUnstored } from "./admit.ts";
 const AUTHORIZATION = "authorization.k8s.io";
 const AUTHENTICATION = "authentication.k8s.io";
 
-/**
- * Reviews answer questions such as "may this user do that?". They aren't stored, and the answer is in the status of the reply.
- */
+/** Returns the token, access and rules review operations. Reviews aren't stored; the result is in the status of the response. */
 export function reviews(authorizer: Authorizer, authenticator: Authenticator): [string, Operation][] {
   const access = (userOf: (call: Call, spec: AccessSpec) => User, checkSpec: (spec: AccessSpec, errors: FieldErrors) => void): Operation =>
     review(
@@ -77,7 +75,7 @@ export function reviews(authorizer: Authorizer, authenticator: Authenticator): [
   ];
 }
 
-/** Returns an object of the same kind. Reviews of the caller contain nothing of what the caller has sent. */
+/** Returns an empty object of the same kind. Self reviews don't echo the request. */
 const emptyReview = ({ apiVersion, kind }: KubeObject): KubeObject => ({ apiVersion, kind, metadata: {} }) as KubeObject;
 
 const specOf = (object: KubeObject) => (object["spec"] ?? {}) as AccessSpec;
@@ -91,7 +89,7 @@ const requiring =
     if (!(object["spec"] as Record<string, unknown> | undefined)?.[field]) throw apiError("BadRequest", message);
   };
 
-/** Webhooks may change or refuse the question, but they never see the answer. */
+/** Webhooks may mutate or reject the review, but never see its result. */
 function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
   return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
@@ -167,7 +165,7 @@ function rulesStatus(authorizer: Authorizer, user: User, object: KubeObject): ob
 
 async function tokenStatus(authenticator: Authenticator, call: Call, object: KubeObject): Promise<KubeObject> {
   const { token = "", audiences } = (object["spec"] ?? {}) as { token?: string; audiences?: string[] };
-  // As in upstream, what the client itself has written into the status stays there if nobody knows the token.
+  // As in upstream, a client-supplied status is preserved if the token is unknown.
   const { authenticated: _, ...sent } = (object["status"] ?? {}) as Record<string, unknown>;
   const found = await authenticator.token(token, call, audiences?.length ? audiences : undefined);
   const status = found

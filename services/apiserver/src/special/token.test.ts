@@ -53,7 +53,7 @@ test("a token that admission gives to a pod lasts for a year, but should be rene
   assert.deepEqual(await request(spec, { extendExpiration: false }), [3607, undefined, 3607, "w1"]);
 });
 
-test("all other tokens last as long as they were asked for", async () => {
+test("all other tokens have the requested lifetime", async () => {
   assert.deepEqual(await request({ expirationSeconds: 3607 }), [3607, undefined, 3607]);
   assert.deepEqual(await request({ expirationSeconds: 3600, boundObjectRef: POD }), [3600, undefined, 3600, "w1"]);
   assert.deepEqual(await request({ expirationSeconds: 3607, boundObjectRef: POD, audiences: ["api", "vault"] }), [

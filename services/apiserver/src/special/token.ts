@@ -18,8 +18,8 @@ const SECONDS_MAX = 2 ** 32;
 const SECONDS_DEFAULT = 3600;
 
 /**
- * Admission gives each pod a token with this lifetime. Many programs read their token only once, so such a token is accepted for a
- * year. It still counts as old after this time, and the kubelet replaces it in time.
+ * The lifetime of the token that admission injects into pods. Many clients read their token only once, so it is accepted for a year. It
+ * still counts as stale after this time, and the kubelet rotates it before then.
  */
 export const EXTENDED_SECONDS = 3607;
 const YEAR_SECONDS = 365 * 24 * 3600;

@@ -43,7 +43,7 @@ import type { EventSource } from "@flotilla/controller";
 import { resourcePrefix } from "./keys.ts";
 import type { WatchCache } from "./watch-cache.ts";
 
-/** The kinds that the server itself reads, by the name of their folder in the store. */
+/** The kinds that the server itself reads, by their resource name in etcd keys. */
 interface Kinds {
   apiservices: APIService;
   clusterrolebindings: ClusterRoleBinding;
@@ -102,7 +102,7 @@ const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
   "validatingwebhookconfigurations",
 ]);
 
-/** The part of the store that is needed to read cached objects, and to make sure that the cache is up to date. */
+/** The subset of EtcdStore for reading cached objects and syncing the cache. */
 export interface CacheReader {
   cache(resource: string): WatchCache;
   /** Resolves when the caches hold every write acknowledged before this call. */

@@ -2,7 +2,7 @@ import type { Entry } from "./entry.ts";
 import type { EtcdStore } from "./etcd-store.ts";
 import { resourceOfKey } from "./keys.ts";
 
-/** How often an attempt may fail because another writer was faster. */
+/** Maximum number of retries after conflicts. */
 const CONFLICT_RETRIES_MAX = 50;
 
 /** The result of an attempt. */
@@ -16,17 +16,16 @@ export type Attempt<T> =
   | { newer: Entry | undefined };
 
 /**
- * Changes a stored object. `attempt` gets the object (or undefined if there is none) and writes the new version only if the
- * object still has the same revision. If another writer was faster, it is called again with the newer object:
+ * Updates a stored object, like upstream's GuaranteedUpdate. `attempt` gets the object (or undefined if there is none) and writes the new
+ * version only if the revision is unchanged. On a conflict, it is retried with the newer object:
  *
  *   cached object ──► attempt ──► written ──────────────────────► result
- *                      ▲    ├───► another writer was faster ──┐
- *                      │    └───► refused, or unchanged ──► the newest object from the store
+ *                      ▲    ├───► conflict ───────────────────┐
+ *                      │    └───► rejected, or unchanged ──► live read from etcd
  *                      └──────────────────────────────────────┘
- *
- * The first attempt uses the cache, which saves a read but may be outdated. So if it
- * refuses or changes nothing, it is repeated with the newest object from the store.
- * @throws any error of `attempt`; the error of `lost` if other writers were faster too often
+ *  The first attempt uses the cache, which saves a read but may be stale. So if it fails or is a no-op, it is retried with the latest
+ *  object from etcd.
+ * @throws any error of `attempt`; the error of `lost` after too many conflicts
  */
 export async function compareAndSwap<T>(
   store: Pick<EtcdStore, "cache" | "read">,

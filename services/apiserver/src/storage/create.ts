@@ -13,14 +13,14 @@ export interface StorageConfig {
   encryption: EncryptionConfig | undefined;
 }
 
-/** The store, and the work that belongs to it: compactions, and new keys for encryption. */
+/** The EtcdStore and its background tasks: compaction, and reloading of encryption keys. */
 export interface Storage {
   readonly store: EtcdStore;
   start(): void;
   stop(): void;
 }
 
-/** @param ports `dial` opens connections to the store. By default they use real sockets */
+/** @param deps `dial` opens connections to etcd. By default it uses real sockets */
 export function createStorage(
   deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compaction_ms, encryption }: StorageConfig,

@@ -20,7 +20,7 @@ export class Entry {
    * Whether the stored value is encrypted with an old key. The next update then writes it again, even if nothing else changes.
    */
   stale = false;
-  /** Whether nobody has changed the object since it was created. */
+  /** Whether the object is unchanged since its creation. */
   isFirst = false;
   private parsed: KubeObject | undefined;
   private variants: Map<string, Buffer> | undefined;
@@ -33,7 +33,7 @@ export class Entry {
     this.parsed = parsed;
   }
 
-  /** @throws ApiError InternalError if the stored value isn't JSON, for example because somebody has changed it with etcdctl */
+  /** @throws ApiError InternalError if the stored value isn't JSON, for example after a change with etcdctl */
   get object(): Stored {
     this.parsed ??= parse(this.key, this.json);
     return this.parsed as Stored;
@@ -67,7 +67,7 @@ export function encodeForStorage(object: KubeObject): Buffer {
   return Buffer.from(jsonText(Object.assign({ kind, apiVersion, metadata }, object, stored)));
 }
 
-/** @throws ApiError InternalError if the value is obviously no JSON object. Other mistakes are found when the object is first read */
+/** @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface when the object is first parsed */
 export function entryOfStored(key: string, value: Buffer, revision: number, lease = "0"): Entry {
   if (value[0] !== OPENING || value[value.length - 1] !== CLOSING) parse(key, value);
   return new Entry(key, revision, withResourceVersion(value, revision), lease);
@@ -113,7 +113,7 @@ function withResourceVersion(value: Buffer, revision: number): Buffer {
   return bytes;
 }
 
-/** For values that another program has written with another order of fields. */
+/** For values that another etcd client wrote with a different field order. */
 function reencode(value: Buffer, revision: number): Buffer {
   const object = readJson<Stored>(value.toString());
   return Buffer.from(jsonText({ ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }));

@@ -21,7 +21,7 @@ async function create(attempts: number, found: Buffer): Promise<string> {
   return result.ok ? `created at ${result.entry.revision}` : `exists at ${result.current?.revision}`;
 }
 
-test("a repeated creation recognizes its own object, also if a controller has changed it since", async () => {
+test("a retried create recognizes its own object, even if a controller has changed it since", async () => {
   const bound = pod("mine", { spec: { nodeName: "n" } });
   assert.equal(await create(2, pod("mine")), "created at 9");
   assert.equal(await create(2, bound), "created at 7");

@@ -14,9 +14,9 @@ import { FlushPacer } from "./flush-pacer.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
 
-/** How long a read waits until the cache is up to date. After that the client gets an error that asks it to try again. */
+/** How long a read waits for the cache to catch up. After that the client gets a retryable error. */
 const CACHE_SYNC_MS_MAX = 5_000;
-/** The feed checks the store every two seconds. If it had no success for this long, the server reports that it isn't ready. */
+/** The feed probes etcd every two seconds. After this long without success, the server reports that it isn't ready. */
 const SILENCE_MS_MAX = 15_000;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
@@ -29,8 +29,8 @@ export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Ent
 export type Companion = Omit<Step, "lease">;
 
 /**
- * The store for API objects. Reads come from caches, and writes use
- * compare-and-swap. Each folder of keys has its own cache (see keys.ts).
+ * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one watch cache per resource (see keys.ts),
+ * and writes use compare-and-swap.
  */
 export class EtcdStore {
   private readonly clock: Clock;
@@ -48,7 +48,7 @@ export class EtcdStore {
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
   private readonly restoredListeners = new Set<(error: ApiError) => void>();
-  /** How often everything was read from the store. Clients' lists are answered from the caches. */
+  /** Number of full lists from etcd. Client lists are served from the caches. */
   loads = 0;
   /**
    * The revision of the first load. A cache that is created later begins
@@ -114,7 +114,7 @@ export class EtcdStore {
     return this.loaded;
   }
 
-  /** Returns what is wrong with the store, for /readyz, or undefined if it works. */
+  /** The etcd health problem for /readyz, or undefined if it is healthy. */
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
@@ -148,7 +148,7 @@ export class EtcdStore {
    * @throws ApiError Timeout with upstream's message "Too large resource version"
    */
   reach(revision: number): Promise<true> {
-    // Only the store knows whether the revision exists. If it does and the watch stands still, this read replaces the watch.
+    // Only etcd knows whether the revision exists. If it does and the watch is stalled, this read reopens the watch.
     if (revision > this.revision) this.fresh().catch((error) => this.log.debug("could not read the revision of etcd", { error }));
     return this.waitFor(revision);
   }
@@ -222,7 +222,7 @@ export class EtcdStore {
   }
 
   /**
-   * Does nothing if the store still has this revision. Clients rely on that old revisions expire, also those that a cache could show.
+   * Checks that etcd has not compacted this revision. Clients rely on old revisions expiring, even those that a cache could serve.
    * @throws ApiError Expired
    */
   async checkKept(revision: number): Promise<void> {
@@ -308,7 +308,7 @@ export class EtcdStore {
     for (const cache of this.caches.values()) cache.retain(present, revision);
   }
 
-  /** Tries again to decrypt the values that couldn't be read. */
+  /** Retries decrypting the unreadable values. */
   private readAgain(): void {
     for (const cache of this.caches.values()) {
       for (const { kv } of [...cache.unreadableValues.values()]) this.take(kv, (_, entry) => cache.restore(entry));
@@ -317,7 +317,7 @@ export class EtcdStore {
   }
 
   private writtenEntry(key: string, value: Buffer, revision: number, lease: string, isFirst: boolean): Entry {
-    // The store usually sends its answer and the change together, and then the feed has been faster.
+    // etcd usually sends the response and the watch event together, so the feed may already have cached the entry.
     const cached = revision <= this.feed.revision ? this.cache(resourceOfKey(key)).at(key, revision) : undefined;
     if (cached) return cached;
     const entry = entryOfStored(key, value, revision, lease);

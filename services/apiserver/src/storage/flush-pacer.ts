@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "@flotilla/base";
 
 /**
- * Calls `flush` at once after a quiet time, but no more than once per `period_ms`.
- * Each flush costs one write per watch, so under load many changes share it:
+ * Throttles `flush`: it runs immediately after an idle period, but at most once per `period_ms`. Each flush costs one write per watch, so
+ * under load many changes share it:
  *
  *   changes  x      x x x x x x
  *   flushes  |      |   |   |   |

@@ -14,7 +14,7 @@ export interface StoreHook {
   checkWrite?(object: KubeObject, old: KubeObject | undefined): Promise<void>;
   /** Returns the changes of records that are made together with the deletion of an object. */
   beforeRemove?(object: KubeObject): Promise<readonly Companion[]>;
-  /** Returns the ID of the store lease for a new object. */
+  /** Returns the ID of the etcd lease for a new object. */
   lease?(object: KubeObject): Promise<string>;
 }
 
@@ -32,7 +32,7 @@ export async function draftOf(hook: StoreHook, original: KubeObject, old: KubeOb
   return { object, companions: [] };
 }
 
-/** Hooks of built-in kinds, by their folder in the store. */
+/** Hooks of built-in kinds, by storage name (see keys.ts). */
 export type StoreHooks = ReadonlyMap<string, StoreHook>;
 
 /** Only built-in kinds have hooks. A custom resource may also be called "services", but it needs no addresses. */

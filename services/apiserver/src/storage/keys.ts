@@ -5,8 +5,7 @@ import type { WatchCache } from "./watch-cache.ts";
 export const ETCD_PREFIX = "/registry/";
 
 /**
- * Returns the folder of a kind's objects in the store, such as "pods".
- * For custom resources it includes the group: "example.com.widgets".
+ * Returns the resource segment of a kind's etcd keys, such as "pods". For custom resources it includes the group: "example.com.widgets".
  */
 export function storageName(def: ResourceDefinition): string {
   const { group, resource } = def.storage!;
@@ -20,7 +19,7 @@ export const cacheOf = ({ store }: { store: { cache(resource: string): WatchCach
 export const resourcePrefix = (storageResource: string, namespace = ""): string =>
   namespace === "" ? `${ETCD_PREFIX}${storageResource}/` : `${ETCD_PREFIX}${storageResource}/${namespace}/`;
 
-/** Returns the folder of a key, such as "pods" for "/registry/pods/default/a". */
+/** Returns the resource segment of a key, such as "pods" for "/registry/pods/default/a". */
 export function resourceOfKey(key: string): string {
   const end = key.indexOf("/", ETCD_PREFIX.length);
   return end < 0 ? key.slice(ETCD_PREFIX.length) : key.slice(ETCD_PREFIX.length, end);
@@ -31,7 +30,7 @@ export const keyPrefix = (def: ResourceDefinition, namespace: string): string =>
 
 export const keyOf = (def: ResourceDefinition, namespace: string, name: string): string => keyPrefix(def, namespace) + name;
 
-/** Folders that have other names in upstream's store. */
+/** Resources whose etcd prefix differs in upstream. */
 const UPSTREAM_PREFIXES: Readonly<Record<string, string>> = {
   apiservices: "apiregistration.k8s.io/apiservices",
   customresourcedefinitions: "apiextensions.k8s.io/customresourcedefinitions",

@@ -7,7 +7,7 @@ import { WatchCache } from "./watch-cache.ts";
 const entry = (key: string, revision: number, labels: Record<string, string>) =>
   entryOfStored(key, Buffer.from(JSON.stringify({ kind: "Pod", apiVersion: "v1", metadata: { name: key, labels } })), revision);
 
-test("a search by label finds the same objects as a look at all of them, after any changes", () => {
+test("a label index lookup finds the same objects as a full scan, after any changes", () => {
   const random = seededRandom(1);
   const pick = (count: number) => Math.floor(random.next() * count);
   const cache = new WatchCache(0);

@@ -1,9 +1,9 @@
 import { deleteOldest } from "@flotilla/base";
 import type { Entry } from "./entry.ts";
 
-/** So many labels of a resource are indexed at once. The one that was asked for longest ago makes room for another. */
+/** Maximum number of indexed labels per resource. The least recently used index is evicted. */
 const LABELS_MAX = 8;
-/** An index that nobody has asked for during so many changes is dropped. */
+/** An index that is unused for this many changes is dropped. */
 const CHANGES_MAX = 10_000;
 
 interface Index {
@@ -16,9 +16,8 @@ interface Index {
 }
 
 /**
- * Finds the objects that have a label with a certain value, without looking at all others. Controllers and `kubectl get -l` ask for the
- * same few labels again and again. An index is made when its label is first asked for, and changes are only noted until the next search,
- * so writes cost nearly nothing.
+ * Finds objects by label value without a full scan. Controllers and `kubectl get -l` query the same few labels repeatedly. An index is
+ * built on first use and updated lazily at the next lookup, so writes cost almost nothing.
  */
 export class LabelIndexes {
   private readonly entries: ReadonlyMap<string, Entry>;

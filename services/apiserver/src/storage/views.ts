@@ -37,7 +37,7 @@ export function viewOf(def: ResourceDefinition, entry: Entry): Entry | Promise<E
   return shown instanceof Promise ? shown.then(([view]) => view!) : (shown as Entry[])[0]!;
 }
 
-/** Asks the webhook for all entries at once. `known` holds a promise for each of them until the answer comes. */
+/** Converts all entries in one webhook call. `known` holds a promise for each of them until the response arrives. */
 function convertEntries(
   def: ResourceDefinition,
   convert: NonNullable<NonNullable<ResourceDefinition["storage"]>["convert"]>,

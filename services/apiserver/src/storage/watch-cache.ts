@@ -20,17 +20,17 @@ export interface Unreadable {
 
 export type Listener = (change: Change) => void;
 
-/** So many changes per resource are usually kept for clients that reconnect. Older ones are read from the store. */
+/** Default number of changes kept per resource for reconnecting clients. Older ones are read from etcd. */
 const HISTORY_MAX = 2_000;
-/** A tenth more may be there before the oldest are dropped, since that copies the rest. */
+/** The history may exceed its limit by a tenth before it is trimmed, since trimming copies it. */
 const SLACK = 1.1;
 
 /**
- * ResourceCache owns the objects of one resource at the feed's revision, and a limited history of their changes.
- * 1. Changes arrive in the order of their revisions.
- * 2. A watch that begins after revision r gets every later change, or an Expired error. No change is ever skipped.
- * 3. `keys` without `deletedKeys` are exactly the keys of the entries. They are sorted only for a list. At most half of them are gone,
- *    also if nobody lists them, such as events that expire.
+ * WatchCache owns the objects of one resource at the feed's revision, and a bounded history of their changes.
+ * 1. Changes arrive in revision order.
+ * 2. A watch that starts after revision r gets every later change, or an Expired error. No change is ever skipped.
+ * 3. `keys` minus `deletedKeys` are exactly the keys of the entries. They are sorted lazily, for a list. At most half of them are deleted,
+ *   even if they are never listed, such as expiring events.
  */
 export class WatchCache {
   private readonly entries = new Map<string, Entry>();

@@ -79,7 +79,7 @@ export async function forwardUpgrade(
   await passUpgrade(outgoing, socket, head).catch((error) => Promise.reject(unreachable(error)));
 }
 
-/** Returns the client's headers together with those that ask for the new protocol. */
+/** Returns the client's headers plus the protocol upgrade headers. */
 export const upgradeHeaders = (headers: IncomingHttpHeaders): IncomingHttpHeaders => ({
   ...forwardedHeaders(headers),
   connection: "Upgrade",

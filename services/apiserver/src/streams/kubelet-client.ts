@@ -102,7 +102,7 @@ export class KubeletClient {
   }
 
   /**
-   * Connects a client that asks for another protocol to the kubelet. All data is forwarded unchanged.
+   * Proxies a client's protocol upgrade to the kubelet. All data is forwarded unchanged.
    * @throws ApiError if the kubelet can't be reached
    */
   async passUpgrade(nodeName: string, path: string, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {

@@ -21,7 +21,7 @@ export async function podTarget(kernel: Kernel, call: Call, def: ResourceDefinit
 }
 
 /**
- * Returns the container named `asked`. Without a name, returns the pod's only container or its annotated default container.
+ * Returns the requested container. Without a name, returns the pod's only container or its annotated default container.
  * @throws ApiError BadRequest if the container doesn't exist, or if a name is required
  */
 export function containerOf(pod: Pod, requested: string | null): string {

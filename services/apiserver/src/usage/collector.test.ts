@@ -22,7 +22,7 @@ function setUp() {
     await clock.advanceAsync(time_ms);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
-  /** Reads the usage while time passes. Returns which answer was used, and how long that took. */
+  /** Reads the usage while the clock advances. Returns which scrape was used, and how long the read took. */
   const read = async () => {
     const begun_ms = clock.monotonic();
     let took_ms: number | undefined;
@@ -36,7 +36,7 @@ function setUp() {
   return { pass, kubelet, read };
 }
 
-test("the answer of a slow kubelet isn't lost: the next request gets it", async () => {
+test("the response of a slow kubelet is kept for the next request", async () => {
   const { pass, kubelet, read } = setUp();
   kubelet.delay_ms = 12_000;
   assert.deepEqual(await read(), [undefined, 5_000]);
@@ -46,7 +46,7 @@ test("the answer of a slow kubelet isn't lost: the next request gets it", async 
   assert.equal((await read())[0], 2);
 });
 
-test("requests within five seconds share an answer, and old answers aren't shown", async () => {
+test("requests within five seconds share a scrape, and stale results aren't served", async () => {
   const { pass, kubelet, read } = setUp();
   assert.equal((await read())[0], 1);
   await pass(4_000);

@@ -2,18 +2,18 @@ import { type Clock, type Logger, raceTimeout, readJson } from "@flotilla/base";
 import { type KubeletClient, readText } from "../streams/kubelet-client.ts";
 import type { Summary } from "./summary.ts";
 
-/** A kubelet isn't asked again within this time. */
+/** Minimum interval between scrapes of one kubelet. */
 const FRESH_MS = 5_000;
-/** How long a request waits for a kubelet that hasn't told its usage yet. Without an answer the node is missing, as with metrics-server. */
+/** How long a request waits for the first scrape of a kubelet. After that the node is omitted, as with metrics-server. */
 const FIRST_SCRAPE_WAIT_MS = 5_000;
-/** How long it waits if an earlier answer can be used instead. */
+/** How long a request waits for a refresh if an earlier result is available. */
 const REFRESH_WAIT_MS = 1_000;
 /**
- * A kubelet may take this long. On a busy machine it needs more time than a request waits. Its answer is then for the next request, which
- * would find nothing for minutes if each request asked anew.
+ * The scrape timeout. A kubelet on a busy node can take longer than a request waits. Its response then serves the next request; otherwise
+ * requests would find nothing for minutes.
  */
 const SCRAPE_TIMEOUT_MS = 60_000;
-/** An older answer isn't shown any more. */
+/** Results older than this are discarded. */
 const KEEP_MS = 120_000;
 const PATH = "/stats/summary?only_cpu_and_memory=true";
 
@@ -25,12 +25,12 @@ export interface Usage {
 
 interface NodeState {
   scraped_ms: number;
-  /** Set while the kubelet is being asked. */
+  /** The scrape in flight, if any. */
   inFlight: Promise<void> | undefined;
   last: { got_ms: number; usage: Usage } | undefined;
 }
 
-/** Asks kubelets how much CPU and memory their pods use. There is at most one call to each at a time, which all requests share. */
+/** Scrapes CPU and memory usage from kubelets. At most one scrape per kubelet is in flight, which all requests share. */
 export class UsageCollector {
   private readonly clock: Clock;
   private readonly log: Logger;

@@ -42,7 +42,7 @@ export function byPod({ summary }: Usage): Map<string, ContainerUsage[]> {
   return new Map(
     summary.pods.map(({ podRef, containers }) => [
       `${podRef.namespace}/${podRef.name}`,
-      // The kubelet still lists a container for a while after it has ended, but without its memory.
+      // The kubelet still lists a container for a while after it has exited, but without memory usage.
       containers.filter(({ memory }) => memory?.workingSetBytes !== undefined).sort((a, b) => (a.name < b.name ? -1 : 1)),
     ]),
   );

@@ -10,9 +10,9 @@ type DeviceStatus = NonNullable<Status["devices"]>[number];
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
 /**
- * Checks which parts of a claim's status a user may write, in addition to `resourceclaims/status` (KEP-4817). Whoever allocates or
- * reserves devices needs `resourceclaims/binding`. A driver needs `resourceclaims/driver` for its own name, where the verb says
- * whether it may report about devices of its own node or of any node.
+ * Checks the permissions for fields of a claim's status, in addition to `resourceclaims/status` (KEP-4817). Allocating or reserving devices
+ * requires `resourceclaims/binding`. A driver needs `resourceclaims/driver` for its own name, where the verb determines whether it may
+ * report on devices of its own node or of any node.
  */
 export function checkStatusAccess(
   authorize: Authorizer["authorize"],

@@ -1,6 +1,6 @@
 /**
- * Checks for resource.k8s.io that need more than the object's schema: selectors must compile as CEL, admin access to devices is only
- * possible in namespaces that are labelled for it, and the status of a claim has parts for which users need further permissions.
+ * Checks for resource.k8s.io that go beyond the schema: selectors must compile as CEL, admin access to devices requires a namespace label,
+ * and some fields of a claim's status need additional permissions.
  */
 import {
   type DeviceClass,
@@ -79,10 +79,7 @@ const withCheck = (strategy: UpdateStrategy | undefined, check: NonNullable<Upda
   },
 });
 
-/**
- * Upstream asks for admin access before anything else, so errors about that go to `denied`. They name the same field for templates as for
- * claims.
- */
+/** Upstream checks admin access first, so those errors go to `denied`. They name the same field for templates as for claims. */
 function checkSpec(kind: string, spec: object | undefined, errors: FieldErrors, denied: FieldErrors, isAdmin: () => boolean): void {
   if (kind === "DeviceClass") checkSelectors((spec as DeviceClass["spec"] | undefined)?.selectors, "spec.selectors", errors);
   const claim = kind === "ResourceClaimTemplate" ? (spec as ResourceClaimTemplate["spec"] | undefined)?.spec : spec;

@@ -1,4 +1,4 @@
-/** Warns about a TLS Secret whose certificate and key can't be used together. Upstream passes on the words of Go's TLS library. */
+/** Warns about a TLS Secret whose certificate and key don't match, with the messages of Go's TLS library, as upstream. */
 
 import { pemBlocksOf, type ResourceDefinition, type Secret } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";

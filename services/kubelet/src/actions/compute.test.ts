@@ -45,8 +45,8 @@ const check = (name: string, p: Pod, o: ObservedPod, expected: string, probes: P
 check("a new pod", pod([a, b]), observed("", "none"), "create 0; start a,b");
 check("a new pod with init containers", pod([a], [container("i")]), observed("", "none"), "create 0; init i");
 check("all running", pod([a, b]), observed("a=running b=running"), "nothing");
-check("one ended, Always", pod([a, b]), observed("a=running b=exited:0"), "start b");
-check("one ended well, OnFailure", pod([a, b], [], "OnFailure"), observed("a=running b=exited:0"), "nothing");
+check("one exited, Always", pod([a, b]), observed("a=running b=exited:0"), "start b");
+check("one succeeded, OnFailure", pod([a, b], [], "OnFailure"), observed("a=running b=exited:0"), "nothing");
 check("one failed, OnFailure", pod([a, b], [], "OnFailure"), observed("a=running b=exited:2"), "start b");
 check("one failed, Never", pod([a, b], [], "Never"), observed("a=running b=exited:2"), "nothing");
 check("the sandbox died", pod([a]), observed("a=exited:137", "dead"), "kill; create 2; start a");
@@ -68,13 +68,13 @@ check("init records were removed after the start", pod([a], [container("i")]), o
 const sidecar = container("s", { restartPolicy: "Always" } as never);
 check("a sidecar starts first", pod([a], [sidecar]), observed(""), "init s");
 check("a sidecar runs", pod([a], [sidecar]), observed("s=running"), "start a");
-check("a sidecar ended", pod([a], [sidecar]), observed("a=running s=exited:1"), "init s");
-check("a sidecar ends with a finished pod", pod([a], [sidecar], "Never"), observed("a=exited:0 s=running"), "kill");
+check("a sidecar exited", pod([a], [sidecar]), observed("a=running s=exited:1"), "init s");
+check("a sidecar is stopped with a finished pod", pod([a], [sidecar], "Never"), observed("a=exited:0 s=running"), "kill");
 
 const debugged = (p: Pod): Pod => ({ ...p, spec: { ...p.spec, ephemeralContainers: [container("dbg")] } as never });
 check("an ephemeral container", debugged(pod([a])), observed("a=running"), "start dbg");
 check("a running ephemeral container", debugged(pod([a])), observed("dbg=running a=running"), "nothing");
-check("an ephemeral container that has ended isn't started again", debugged(pod([a])), observed("dbg=exited:0 a=running"), "nothing");
+check("an ephemeral container that has exited isn't restarted", debugged(pod([a])), observed("dbg=exited:0 a=running"), "nothing");
 check(
   "an ephemeral container isn't started again in a new sandbox",
   debugged(pod([a])),
@@ -89,7 +89,7 @@ const ruled = (name: string, restartPolicy: string, ...restartPolicyRules: objec
 
 check("a container's own policy beats the pod's", pod([ruled("a", "Never"), b]), observed("a=exited:1 b=exited:1"), "start b");
 check("a rule beats both", pod([ruled("a", "Never", rule("Restart", 42))], [], "Never"), observed("a=exited:42"), "start a");
-check("a rule for another exit code says nothing", pod([ruled("a", "Never", rule("Restart", 42))]), observed("a=exited:1"), "nothing");
+check("a rule for another exit code is ignored", pod([ruled("a", "Never", rule("Restart", 42))]), observed("a=exited:1"), "nothing");
 check("an init container that may fail only once", pod([a], [ruled("i", "Never")]), observed("i=exited:1"), "nothing");
 check(
   "an init container that a rule lets try again",

@@ -65,7 +65,7 @@ const predicateFailed = (name: string, why: string): PodFailure => ({ reason: na
 
 /**
  * Rejects all but critical pods while the node has a pressure condition. If only memory is short, only BestEffort pods are
- * refused.
+ * rejected.
  */
 function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionContext): PodFailure | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;

@@ -32,11 +32,11 @@ const check = (what: string, wanted: string, others: Pod[], expected: string[] |
 const small = pod("small", "500m 200Mi");
 const medium = pod("medium", "1 200Mi");
 const promised = pod("promised", "500m 200Mi=");
-check("no pod is ended if there is enough room", "500m 1Mi", [small], []);
-check("the smallest pod that is sufficient is ended", "500m 1Mi", [medium, small, promised], ["small"]);
-check("Guaranteed pods are ended last", "1500m 1Mi", [promised, medium, small], ["medium", "small"]);
-check("a Guaranteed pod is ended if the others aren't sufficient", "2 1Mi", [promised, medium, small], ["medium", "small", "promised"]);
-check("a critical pod isn't ended for another one", "1 1Mi", [pod("system", "1500m 1Mi", CRITICAL)], undefined);
+check("no pod is preempted if the new one fits", "500m 1Mi", [small], []);
+check("the smallest pod that is sufficient is preempted", "500m 1Mi", [medium, small, promised], ["small"]);
+check("Guaranteed pods are preempted last", "1500m 1Mi", [promised, medium, small], ["medium", "small"]);
+check("a Guaranteed pod is preempted if the others aren't sufficient", "2 1Mi", [promised, medium, small], ["medium", "small", "promised"]);
+check("a critical pod isn't preempted for another one", "1 1Mi", [pod("system", "1500m 1Mi", CRITICAL)], undefined);
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 before(async () => {

@@ -52,5 +52,5 @@ for (const [text, message] of [
   ["authentication: {x509: {file: a}}", /unknown field "authentication.x509.file"/],
   ["a: [", /failed to load kubelet config file, path: \/k.yaml/],
 ] as const) {
-  test(`the file is refused: ${text}`, () => assert.throws(() => read(text), message));
+  test(`the file is rejected: ${text}`, () => assert.throws(() => read(text), message));
 }

@@ -51,7 +51,7 @@ describe("storage drivers", { concurrency: true }, () => {
     const entry = await eventually("the driver in CSINode", () => k.api.all(CSINodes)[0]?.spec?.drivers?.[0]);
     assert.deepEqual(entry, { name: NAME, nodeID: `node-of-${NAME}`, topologyKeys: ["toy.example.com/rack"], allocatable: { count: 5 } });
     assert.equal(k.node()?.metadata.labels?.["toy.example.com/rack"], "r1");
-    await eventually("the answer", () => driver.statuses[0]?.pluginRegistered);
+    await eventually("the registration status", () => driver.statuses[0]?.pluginRegistered);
 
     for (const name of ["a", "b"]) {
       await k.api.create(Pods, k.usesIt(name));
@@ -161,7 +161,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.equal(volumeContext["csi.storage.k8s.io/serviceAccount.tokens"], undefined);
   });
 
-  test("a pod waits for its driver, then until the volume is attached, and its events say so", async (t) => {
+  test("a pod waits for its driver, then until the volume is attached, and its events report it", async (t) => {
     const k = await world(t, true);
     await k.api.create(Pods, k.usesIt("a"));
     const csiDriver = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
@@ -275,7 +275,7 @@ describe("storage drivers", { concurrency: true }, () => {
     await k.api.patch(PersistentVolumeClaims, "data", { type: "merge", body: { status } }, { namespace: "default", subresource: "status" });
     await k.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { capacity: { storage: "2Gi" } } } });
     const claim = () => k.api.all(PersistentVolumeClaims)[0]!.status!;
-    await eventually("the refusal", () => claim().allocatedResourceStatuses?.["storage"] === "NodeResizeInfeasible");
+    await eventually("the rejection", () => claim().allocatedResourceStatuses?.["storage"] === "NodeResizeInfeasible");
     assert.match(claim().conditions!.find(({ type }) => type === "NodeResizeError")!.message!, /^failed to expand pvc with .*too large$/);
   });
 
@@ -296,7 +296,7 @@ describe("storage drivers", { concurrency: true }, () => {
     const k = await world(t, false);
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { versions: ["0.3.0"] });
     t.after(() => driver.stop());
-    const status = await eventually("the refusal", () => driver.statuses[0]);
+    const status = await eventually("the rejection", () => driver.statuses[0]);
     assert.deepEqual(status, { pluginRegistered: false, error: `supported CSI versions are 1.x, the driver ${NAME} has 0.3.0` });
     assert.deepEqual(k.api.all(CSINodes)[0]?.spec?.drivers, []);
   });

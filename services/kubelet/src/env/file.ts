@@ -6,7 +6,7 @@ const FILE_BYTES_MAX = 64 * 1024;
 
 /**
  * Returns a variable from a file in a volume, or undefined if the file doesn't have it. Links to files outside of the volume are
- * refused, because a container may have created them. @throws Error if the file is missing, malformed or too large
+ * rejected, because a container may have created them. @throws Error if the file is missing, malformed or too large
  */
 export async function variableInFile(volume: string, path: string, key: string): Promise<string | undefined> {
   const root = await realpath(volume);

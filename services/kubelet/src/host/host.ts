@@ -24,7 +24,7 @@ export interface Host extends NodeHardware {
   readonly stats: HostStats;
   readonly network: NodeNetwork;
   /** How probes and lifecycle hooks connect to containers. */
-  readonly reach: ProbeClient;
+  readonly probeClient: ProbeClient;
   readonly restartFaults: RestartFaults;
   /** Limits how many containers start at the same time. */
   readonly startSlots: Slots;

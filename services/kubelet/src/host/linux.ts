@@ -41,7 +41,7 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }
     files: linuxFiles(rootDirectory, bindMount),
     stats: linuxStats(exec),
     network: new PodNetwork({ log, exec }, { nodeName, cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") }),
-    reach: createProbeClient(runtime),
+    probeClient: createProbeClient(runtime),
     isStarved,
     restartFaults: restartFaultsIn(rootDirectory),
     startSlots: sharedSlots(log, config.starts.dir, config.starts.count),

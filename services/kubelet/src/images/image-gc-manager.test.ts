@@ -37,7 +37,7 @@ test("images are removed from 85% down to 80%, least recently used first, and ne
   assert.deepEqual(t.events, []);
 });
 
-test("new images are kept, and an event says that this isn't enough", async () => {
+test("new images are kept, and an event reports that this isn't enough", async () => {
   const t = collector();
   await t.collector.collect(disk(0));
   assert.equal(t.images.size, 3);

@@ -19,7 +19,14 @@ test("a container that failed its liveness probe isn't probed again while it ter
   runtime.execCode = () => 1;
   const failures: string[] = [];
   const event = (_pod: Pod, _container: Container, _reason: string, message: string) => failures.push(message.split(" ")[0]!);
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event });
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    probeClient: createProbeClient(runtime),
+    starved,
+    changed() {},
+    event,
+  });
   const probe = { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 };
   const container = { name: "c", livenessProbe: probe, readinessProbe: probe } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
@@ -40,7 +47,14 @@ test("a command that can't be run is reported, but says nothing about the contai
   };
   const messages = new Set<string>();
   const event = (_pod: Pod, _container: Container, _reason: string, message: string) => messages.add(message);
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event });
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    probeClient: createProbeClient(runtime),
+    starved,
+    changed() {},
+    event,
+  });
   const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (let second = 0; second < 5; second++) {
@@ -61,7 +75,7 @@ test("a container is ready as soon as it listens, and only the regular probes be
   const probes = new ProbeManager({
     clock,
     random: seededRandom(1),
-    reach: createProbeClient(new FakeRuntime()),
+    probeClient: createProbeClient(new FakeRuntime()),
     starved,
     changed() {},
     event,
@@ -95,7 +109,7 @@ test("a container that has passed its startup probe still counts as started whil
   const probes = new ProbeManager({
     clock,
     random: seededRandom(1),
-    reach: createProbeClient(new FakeRuntime()),
+    probeClient: createProbeClient(new FakeRuntime()),
     starved,
     changed() {},
     event() {},
@@ -111,7 +125,7 @@ test("a container that has passed its startup probe still counts as started whil
 test("a readiness probe waits for its initial delay, even if the startup probe succeeds earlier", async () => {
   const clock = new FakeClock();
   const probeClient = createProbeClient(new FakeRuntime());
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: probeClient, starved, changed() {}, event() {} });
+  const probes = new ProbeManager({ clock, random: seededRandom(1), probeClient: probeClient, starved, changed() {}, event() {} });
   const exec = { command: ["check"] };
   const container = { name: "c", startupProbe: { exec }, readinessProbe: { exec, initialDelaySeconds: 30 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
@@ -137,7 +151,14 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
   const runtime = new FakeRuntime();
   const exitCodes = [0, 1];
   runtime.execCode = () => exitCodes.shift() ?? 0;
-  const probes = new ProbeManager({ clock, random: seededRandom(1), reach: createProbeClient(runtime), starved, changed() {}, event() {} });
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    probeClient: createProbeClient(runtime),
+    starved,
+    changed() {},
+    event() {},
+  });
   const container = { name: "c", livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
   for (const ms of [0, 999]) {

@@ -26,7 +26,7 @@ export interface Probed {
 
 export interface ProbeDeps extends StarvationRetryDeps {
   random: Random;
-  reach: ProbeClient;
+  probeClient: ProbeClient;
   /** Called when a probe result has changed, so the pod needs a sync. */
   changed(uid: string): void;
   event(pod: Pod, container: Container, reason: "Unhealthy" | "ProbeWarning", message: string): void;
@@ -151,7 +151,7 @@ export class ProbeManager implements ProbeResults {
     const hasStartup = probed.watches.some((w) => w.kind === "startup");
     if (watch.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, watch, Math.min(period_ms, 1000));
     if (watch.kind === "startup" && startup === true) return;
-    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.reach, watch.spec, probed, ms));
+    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.probeClient, watch.spec, probed, ms));
     if (probed.stopped || !probed.watches.includes(watch)) return;
     if (!result) return this.arm(probed, watch, period_ms);
     const { pod, container } = probed;

@@ -23,7 +23,7 @@ test("a sandbox that times out isn't created twice, and the pod eventually runs 
   const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limit_ms: 20 }, podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
-  await eventually("an event says so", () => h.events("FailedCreatePodSandBox").length > 0);
+  await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);
   assert.match(h.events("FailedCreatePodSandBox")[0]!.message!, /code = DeadlineExceeded desc = context deadline exceeded$/);
   await new Promise((resolve) => setTimeout(resolve, 1_500)); // the backoff after the first failure is shorter
   assert.equal(runtime.begun, 1);
@@ -37,7 +37,7 @@ test("a pod whose sandbox hangs can be deleted", async (t) => {
   const h = await startHarness({ runtime, config: { starts: { dir: "", count: 4, limit_ms: 20 }, podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => h.stop());
   await h.api.create(Pods, makePod("web"));
-  await eventually("an event says so", () => h.events("FailedCreatePodSandBox").length > 0);
+  await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);
   await h.api.delete(Pods, "web", { namespace: "default" });
   await eventually("the pod is gone", () => h.pod("web") === undefined);
 });

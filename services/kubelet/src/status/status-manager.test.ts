@@ -9,7 +9,7 @@ import { StatusManager } from "./status-manager.ts";
 
 const POD: Pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db-0", namespace: "default", uid: "old" }, spec: { containers: [] } };
 
-/** Sets a status whose writes the API refuses with `error`, and returns how often it is tried within a minute. */
+/** Sets a status whose writes the API rejects with `error`, and returns how often it is tried within a minute. */
 async function attempts(error: Error): Promise<number> {
   const clock = new FakeClock();
   const end = new AbortController();
@@ -36,7 +36,7 @@ test("the status of a pod is no longer written once another pod has its name", a
 });
 
 test("the status of a pod is written again after other errors", async () => {
-  const count = await attempts(apiError("ServiceUnavailable", "no API server answers"));
+  const count = await attempts(apiError("ServiceUnavailable", "no API server responds"));
   assert.ok(count > 10 && count < 30, `${count} attempts in a minute`);
 });
 

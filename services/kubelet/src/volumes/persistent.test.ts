@@ -71,7 +71,7 @@ function mounting(found: PersistentVolumeClaim | undefined, spec: PersistentVolu
   return { commands, warnings, sources, mount: async (pod: Pod) => (await manager.mount(pod, sources)).get("d") };
 }
 
-test("a pod waits for a claim that can't be used yet, and the event says why", async () => {
+test("a pod waits for a claim that can't be used yet, and the event reports why", async () => {
   const start = "Unable to attach or mount volumes: unmounted volumes=[d], unattached volumes=[], failed to process volumes=[d]";
   const message = `${start}: error processing PVC n/data: PVC is not bound`;
   await assert.rejects(mounting(claim("Pending"), {}).mount(usesClaim()), { reason: "FailedMount", message });
@@ -113,7 +113,7 @@ test("a volume of files has directories for the volumes that are mounted in it, 
   assert.ok(statSync(join(path, "in/side")).isDirectory());
 });
 
-test("a pod keeps its volume after the ConfigMap was deleted, and an event says so", async () => {
+test("a pod keeps its volume after the ConfigMap was deleted, and an event reports so", async () => {
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", configMap: { name: "settings" } }];
   const { mount, sources, warnings } = mounting(undefined, {});

@@ -66,7 +66,7 @@ export interface WorkerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  host: { files: HostFiles; reach: ProbeClient };
+  host: { files: HostFiles; probeClient: ProbeClient };
   runtime: Runtime;
   podCache: PodCache;
   images: ImageManager;

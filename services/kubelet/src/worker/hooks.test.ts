@@ -18,7 +18,10 @@ async function world(t: TestContext) {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const reasons: string[] = [];
-  const deps = { host: { reach: { httpGet } }, events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) } };
+  const deps = {
+    host: { probeClient: { httpGet } },
+    events: { emit: (_pod: unknown, _type: string, reason: string) => reasons.push(reason) },
+  };
   const target = { pod: { metadata: {} } as Stored<Pod>, container: { name: "c" }, containerId: "id", podIP: "127.0.0.1" };
   const run = (hook: Hook) => runHook(deps as never, hook, target, 60_000);
   return { port: (server.address() as AddressInfo).port, requests, reasons, run };

@@ -58,12 +58,12 @@ async function execute(deps: Pick<WorkerDeps, "runtime">, id: string, command: s
  */
 async function request(deps: Pick<WorkerDeps, "events" | "host">, pod: Pod, target: HttpTarget, limit: Limit): Promise<void> {
   try {
-    await deps.host.reach.httpGet(target, limit);
+    await deps.host.probeClient.httpGet(target, limit);
   } catch (error) {
     if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
     // Credentials must not travel without encryption.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
-    await deps.host.reach.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
+    await deps.host.probeClient.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
     const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;
     deps.events.emit(pod, "Warning", "LifecycleHTTPFallback", message);
   }

@@ -33,7 +33,7 @@ export const simulatedHost = ({ node, disk, mounter, reach, runtime }: HostParts
   oomScoreAdjMin: -1000,
   files: filesOn(disk, runtime),
   stats: statsOf(disk),
-  reach,
+  probeClient: reach,
   network: { problem: () => undefined, serves: () => true, async update() {} },
   restartFaults: { suspendsBackoff: () => false, holds: () => false, watch() {} },
   // Starting a container takes no CPU here, so any number can start at once.

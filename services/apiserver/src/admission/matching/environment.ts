@@ -5,7 +5,7 @@ import type { AdmissionAttributes } from "../plugin.ts";
 import { admissionRequest, requestNamespace } from "./request.ts";
 import type { VersionedObjects } from "./shown.ts";
 
-/** Returns the values of the names that expressions of both webhooks and policies can use. */
+/** Returns the CEL variables that are available to both webhooks and policies. */
 export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, shown: VersionedObjects): Record<string, unknown> {
   const { definition, subresource, name, user } = attributes;
   const namespace = requestNamespace(attributes);
@@ -20,10 +20,7 @@ export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttribut
   };
 }
 
-/**
- * Lets expressions ask the server's authorizer. The selectors of such a check aren't passed on, so it may refuse what is only
- * allowed with a selector.
- */
+/** Exposes the server's authorizer to CEL. Selectors aren't passed on, so a check may deny what is only allowed with a selector. */
 function accessOf(authorizer: Authorizer, user: User): Access {
   return {
     check({ verb, group = "", version = "*", resource = "", subresource = "", namespace = "", name = "", path }) {

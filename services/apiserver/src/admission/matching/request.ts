@@ -33,7 +33,7 @@ export function admissionRequest(attributes: AdmissionAttributes, { view, object
   };
 }
 
-/** Returns the namespace that webhooks and policies are told. For a Namespace, it is the name that the client gave it. */
+/** Returns `request.namespace` as webhooks and policies see it. For a Namespace, it is the client-supplied name. */
 export const requestNamespace = ({ definition, namespace, name, wasNameless }: AdmissionAttributes): string =>
   definition.group === "" && definition.resource === "namespaces" && !wasNameless ? name : namespace;
 

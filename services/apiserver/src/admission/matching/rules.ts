@@ -15,12 +15,10 @@ export interface Rule {
 
 const GROUP = "admissionregistration.k8s.io";
 
-/**
- * Webhooks and policies don't apply to the objects that configure them. Otherwise a wrong one could refuse its own correction.
- */
+/** Admission configuration objects are exempt from webhooks and policies. Otherwise a broken one could block its own fix. */
 export const isExempt = ({ definition }: AdmissionAttributes): boolean => definition.group === GROUP;
 
-/** Policies don't apply to reviews of tokens and of access either, so that a wrong one can't lock everybody out. Webhooks do. */
+/** Token and access reviews are also exempt from policies (but not from webhooks), so that a broken policy can't lock out all users. */
 export const isExemptFromPolicies = (attributes: AdmissionAttributes): boolean => isExempt(attributes) || isReview(attributes);
 
 type View = Pick<ResourceDefinition, "group" | "version" | "resource">;

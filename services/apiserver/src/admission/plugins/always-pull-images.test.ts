@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { admit, filledPod, PODS, podOf } from "../testing/rig.ts";
 import { alwaysPullImages } from "./always-pull-images.ts";
 
-test("images of containers and volumes are pulled again, whatever the pod says", async () => {
+test("container and volume images are always pulled, regardless of the pod's pull policy", async () => {
   const spec = await filledPod(alwaysPullImages(), {
     containers: [{ name: "c", imagePullPolicy: "Never" }],
     initContainers: [{ name: "i" }],

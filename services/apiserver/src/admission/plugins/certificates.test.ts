@@ -20,7 +20,7 @@ const allowing = (...granted: string[]): Authorizer => ({
   rulesFor: () => [],
 });
 
-test("to approve a request takes a permission for its signer, or for all signers of its domain", async () => {
+test("approving a CSR requires permission for its signer or its signer's domain", async () => {
   const approve = (...granted: string[]) =>
     admit(
       certificateApproval({ authorizer: allowing(...granted) }),
@@ -36,7 +36,7 @@ test("to approve a request takes a permission for its signer, or for all signers
   assert.equal(await approve("approve kubernetes.io/*"), "");
 });
 
-test("to write a certificate or a condition takes the permission to sign", async () => {
+test("writing a certificate or condition requires the sign permission", async () => {
   const sign = (status: object, ...granted: string[]) =>
     admit(
       certificateSigning({ authorizer: allowing(...granted) }),
@@ -51,7 +51,7 @@ test("to write a certificate or a condition takes the permission to sign", async
   assert.equal(await sign({ conditions: [] }), "");
 });
 
-test("nobody can request a client certificate of the group system:masters", async () => {
+test("client certificates for the group system:masters are rejected", async () => {
   const pem = (der: string) => {
     const lines = Buffer.from(der).toString("base64");
     return Buffer.from(`-----BEGIN CERTIFICATE REQUEST-----\n${lines}\n-----END CERTIFICATE REQUEST-----\n`).toString("base64");

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { admit, MemoryStore } from "../testing/rig.ts";
 import { defaultStorageClass } from "./default-storage-class.ts";
 
-test("a claim that names no class gets the default one, and a claim that wants none keeps none", async () => {
+test("a PVC without a class gets the default one, and an empty class name is preserved", async () => {
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const store = new MemoryStore().seed("storageclasses", { metadata: { name: "slow" } }, { metadata: { name: "standard", annotations } });
   const classFor = async (spec: { storageClassName?: string }) => {

@@ -2,7 +2,7 @@ import type { Pod } from "@flotilla/api";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 /**
- * Adds tolerations with which pods stay on an unreachable node for a while (by default five minutes), unless they have their own.
+ * Adds tolerations that keep pods on a not-ready or unreachable node for a limited time (default five minutes), unless they have their own.
  */
 export function defaultTolerationSeconds({
   tolerations,

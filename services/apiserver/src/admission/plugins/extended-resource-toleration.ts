@@ -1,7 +1,7 @@
 import type { Pod } from "@flotilla/api";
 import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
-/** Nodes with devices are often tainted to keep other pods away. Pods that ask for the device get the matching toleration. */
+/** Nodes with extended resources are often tainted to repel other pods. Pods that request the resource get the matching toleration. */
 export function extendedResourceToleration(): AdmissionPlugin {
   return {
     name: "ExtendedResourceToleration",

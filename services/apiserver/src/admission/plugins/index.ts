@@ -46,8 +46,8 @@ interface Registered {
 }
 
 /**
- * All plug-ins in the order in which they run, which is upstream's. A new one is a file in this folder, with its test, and a line here.
- * ResourceQuota comes after all others that look at the object, so that none of them refuses a request that has already been charged.
+ * All plugins, in upstream's execution order. To add one, create a file and a test in this directory and register it here. ResourceQuota
+ * runs after all others that inspect the object, so that none of them rejects a request that has already been charged.
  */
 export const PLUGINS: readonly Registered[] = [
   { create: alwaysAdmit, byDefault: false },

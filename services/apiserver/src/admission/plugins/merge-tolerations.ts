@@ -2,10 +2,10 @@ import type { PodSpec } from "@flotilla/api";
 
 type Toleration = NonNullable<PodSpec["tolerations"]>[number];
 
-/** Each toleration is compared with all others. That would take too long for a huge list, which therefore only loses its repetitions. */
+/** Merging is quadratic, so longer lists are only deduplicated. */
 const COMPARED_MAX = 500;
 
-/** Joins two lists, and leaves out each toleration that another one makes needless. */
+/** Merges two lists, dropping each toleration that another one subsumes. */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const byText = new Map([...first, ...second].map((one) => [textOf(one), { ...one }]));
   const all = [...byText.values()];

@@ -3,7 +3,7 @@ import type { Container, PodSpec, ServiceAccount } from "@flotilla/api";
 const ENFORCE = "kubernetes.io/enforce-mountable-secrets";
 const TRUE = new Set(["1", "t", "T", "TRUE", "true", "True"]);
 
-/** A place in a pod that names a Secret, in the words of the refusal. */
+/** A reference to a Secret in a pod spec, with its location as worded in the error message. */
 interface Use {
   location: string;
   secret: string | undefined;

@@ -14,13 +14,13 @@ test("objects are only created in a namespace that exists and isn't being delete
   assert.equal(await admit(plugin, { ...PODS, operation: "UPDATE" }, podOf({}), podOf({})), "", "existing objects can still change");
 });
 
-test("a namespace that was created a moment ago is found, though the cache doesn't show it yet", async () => {
+test("a newly created namespace is found even if the cache is stale", async () => {
   const store = new MemoryStore();
   store.fresh = async () => void store.seed("namespaces", { metadata: { name: "ns" } });
   assert.equal(await admit(namespaceLifecycle({ store }), PODS, podOf({})), "");
 });
 
-test("the namespaces that every cluster needs can't be deleted", async () => {
+test("system namespaces can't be deleted", async () => {
   const remove = (name: string) =>
     admit(namespaceLifecycle({ store: new MemoryStore() }), { resource: "namespaces", operation: "DELETE", name }, undefined, {});
   assert.match(await remove("kube-system"), /this namespace may not be deleted/);

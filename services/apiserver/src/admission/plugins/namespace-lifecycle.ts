@@ -5,9 +5,7 @@ import { type AdmissionPlugin, forbiddenError, isReview } from "../plugin.ts";
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
 
-/**
- * Refuses to create objects in a namespace that doesn't exist or is being deleted, and to delete the most important namespaces.
- */
+/** Rejects creation in a missing or terminating namespace, and deletion of the system namespaces. */
 export function namespaceLifecycle({ store }: { store: CacheReader }): AdmissionPlugin {
   return {
     name: "NamespaceLifecycle",
@@ -18,11 +16,11 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
     },
     async mutate(attributes, object) {
       const { operation, namespace } = attributes;
-      // The answer to a review must not tell whether a namespace exists.
+      // The response to a review must not reveal whether a namespace exists.
       if (operation !== "CREATE" || namespace === "" || isReview(attributes)) return;
       let found = cachedNamespace(store, namespace);
       if (!found) {
-        // The namespace may have been created a moment ago through another server.
+        // The namespace may have just been created through another API server.
         await store.fresh();
         found = cachedNamespace(store, namespace);
       }

@@ -5,7 +5,7 @@ import { alwaysAllow, alwaysDeny } from "../../authz/authorizer.ts";
 import { admit, PODS } from "../testing/rig.ts";
 import { ownerReferencesPermission } from "./owner-references-permission.ts";
 
-test("setting owners takes the right to delete; blocking their deletion takes the right to set finalizers", async () => {
+test("setting ownerReferences requires delete permission; blockOwnerDeletion requires permission on finalizers", async () => {
   const owner = (more: object = {}) => ({ apiVersion: "apps/v1", kind: "ReplicaSet", name: "r", uid: "1", ...more });
   const owned = (...ownerReferences: object[]) => ({ metadata: { name: "x", ownerReferences } }) as KubeObject;
   const denied = ownerReferencesPermission({ authorizer: alwaysDeny, definitions: builtinDefinitions() });

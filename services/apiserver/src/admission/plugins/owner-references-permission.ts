@@ -33,7 +33,7 @@ export function ownerReferencesPermission({
       };
       if (attributes.operation !== "CREATE") may(deletion(attributes), "cannot set an ownerRef on a resource you can't delete");
       const blocking = newlyBlocking(owners, ownersOf(old));
-      // Whoever may update all finalizers can also name an owner whose kind this server doesn't know, such as an extension server's.
+      // A user who may update all finalizers can also reference an owner of an unknown kind, such as an extension server's.
       if (blocking.length === 0 || authorizer.authorize(checkOf(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
       for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);

@@ -27,14 +27,14 @@ test("a change that needs no feature is allowed on a node that doesn't exist", a
   assert.equal(await admit(plugin, { ...resize, subresource: "" }, on("i:2"), on("i:1")), "");
 });
 
-test("a resize to more than the node has is refused", async () => {
+test("a resize beyond the node's allocatable resources is rejected", async () => {
   const plugin = podResizeValidator({ store });
   const of = (cpu: string) => pod({ containers: [{ name: "c", resources: resources(cpu) }] });
   assert.equal(await admit(plugin, resize, of("2"), of("1")), "");
   assert.match(await admit(plugin, resize, of("3"), of("1")), /enough allocatable resources: cpu, requested: 3000, allocatable: 2000/);
 });
 
-test("a resize is refused on a node with another system than Linux, but not on one that names no system", async () => {
+test("a resize is rejected on a non-Linux node, but not on one without an OS label", async () => {
   const of = (cpu: string) => pod({ containers: [{ name: "c", resources: resources(cpu) }] });
   const on = (labels: object) => {
     const node = { metadata: { name: "n1", labels: { ...labels } }, status: { allocatable: { cpu: "2" } } };

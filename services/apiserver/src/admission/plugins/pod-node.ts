@@ -63,7 +63,7 @@ export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }):
     },
   );
 
-/** Refuses a resize to more than the whole node has for pods, since the kubelet could never carry it out. */
+/** Rejects a resize beyond the node's allocatable resources, since the kubelet could never apply it. */
 export const podResizeValidator = ({ store }: { store: CacheReader }): AdmissionPlugin =>
   boundPodPlugin(
     "PodResizeValidator",

@@ -27,7 +27,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
         if (!found && !SYSTEM.has(spec.priorityClassName))
           throw forbiddenError(attributes, object, `no PriorityClass with name ${spec.priorityClassName} was found`);
       } else {
-        // Two default classes may have been created at the same moment. Then the one with the lowest value counts.
+        // Two default classes may have been created concurrently. The one with the lowest value wins.
         found = defaults().sort(({ value: a = 0 }, { value: b = 0 }) => a - b)[0];
         if (found) spec.priorityClassName = found.metadata.name;
       }
@@ -55,7 +55,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
   };
 }
 
-/** Clients that update a pod may leave out what it got when it was created. */
+/** An update may omit the fields that this plugin set on creation. */
 function keepPriority(spec: PodSpec, { priority, preemptionPolicy }: Partial<PodSpec> = {}): void {
   if (priority !== undefined) spec.priority ??= priority;
   if (preemptionPolicy !== undefined) spec.preemptionPolicy ??= preemptionPolicy;

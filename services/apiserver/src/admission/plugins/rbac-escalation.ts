@@ -11,7 +11,10 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 
-/** Users can't grant permissions that they don't have, neither by writing a role nor by binding one. This can't be turned off. */
+/**
+ * Prevents privilege escalation: users can't grant permissions that they don't hold, by writing a role or by binding one. This can't be
+ * disabled.
+ */
 export function rbacEscalation({ store, authorizer }: { store: EtcdStore; authorizer: Authorizer }): AdmissionPlugin {
   return {
     name: "RBACEscalation",
@@ -61,14 +64,14 @@ async function checkBinding(
   binding: RoleBinding,
 ): Promise<void> {
   const { kind, name = "" } = binding.roleRef;
-  // Such a reference grants nothing, and validation refuses it. Upstream answers with an internal error.
+  // Such a reference grants nothing, and validation rejects it. Upstream returns an internal error.
   if (kind !== "ClusterRole" && kind !== "Role") return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
   if (may(authorizer, attributes, "bind", resource, name)) return;
   if (kind === "Role" && !attributes.definition.namespaced) throw apiError("BadRequest", "Namespace parameter required.");
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
-  // The role may have been created a moment ago through another server.
+  // The role may have just been created through another API server.
   if (!find()) await store.fresh();
   const role = find();
   // Upstream names the missing role together with the resource of the binding.

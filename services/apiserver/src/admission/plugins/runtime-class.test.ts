@@ -19,7 +19,7 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
   assert.match(await admit(plugin, PODS, podOf({ overhead: {} })), /Pod Overhead set without/, "upstream refuses an empty one, too");
 });
 
-test("an overhead is compared by its amounts, and needless tolerations are dropped", async () => {
+test("overhead is compared by quantity, and redundant tolerations are dropped", async () => {
   const wide = { key: "a", operator: "Exists" };
   const own = { metadata: { name: "r" }, overhead: { podFixed: { memory: "1Ki" } }, scheduling: { tolerations: [wide] } };
   const plugin = runtimeClass({ store: new MemoryStore().seed("runtimeclasses", own) });

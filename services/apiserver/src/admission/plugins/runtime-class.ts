@@ -46,7 +46,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
   };
 }
 
-/** Returns what the pod says against its class. An empty overhead counts as none. */
+/** Returns how the pod conflicts with its RuntimeClass. An empty overhead counts as none. */
 function conflictOf({ overhead: own = {}, nodeSelector = {} }: PodSpec, { overhead, scheduling }: RuntimeClass): string | undefined {
   if (overhead && Object.keys(own).length > 0 && !sameAmounts(own, overhead.podFixed)) return OTHER_OVERHEAD;
   for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
@@ -64,7 +64,7 @@ function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void 
   if (tolerations.length > 0) spec.tolerations = tolerations;
 }
 
-/** Compares the amounts and not their texts, so that "1Ki" is the same as "1024". */
+/** Compares parsed quantities, so that "1Ki" equals "1024". */
 const sameAmounts = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
   Object.keys(a).length === Object.keys(b).length &&
   Object.entries(a).every(

@@ -145,7 +145,7 @@ test("a namespace's labels must have known levels and versions", async () => {
   );
 });
 
-test("a namespace that gets stricter warns of existing pods that violate its level", async () => {
+test("tightening a namespace's level warns about existing pods that violate it", async () => {
   const store = new MemoryStore().seed(
     "pods",
     ...["a", "b", "c"].map((name) => ({ metadata: { name, namespace: "ns" }, spec: one({ privileged: true }) })),
@@ -175,7 +175,7 @@ test("pods of an exempt runtime class aren't named in these warnings, and exempt
   assert.deepEqual(warnings.slice(1), ["b: privileged"]);
 });
 
-test("the labels of an exempt namespace bring a warning that they are ignored", async () => {
+test("labels on an exempt namespace produce a warning that they are ignored", async () => {
   const exemptions = { ...NO_SETTINGS.exemptions, namespaces: ["ns"] };
   const plugin = podSecurity({ store: new MemoryStore(), settings: { podSecurity: { ...NO_SETTINGS, exemptions } } });
   const warnings: string[] = [];

@@ -23,7 +23,7 @@ export const showLevel = ({ level, minor }: LevelVersion): string => `${level}:$
 
 export const sameLevel = (a: LevelVersion, b: LevelVersion): boolean => a.level === b.level && a.minor === b.minor;
 
-/** The level of namespaces for which nobody has chosen one. It allows everything. */
+/** The default level, which allows everything. */
 export const PRIVILEGED: LevelVersion = { level: "privileged", minor: "latest" };
 
 /** Parses a valid level and version, such as "baseline" and "v1.25". */

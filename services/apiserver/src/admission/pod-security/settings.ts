@@ -2,7 +2,7 @@ import type { AdmissionAttributes } from "../plugin.ts";
 import type { Subject } from "./check.ts";
 import { LABEL, MODES, type Policy, PRIVILEGED, sameLevel, showLevel } from "./policy.ts";
 
-/** What the file of --admission-control-config-file says about the plug-in PodSecurity. */
+/** The PodSecurity section of --admission-control-config-file. */
 export interface PodSecuritySettings {
   /** The policy of namespaces without labels. A label replaces one value of it. */
   defaults: Policy;
@@ -27,7 +27,7 @@ export function exemptionOf(
   return runtimeClass && exemptions.runtimeClasses.includes(runtimeClass) ? "runtimeClass" : undefined;
 }
 
-/** Returns a warning if the labels of an exempt namespace ask for another policy than the default one, since they have no effect. */
+/** Returns a warning if the labels of an exempt namespace specify a non-default policy, since they have no effect. */
 export function ignoredLabels(
   { defaults }: PodSecuritySettings,
   name: string,

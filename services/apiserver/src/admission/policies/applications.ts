@@ -111,7 +111,7 @@ function viewOfMatch(
 const namespaceOf = ({ store }: PolicyDeps, { definition, namespace }: AdmissionAttributes) =>
   definition.namespaced ? cachedNamespace(store, namespace) : undefined;
 
-/** Returns the values of the names that a policy's expressions can use, except for the policy's own variables. */
+/** Returns the CEL variables for a policy's expressions, except for the policy's own `variables`. */
 export async function namesFor(
   deps: PolicyDeps,
   { attributes, object, old }: PolicyRequest,

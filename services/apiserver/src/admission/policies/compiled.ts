@@ -21,7 +21,7 @@ export interface Constraints {
   objectSelector: LabelMatcher;
 }
 
-/** The parts that validating and mutating policies have in common. */
+/** The fields that validating and mutating policies have in common. */
 export interface CompiledMatch {
   constraints: Constraints;
   conditions: MatchConditions;
@@ -49,7 +49,7 @@ type MatchResources = NonNullable<NonNullable<AnyPolicy["spec"]>["matchConstrain
 export const compilerFor = ({ spec }: AnyPolicy): PolicyCompiler =>
   new PolicyCompiler({ object: DYN, params: spec?.paramKind ? DYN : undefined });
 
-/** Compiles the parts that all policies have. This comes first, since the other expressions may use the variables. */
+/** Compiles the fields that all policies share. This comes first, since the other expressions may use the variables. */
 function compileMatch({ spec = {} }: AnyPolicy, compiler: PolicyCompiler): CompiledMatch {
   return {
     constraints: constraintsOf(spec.matchConstraints ?? {}),

@@ -12,7 +12,7 @@ export interface Failure {
   index: number;
   message: string;
   reason: string | undefined;
-  /** Whether the expression ended with an error instead of `false`. Then the failurePolicy decides about the request. */
+  /** Whether evaluation failed with an error instead of returning `false`. The failurePolicy then applies. */
   errored: boolean;
   /** Set for errors outside of the validations. They refuse the request even if the binding only warns or audits. */
   denies?: true;

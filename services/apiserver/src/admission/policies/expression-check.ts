@@ -63,7 +63,7 @@ function each<T>(list: readonly T[] | undefined, field: string, check: (item: T,
   for (const [index, item] of (list ?? []).entries()) check(item, `spec.${field}[${index}]`);
 }
 
-/** Checks the parts that all policies have. Variables come first, since the other expressions use them. */
+/** Checks the fields that all policies share. Variables come first, since the other expressions use them. */
 function checkCommon({ spec = {} }: Policy, compiler: PolicyCompiler, errors: FieldErrors): void {
   each(spec.variables, "variables", ({ name = "", expression = "" }, at) => {
     report(expression, `${at}.expression`, errors, () => compiler.variable(name, expression));

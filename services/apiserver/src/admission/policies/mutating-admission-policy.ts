@@ -9,7 +9,7 @@ import { type CompiledMutation, compileMutation, type Mutation } from "./compile
 import { evaluatePatch } from "./evaluate.ts";
 import { patched } from "./patch.ts";
 
-/** Runs the policies in CEL that change objects (KEP-3962). Each sees the changes of those before it. */
+/** Runs MutatingAdmissionPolicies (KEP-3962). Each sees the mutations of those before it. */
 export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
   const compile = compiledOnce(compileMutation);
   return {

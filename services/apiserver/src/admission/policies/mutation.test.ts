@@ -61,7 +61,7 @@ test("a policy adds a sidecar, which gets its defaults, and copies a label of th
   assert.equal(other.spec.initContainers, undefined);
 });
 
-test("a JSON patch whose test fails changes nothing; one that doesn't fit refuses the request", async () => {
+test("a JSON patch whose test fails is a no-op; one that doesn't apply rejects the request", async () => {
   const guarded = rig([
     {
       mutations: [

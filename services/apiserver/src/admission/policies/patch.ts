@@ -29,7 +29,7 @@ function operated(definition: ResourceDefinition, object: KubeObject, operations
     return applyOperations(definition, object, operations, "Strict");
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;
-    // With a `test` operation that fails, a patch says that there is nothing to do.
+    // A failed `test` operation makes the patch a no-op.
     if (error.testFailed) return object;
     throw new Error(`JSON Patch: ${error.message}`, { cause: error });
   }

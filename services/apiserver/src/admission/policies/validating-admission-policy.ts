@@ -25,7 +25,7 @@ interface Decision extends Failure {
 /** The values of each audit annotation. A policy can give several, one for each binding and parameter. */
 type Notes = Map<string, Set<string>>;
 
-/** Runs the policies in CEL that validate objects (KEP-3488). */
+/** Runs ValidatingAdmissionPolicies (KEP-3488). */
 export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
   const compile = compiledOnce(compileValidation);
   return {

@@ -14,10 +14,10 @@ interface QuotaChange {
 }
 
 /**
- * QuotaLedger writes the field status.used of quotas for admission. It reserves usage before the object is written, by
- * compare-and-swap on the quota itself, so that several servers together can't admit more than the hard limit.
- * 1. This server has at most one write of each quota under way. Charges that arrive meanwhile go into the next write together.
- * 2. A charge is only refused after a look at the quota in the store, since the cache may be behind.
+ * QuotaLedger updates status.used of ResourceQuotas for admission. It reserves usage before the object is written, by compare-and-swap on
+ * the quota itself, so that concurrent API servers can't exceed the hard limit.
+ * 1. This server has at most one write per quota in flight. Charges that arrive in the meantime are batched into the next write.
+ * 2. A charge is only rejected after reading the quota from etcd, since the cache may be stale.
  */
 export class QuotaLedger {
   private readonly store: Pick<EtcdStore, "cache" | "read" | "swap">;
@@ -52,7 +52,7 @@ export class QuotaLedger {
   }
 
   private async run(key: string, queue: QuotaChange[]): Promise<void> {
-    // Waits, so that requests of the same turn of the event loop go into one write.
+    // Yield, so that requests from the same event loop tick are batched into one write.
     await undefined;
     while (queue.length > 0) {
       const batch = queue.splice(0);

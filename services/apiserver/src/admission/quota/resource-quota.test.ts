@@ -49,7 +49,7 @@ test("a dry run charges nothing", async () => {
   assert.equal(store.writes, 0);
 });
 
-test("of many pods at the same time exactly as many as fit are admitted, with few writes", async () => {
+test("of many concurrent pods exactly as many as fit are admitted, with few writes", async () => {
   const { plugin, store, usedOf } = rig(quota({ pods: "10" }, { pods: "3" }));
   const responses = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
   assert.equal(responses.filter((answer) => answer === "").length, 7);

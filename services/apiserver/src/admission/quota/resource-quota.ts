@@ -26,7 +26,7 @@ const GROWING = new Set(["services", "persistentvolumeclaims"]);
 /** Kinds that quotas don't count, as in upstream. */
 const UNCOUNTED = new Set(["events", "bindings"]);
 
-/** Whether a pod has got a deadline or lost it, which moves it to other quotas. */
+/** Whether activeDeadlineSeconds was set or unset, which moves the pod to another quota scope. */
 const changesScope = ({ operation, definition }: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): boolean =>
   operation === "UPDATE" &&
   definition.group === "" &&
@@ -120,7 +120,7 @@ function checkDryRun({ definition, name }: AdmissionAttributes, due: readonly Du
   }
 }
 
-/** Charges all quotas. If one refuses, the caller gives back what the others were charged (see reservation.ts). */
+/** Charges all quotas. If one rejects, the caller rolls back the other charges (see reservation.ts). */
 async function reserve(ledger: QuotaLedger, attributes: AdmissionAttributes, due: readonly Due[]): Promise<void> {
   for (const { quota, delta } of due) {
     const key = resourcePrefix("resourcequotas", attributes.namespace) + quota.metadata.name;

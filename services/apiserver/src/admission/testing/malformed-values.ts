@@ -1,4 +1,4 @@
-/** Creates objects that are wrong in one place. Every field of the schema gets the values that clients send there by mistake. */
+/** Generates objects with one malformed field. Every schema field gets the values that clients commonly send by accident. */
 import { isObject } from "@flotilla/api";
 import { isSchemaUnion, JSON_SCHEMA, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
 

@@ -1,4 +1,4 @@
-/** Notes in the audit log which webhooks were called, and what they did. */
+/** Audit annotations that record which webhooks were called and what they did. */
 import { qualifiedNameErrors } from "@flotilla/api";
 import { PATCH_ANNOTATION } from "../../request/call.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
@@ -16,7 +16,7 @@ export interface Invocation {
   index: number;
 }
 
-/** The first value of a key stays, also if an update is tried again. */
+/** The first value of a key wins, even if an update is retried. */
 function note({ annotations, rounds }: AdmissionAttributes, prefix: string, { index }: Invocation, value: string): void {
   annotations[`${prefix}round_${rounds?.round ?? 0}_index_${index}`] ??= value;
 }

@@ -78,7 +78,7 @@ export async function callWebhook(
   return response;
 }
 
-/** Webhooks get the lists and times that nobody has set as null, where upstream sends them so. */
+/** Unset lists and timestamps are sent as null wherever upstream does so. */
 const asSent = (view: ResourceDefinition, object: KubeObject | undefined) => object && withNulls(view, cloneJson(object), false);
 
 async function postReview(

@@ -65,7 +65,7 @@ const prepare = (configuration: string, index: number, webhook: Webhook): Hook =
   conditions: new MatchConditions(webhook.matchConditions ?? []),
 });
 
-/** The request that a webhook may be asked about. */
+/** The request that a webhook is matched against. */
 export interface Subject {
   attributes: AdmissionAttributes;
   object: KubeObject | undefined;

@@ -50,7 +50,7 @@ async function mutateAll(
   reinvocation.end(object);
 }
 
-/** Calls one webhook and applies its patch. Returns whether the object has changed. */
+/** Calls one webhook and applies its patch. Returns whether the object changed. */
 async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Selection, subject: Subject): Promise<boolean> {
   const { attributes, object } = subject;
   let changed = false;

@@ -1,7 +1,7 @@
 import { ApiError, isObject, type Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 
-/** A webhook's answer, after its form has been checked. */
+/** A validated webhook response. */
 export interface AdmissionResponse {
   allowed: boolean;
   /** Operations of a JSON Patch (RFC 6902). */
@@ -76,7 +76,7 @@ function problemOf(
   return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
 }
 
-/** Returns undefined if the patch has no operations. Go programs write such a patch as `null`. */
+/** Returns undefined if the patch has no operations. Go encodes such a patch as `null`. */
 function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unknown[] | undefined {
   if (!patch) return undefined;
   const undecodable = (why: string) => new Error(`received undecodable patch in webhook response: ${why}`);
@@ -95,7 +95,7 @@ function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unk
   return operations;
 }
 
-/** Turns a webhook's refusal into the client's error. It keeps the webhook's own status, but always has the code of an error. */
+/** Converts a webhook's denial to an API error. It keeps the webhook's status, but the code is always at least 400. */
 export function deniedBy(name: string, status: Partial<Status> = {}): ApiError {
   const by = `admission webhook ${JSON.stringify(name)} denied the request`;
   const why = status.message || status.reason;

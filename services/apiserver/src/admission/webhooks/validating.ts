@@ -3,9 +3,7 @@ import type { AdmissionPlugin } from "../plugin.ts";
 import { callWebhook, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
-/**
- * Calls all validating webhooks at the same time. If several refuse, the client gets the answer of the first one in their order.
- */
+/** Calls all validating webhooks in parallel. If several deny the request, the first in configuration order wins. */
 export function validatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
   const hooks = new Hooks(deps.store, "validatingwebhookconfigurations");
   return {

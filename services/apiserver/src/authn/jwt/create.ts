@@ -8,11 +8,11 @@ import { ALGORITHMS, type GetJson, Issuer } from "./issuer.ts";
 import { type Claims, userMapper } from "./mapping.ts";
 import { validateAuthentication } from "./validate.ts";
 
-/** What the flags say about tokens of other issuers and about requests without credentials. */
+/** Flag settings for external JWT issuers and anonymous requests. */
 export interface AuthenticationSettings {
   /** The file of --authentication-config. It is read again when it changes. */
   file: { path: string; text: string } | undefined;
-  /** What the --oidc flags say, in the form of such a file. */
+  /** The --oidc flags, converted to the format of that file. */
   oidc: { document: AuthenticationDocument; algorithms: readonly string[] } | undefined;
   /** Whether --anonymous-auth allows requests without credentials. Undefined if the flag isn't given. */
   anonymous: boolean | undefined;
@@ -23,7 +23,7 @@ interface Provider {
   userOf(claims: Claims): User;
 }
 
-/** Authenticates tokens of OpenID Connect issuers, and knows where no credentials are needed (KEP-3331, KEP-4633). */
+/** Authenticates tokens of OpenID Connect issuers, and decides which paths allow anonymous requests (KEP-3331, KEP-4633). */
 export class JwtAuthenticator {
   private readonly deps: { clock: Clock; log: Logger; getJson: GetJson };
   private readonly settings: AuthenticationSettings;
@@ -57,7 +57,7 @@ export class JwtAuthenticator {
     this.reload?.stop();
   }
 
-  /** Whether a request without credentials may go to this path. */
+  /** Whether anonymous requests to this path are allowed. */
   allowsAnonymous(path: string): boolean {
     const { enabled, conditions = [] } = this.anonymous ?? { enabled: this.settings.anonymous ?? true };
     return enabled && (conditions.length === 0 || conditions.some((condition) => condition.path === path));

@@ -10,13 +10,13 @@ export interface PrefixedClaimOrExpression extends ClaimOrExpression {
   prefix?: string;
 }
 
-/** Says whose tokens are accepted, and which users they stand for. */
+/** Configures a trusted issuer, and how its claims map to users. */
 export interface JwtDocument {
   issuer: {
     url: string;
     /** The address of the issuer's discovery document, if that isn't below `url`. */
     discoveryURL?: string;
-    /** PEM. Without it, the machine's authorities are trusted. */
+    /** PEM. Defaults to the system's root CAs. */
     certificateAuthority?: string;
     audiences: string[];
     audienceMatchPolicy?: string;
@@ -34,7 +34,7 @@ export interface JwtDocument {
 /** The file of `--authentication-config` (AuthenticationConfiguration in apiserver.config.k8s.io, KEP-3331). */
 export interface AuthenticationDocument {
   jwt?: JwtDocument[];
-  /** Who may send requests without credentials. Without conditions, that is possible for all paths. */
+  /** Anonymous authentication. Without conditions, it applies to all paths. */
   anonymous?: { enabled: boolean; conditions?: { path: string }[] };
 }
 

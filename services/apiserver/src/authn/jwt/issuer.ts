@@ -7,7 +7,7 @@ import type { Claims } from "./mapping.ts";
 /** All algorithms of JWTs that upstream allows. Algorithms with a shared secret aren't among them. */
 export const ALGORITHMS = ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"] as const;
 
-/** Clocks of issuers may be ahead by this much. */
+/** Tolerated clock skew of issuers. */
 const EARLY_SECONDS = 300;
 
 /** Gets a JSON document. @throws Error if there is none */
@@ -28,7 +28,7 @@ export class Issuer {
   private readonly document: JwtDocument["issuer"];
   private readonly algorithms: readonly string[];
   private keys: readonly Key[] = [];
-  /** The request for keys that is under way. All tokens that arrive meanwhile wait for it. */
+  /** The in-flight request for keys, which concurrent tokens share. */
   private fetching: Promise<void> | undefined;
 
   constructor(clock: Clock, getJson: GetJson, document: JwtDocument["issuer"], algorithms: readonly string[]) {
@@ -38,7 +38,7 @@ export class Issuer {
     this.algorithms = algorithms;
   }
 
-  /** Whether a token says that it is from this issuer. Its signature isn't checked yet. */
+  /** Whether the token's `iss` claim names this issuer. The signature isn't verified yet. */
   isNamedIn(token: string): boolean {
     try {
       return issuerOf(decodeJwt(token)) === this.document.url;

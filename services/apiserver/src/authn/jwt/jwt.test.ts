@@ -53,7 +53,7 @@ function accepting(text: string, anonymous?: boolean) {
   return { tokens, refusals };
 }
 
-test("a token of a known issuer stands for the user that claims and expressions name", async (t) => {
+test("a token of a known issuer maps to a user by claims and expressions", async (t) => {
   const issuer = await startIssuer(t);
   const { tokens, refusals } = accepting(
     `jwt: ${JSON.stringify([
@@ -97,7 +97,7 @@ test("a token of a known issuer stands for the user that claims and expressions 
   assert.match((await refused(`${header}.${body}.AAAA`)).join(), /failed to verify signature/);
 });
 
-test("requests without credentials can be limited to some paths", () => {
+test("anonymous requests can be limited to some paths", () => {
   const { tokens } = accepting("anonymous: {enabled: true, conditions: [{path: /livez}]}");
   assert.deepEqual(
     ["/livez", "/livez/etcd", "/api"].map((path) => tokens.allowsAnonymous(path)),
@@ -111,7 +111,7 @@ test("requests without credentials can be limited to some paths", () => {
   );
 });
 
-test("a wrong configuration is refused, with every wrong field", () => {
+test("an invalid configuration is rejected, listing every invalid field", () => {
   const jwt = (issuer: string, mappings: string, more = "") =>
     `jwt: [{issuer: {audiences: [a], ${issuer}}, claimMappings: {${mappings}} ${more}}]`;
   const sub = 'username: {claim: sub, prefix: ""}';

@@ -7,7 +7,7 @@ import type { JwtDocument, PrefixedClaimOrExpression } from "./document.ts";
 export type Claims = Readonly<Record<string, unknown>>;
 
 /**
- * Returns a function that finds out which user a token stands for.
+ * Returns a function that maps a token's claims to a user.
  * @param document has been validated
  */
 export function userMapper({ claimMappings, claimValidationRules = [], userValidationRules = [] }: JwtDocument): (claims: Claims) => User {
@@ -88,7 +88,7 @@ function textOf(what: string, expression: string): (claims: Claims) => string {
   };
 }
 
-/** An empty text stands for no value at all. */
+/** An empty string means no value. */
 function textsOf(what: string, expression: string): (claims: Claims) => string[] {
   const compiled = compileForClaims(expression);
   return (claims) => {

@@ -109,7 +109,7 @@ function validateMappings({ claimMappings, claimValidationRules = [] }: JwtDocum
   }
   // Expressions with errors can't be examined.
   if (!errors.empty || !username.expression || !readsField(username.expression, "claims", "email")) return;
-  // Many issuers let users enter any address. An unverified one must not become the name of somebody else.
+  // Many issuers let users enter any email address. An unverified one must not be usable to assume another user's name.
   const checks = [username.expression, ...extra.map((one) => one.valueExpression), ...claimValidationRules.map((one) => one.expression)];
   if (!checks.some((expression) => expression && readsField(expression, "claims", "email_verified")))
     errors.invalid(

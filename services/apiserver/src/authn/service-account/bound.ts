@@ -8,7 +8,7 @@ const DELETED_LEEWAY_MS = 60_000;
 
 type BoundKind = "nodes" | "pods" | "secrets" | "serviceaccounts";
 
-/** Returns the user of a token of the TokenRequest API, or undefined if an object to which it is bound is gone (KEP-1205). */
+/** Returns the user of a TokenRequest token, or undefined if an object to which it is bound no longer exists (KEP-1205). */
 export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, now_ms: number): User | undefined {
   const bound = claims["kubernetes.io"];
   if (!bound?.namespace || !bound.serviceaccount) return undefined;
@@ -22,7 +22,7 @@ export function boundUser(store: Pick<CacheReader, "cache">, claims: Claims, now
   if (!exists("serviceaccounts", namespace, serviceaccount)) return undefined;
   if (secret && !exists("secrets", namespace, secret)) return undefined;
   if (pod && !exists("pods", namespace, pod)) return undefined;
-  // If the token is bound to a pod, the node only tells where the pod runs.
+  // If the token is bound to a pod, the node claim is only informational.
   if (node && !pod && !exists("nodes", "", node)) return undefined;
   return serviceAccountUser(namespace, serviceaccount, extraOf(claims, bound));
 }

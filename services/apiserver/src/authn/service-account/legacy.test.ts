@@ -13,7 +13,9 @@ const CLAIMS = {
   [`${CLAIM}/service-account.uid`]: "a1",
 };
 
-/** Uses the token of the Secret `old`. Returns the user's name, the Secrets that count as used, and what the token causes to be noted. */
+/**
+ * Authenticates with the token of the Secret `old`. Returns the user's name, the Secrets marked as used, and the annotations and warnings.
+ */
 async function use(secret: object, { account = {}, claims = {} }: { account?: object; claims?: object } = {}) {
   const { make, store, ask, used } = tokenRig();
   const token = signed({ ...CLAIMS, ...claims });
@@ -28,7 +30,7 @@ async function use(secret: object, { account = {}, claims = {} }: { account?: ob
 const NOTE = "authentication.k8s.io/legacy-token";
 const SUBJECT = { [NOTE]: CLAIMS.sub };
 
-test("the use of a token in a Secret is noted", async () => {
+test("use of a Secret-based token is recorded", async () => {
   assert.deepEqual(await use({}), {
     user: CLAIMS.sub,
     used: ["old"],
@@ -46,7 +48,7 @@ test("the client of a token that old clusters have generated gets a warning", as
   });
 });
 
-test("a token that has been marked invalid is refused, but its use is noted", async () => {
+test("an invalidated token is rejected, but its use is recorded", async () => {
   assert.deepEqual(await use({ labels: { "kubernetes.io/legacy-token-invalid-since": "2025-01-01" } }), {
     user: undefined,
     used: ["old"],

@@ -15,7 +15,7 @@ export interface LegacyToken {
   account: ServiceAccount;
 }
 
-/** Returns undefined if the Secret or the service account is gone, or if the Secret now has another token. */
+/** Returns undefined if the Secret or service account was deleted, or if the Secret now holds another token. */
 export function findLegacy(store: Pick<CacheReader, "cache">, claims: Claims, token: string): LegacyToken | undefined {
   const claim = (name: string) => claims[`kubernetes.io/serviceaccount/${name}`] ?? "";
   const [namespace, name] = [claim("namespace"), claim("service-account.name")];
@@ -32,8 +32,8 @@ function sameText(base64: string, text: string): boolean {
 }
 
 /**
- * Returns the token's user, or undefined if the token has been marked invalid. Notes in the audit log, and warns the client, that
- * it uses a token that never expires (KEP-2799).
+ * Returns the token's user, or undefined if the token was invalidated. Adds an audit annotation and a client warning about the non-expiring
+ * token (KEP-2799).
  */
 export function acceptLegacy({ secret, account }: LegacyToken, output: AuthenticationOutput, metrics: TokenMetrics): User | undefined {
   const { name = "", namespace = "" } = secret.metadata;

@@ -20,7 +20,7 @@ test("tokens of a former issuer are accepted while it is still configured; new t
   assert.equal(await knows("https://new"), undefined);
 });
 
-test("a token is refused as soon as an object to which it is bound is gone or has been replaced", async () => {
+test("a token is rejected as soon as a bound object is deleted or replaced", async () => {
   for (const [resource, namespace, name, binding] of [
     ["pods", "ns", "web", { pod: POD }],
     ["secrets", "ns", "key", { secret: { name: "key", uid: "s1" } }],
@@ -63,7 +63,7 @@ test("the user of a token has its ID, its pod and its node as extra fields", asy
   });
 });
 
-test("a token that should have been replaced is accepted, noted in the audit log and counted", async () => {
+test("a stale token is accepted, annotated in the audit log and counted", async () => {
   const { make, ask, clock, registry } = tokenRig();
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, expiration_seconds: 100_000, warnAfter_seconds: 3607 });

@@ -11,7 +11,7 @@ import { acceptLegacy, findLegacy } from "./legacy.ts";
 import type { TokenMetrics } from "./metrics.ts";
 
 const VERIFIED_MAX = 5_000;
-/** Clocks of other machines may differ by this much. */
+/** Tolerated clock skew between nodes. */
 const LEEWAY_SECONDS = 60;
 
 export interface ServiceAccountKeys {
@@ -141,7 +141,7 @@ export class ServiceAccountTokens {
     return acceptLegacy(found, output, metrics);
   }
 
-  /** Looks again after a moment, since the objects may have been created just now through another server. */
+  /** On a cache miss, syncs the cache and retries, since the objects may have just been created through another API server. */
   private async find<T>(lookup: () => T | undefined): Promise<T | undefined> {
     const found = lookup();
     if (found) return found;

@@ -1,21 +1,21 @@
 export interface AllowedDifference {
-  /** What the referee's summary calls it. */
+  /** The label in the differential fuzzer's summary. */
   name: string;
   /** Matches a line of `differences` in compare.ts. It is missing if the lines don't tell whether a difference is of this kind. */
   difference?: RegExp;
   why: string;
 }
 
-/** Upstream's texts may not be copied, so all tables differ in them. The referee counts these answers apart from all others. */
+/** Upstream's descriptions may not be copied, so all tables differ in them. The differential fuzzer counts these responses separately. */
 export const DESCRIPTIONS = "descriptions of table columns";
 
-/** Upstream's server closes the connection without an answer. Ours says what is wrong. */
+/** Upstream's server closes the connection without a response. Ours returns an error. */
 export const CRASHES = "requests that make upstream's server panic";
 
-/** Upstream's answers depend on its clock and on how far its caches are. The referee finds this out by repeating the whole case. */
+/** Upstream's responses depend on timing and cache state. The differential fuzzer detects this by rerunning the case. */
 export const NONDETERMINISTIC = "answers that upstream also gives when the case is repeated";
 
-/** Differences that are meant to be, with their reasons. The referee counts them, but does not report them. */
+/** Intentional differences, with their reasons. The differential fuzzer counts them, but does not report them. */
 export const ALLOWED: readonly AllowedDifference[] = [
   { name: DESCRIPTIONS, difference: /columnDefinitions\[\d+\]\.description: /, why: "descriptions are in our own words" },
   { name: CRASHES, difference: /^\.body: theirs="no answer"/, why: "our server says what is wrong with the object" },

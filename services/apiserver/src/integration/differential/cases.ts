@@ -1,4 +1,4 @@
-/** Small experiments: an object is created and changed, and the last answer is compared with upstream's. */
+/** Differential test cases: an object is created and changed, and the last response is compared with upstream's. */
 import { ALLOWED, CRASHES } from "./allowed.ts";
 import { NO_ANSWER } from "./client.ts";
 import { type Answer, differences } from "./compare.ts";
@@ -23,7 +23,7 @@ export interface Change {
   copy?: string;
   /** Whether `path` follows the URL of the collection instead. */
   collection?: true;
-  /** The user in whose name the administrator makes the request. */
+  /** The user that the administrator impersonates. */
   as?: string;
   body?: unknown;
   type?: string;
@@ -48,7 +48,7 @@ export const caseOf = ({ create, changes = [], limited, dryRun }: Partial<Case> 
   ...(dryRun ? { dryRun } : {}),
 });
 
-/** A case with upstream's answer, so that it can be repeated without upstream's program. */
+/** A case with upstream's recorded response, so that it can be replayed without kube-apiserver. */
 export interface RecordedCase extends Case {
   upstream: Answer;
 }
@@ -60,7 +60,7 @@ export type DifferenceKind = (typeof KINDS)[number];
 export interface Verdict {
   /** undefined if both servers answered alike, except for allowed differences. */
   kind: DifferenceKind | undefined;
-  /** Names the allowed differences. If there are none either, the answers are the same to the last letter. */
+  /** The allowed differences that occurred. If there are none, the responses are identical. */
   allowed: readonly string[];
   /** One line for each difference that isn't allowed, such as `.body.spec.replicas: theirs=1 ours=2`. */
   differences: readonly string[];

@@ -48,7 +48,7 @@ export class Reference {
       "--allow-privileged=true",
     ];
     this.child = spawn(program, flags, { stdio: ["ignore", log, log], cwd: this.dir });
-    // This ends the server even if the comparison crashes.
+    // Kill the server even if the comparison crashes.
     process.once("exit", () => this.stop());
   }
 

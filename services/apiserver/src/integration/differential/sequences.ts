@@ -6,7 +6,7 @@ export interface Step {
   body?: unknown;
   type?: string;
   accept?: string;
-  /** The user in whose name the request is made. */
+  /** The user to impersonate. */
   as?: string;
 }
 

@@ -9,8 +9,8 @@ export interface ContinueToken {
 
 const VERSION = "meta.k8s.io/v1";
 /**
- * Stands for the newest revision in a token. It is used if the store has deleted the revision of the first pages, so the
- * remaining pages may not be consistent with them.
+ * Stands for the latest revision in a token. It is used if the revision of the first pages was compacted, so the remaining pages may be
+ * inconsistent with them.
  */
 export const LATEST = -1;
 

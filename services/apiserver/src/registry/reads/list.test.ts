@@ -36,7 +36,7 @@ test("a page says how many objects are left, and its token continues after it", 
   assert.deepEqual([last.found, last.continue], ["d", undefined]);
 });
 
-test("with a selector, a page has as many matches as asked for, and nobody knows how many are left", async () => {
+test("with a selector, a page is filled with matches, and has no remainingItemCount", async () => {
   const { store, send } = apiRig();
   store.seed("configmaps", ...["a", "b", "c", "d", "e"].map((name, i) => map(name, i % 2 === 0 ? { app: "x" } : {})));
   const page = async (query: string) => {
@@ -129,7 +129,7 @@ test("only the objects of a page are converted, and only once", async () => {
   assert.deepEqual(webhook.sizes, [5, 1]);
 });
 
-test("after a failure of the webhook the next request asks it again", async () => {
+test("after a webhook failure, the next request retries the conversion", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
   rig.store.seed(PREFIX, host("a"));

@@ -10,10 +10,7 @@ import { decodeContinue, encodeContinue, LATEST } from "./continue-token.ts";
 import { type Filter, filterOf } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 
-/**
- * The store is asked for at least this many objects at once. If a selector
- * matches only a few, smaller pages would cost a request for each match.
- */
+/** Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request per match. */
 const ETCD_PAGE_MIN = 500;
 
 interface Plan {
@@ -29,11 +26,11 @@ export async function list(kernel: Kernel, call: Call, def: ResourceDefinition):
   const filter = filterOf(def, call.info.namespace, "", call.query);
   const plan = await planOf(kernel, def, call.query, filter);
   const cache = cacheOf(kernel, def);
-  // The cache can answer for a past revision too, if no object of this resource has changed since.
+  // The cache can also serve a past revision, if no object of this resource has changed since.
   const isCached = () => !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= kernel.store.revision);
   const read = async () => {
     if (plan.exact && isCached()) await kernel.store.checkKept(plan.revision);
-    // An object may have changed while the store was asked, so the cache is looked at again.
+    // An object may have changed during the etcd request, so check the cache again.
     return isCached() ? cachePage(kernel, def, filter, plan) : etcdPage(kernel, def, filter, plan);
   };
   const revision = plan.exact ? plan.revision : kernel.store.revision;
@@ -48,10 +45,7 @@ export async function list(kernel: Kernel, call: Call, def: ResourceDefinition):
   return { type: "list", definition: def, entries: page.entries, metadata };
 }
 
-/**
- * Returns the error for a page whose revision the store has deleted. It contains a
- * token with which the client can read the rest of the list from the newest revision.
- */
+/** Returns the error for a page whose revision was compacted. It contains a token for continuing the list at the latest revision. */
 function tooOld(filter: Filter, plan: Plan): ApiError {
   if (plan.after === "") return apiError("Expired", "The resourceVersion for the provided list is too old.");
   const message = [

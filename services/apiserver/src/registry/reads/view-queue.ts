@@ -2,7 +2,7 @@ import type { ResourceDefinition } from "@flotilla/api";
 import type { Entry } from "../../storage/entry.ts";
 import { viewsOf } from "../../storage/views.ts";
 
-/** So many changes may wait for a webhook. A watch with more ends, and its client continues from the last event that it got. */
+/** Maximum number of changes queued for conversion. Beyond that the watch is closed, and its client resumes from its last event. */
 const WAITING_MAX = 10_000;
 
 interface Step {
@@ -23,7 +23,7 @@ export class ViewQueue {
   private waiting: Step[] = [];
   private converting = false;
 
-  /** @param watch is flushed after each answer of the webhook, and ended if the webhook fails */
+  /** @param watch is flushed after each webhook response, and closed if the webhook fails */
   constructor(def: ResourceDefinition, watch: { flush(): void; end(error?: unknown): void }) {
     this.def = def;
     this.watch = watch;

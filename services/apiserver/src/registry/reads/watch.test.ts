@@ -46,7 +46,7 @@ test("a watch sees only its namespace, and with a name in its path only that obj
   assert.deepEqual([all.seen, one.seen], [["ADDED a", "ADDED b", "ADDED a"], ["ADDED a"]]);
 });
 
-test("a watch that begins before everything that is known gets an error and ends, so its client lists again", async () => {
+test("a watch from an expired revision gets an error and is closed, so its client relists", async () => {
   const { store, watch } = apiRig();
   store.seed("configmaps", map("a"), map("b"));
   store.cache("configmaps").forgetHistory();
@@ -63,7 +63,7 @@ test("a streaming list ends with a bookmark, and then goes on as a watch", async
   assert.deepEqual(seen, ["ADDED a", `BOOKMARK ${revision}`, "ADDED b"]);
 });
 
-test("a watch ends after the time that its client asks for, with a last bookmark", async () => {
+test("a watch is closed after timeoutSeconds, with a final bookmark", async () => {
   const { store, clock, watch } = apiRig();
   const { seen, sink } = await watch(`${MAPS}&timeoutSeconds=5&allowWatchBookmarks=true&resourceVersion=${store.revision}`);
   await clock.advanceAsync(4_999);
@@ -121,7 +121,7 @@ test("a watch whose objects can't be converted ends", async () => {
   assert.deepEqual([seen, sink.ended, rig.store.cache(PREFIX).watchers], [[], true, 0]);
 });
 
-test("if a client reads too slowly while it gets the changes that it missed, nothing of its watch stays", async () => {
+test("a watch leaks nothing if its client is too slow while replaying missed changes", async () => {
   const { store, watch } = apiRig();
   store.seed("configmaps", map("a"));
   const { revision } = store;

@@ -66,8 +66,7 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
 }
 
 /**
- * Loads older changes from the store if a watch begins before the changes that this server remembers. If the store has deleted
- * them too, the watch will end with an error when it starts.
+ * Backfills older changes from etcd if a watch starts before the cached history. If they were compacted, the watch fails when it starts.
  */
 async function recall(kernel: Kernel, def: ResourceDefinition, revision: number): Promise<void> {
   if (revision >= cacheOf(kernel, def).forgottenRevision) return;

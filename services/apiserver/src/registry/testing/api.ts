@@ -82,7 +82,7 @@ class MemorySink implements WatchSink {
   }
 }
 
-/** A webhook that waits. Requests are answered by `answer`, so that tests can change objects while one is being converted. */
+/** A conversion webhook that blocks until `answer` is called, so that tests can change objects during a conversion. */
 export class ConversionWebhook {
   /** Whether requests are answered at once. */
   open = true;
@@ -103,7 +103,7 @@ export class ConversionWebhook {
     });
   }
 
-  /** Answers the requests that wait. */
+  /** Unblocks the pending requests. */
   answer(): void {
     for (const resolve of this.waiting.splice(0)) resolve();
   }

@@ -16,7 +16,7 @@ export function kernelRig() {
     log: silentLogger,
     definitions: builtinDefinitions(),
     store: store as unknown as EtcdStore,
-    authorizer: { ...alwaysAllow }, // tests may replace its answers
+    authorizer: { ...alwaysAllow }, // tests may replace its decisions
     admission: { mutate: async () => {}, validate: async () => {}, close() {} } as unknown as Kernel["admission"],
     hooks: new Map(),
     minRequestTimeout_seconds: 1,

@@ -7,7 +7,7 @@ import type { Kernel } from "../kernel.ts";
 
 /**
  * Changes an object of a kind by compare-and-swap (see storage/compare-and-swap.ts).
- * @throws ApiError NotFound; ApiError Conflict if other writers were faster too often; any error of `attempt`
+ * @throws ApiError NotFound; ApiError Conflict after too many conflicts; any error of `attempt`
  */
 export function compareAndSwap<T>(
   { store }: Pick<Kernel, "store">,

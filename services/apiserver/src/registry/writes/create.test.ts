@@ -12,7 +12,7 @@ test("a dry run says that the name is taken, and creates nothing", async () => {
   assert.match(await ask("POST", `${MAPS}?dryRun=All`, map()), /^AlreadyExists: configmaps "a" already exists/);
 });
 
-test("a new object must not have a version. What is no version at all is ignored, but not in an update", async () => {
+test("a create must not have a resourceVersion; an unparsable one is ignored, except in an update", async () => {
   const { ask } = apiRig();
   assert.equal(await ask("POST", MAPS, map({ resourceVersion: "5" })), "500: resourceVersion should not be set on objects to be created");
   const made = await ask("POST", MAPS, map({ resourceVersion: "x" }));
@@ -20,7 +20,7 @@ test("a new object must not have a version. What is no version at all is ignored
   assert.equal(await ask("PUT", `${MAPS}/a`, map({ resourceVersion: "x" })), '500: strconv.ParseUint: parsing "x": invalid syntax');
 });
 
-test("nobody manages what a new object can't have", async () => {
+test("fields that are dropped on create have no field manager", async () => {
   const { ask } = apiRig();
   const { metadata } = await ask("POST", MAPS, map({ deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 5 }));
   assert.equal(metadata.deletionTimestamp, undefined);

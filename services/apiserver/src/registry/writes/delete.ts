@@ -21,7 +21,7 @@ import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkIgnoreReadError, IGNORE_READ_ERROR, removeUnreadable } from "./delete-unreadable.ts";
 import { removeObject } from "./transaction.ts";
 
-/** Kinds whose DELETE answers with the object instead of a Status. */
+/** Kinds whose DELETE returns the object instead of a Status. */
 const RETURNS_OBJECT = new Set([
   "pods",
   "services",
@@ -76,7 +76,7 @@ function deletedStatus(def: ResourceDefinition, object: KubeObject): object {
 export async function deleteOptions(call: Call, def: ResourceDefinition): Promise<{ options: DeleteOptionsBody; dryRun: boolean }> {
   const body = await call.body();
   const options = body.length > 0 ? optionsInBody(body, call.contentType) : optionsInQuery(call.query);
-  // Upstream ignores the query if there is a body. But who asks for a dry run must never delete anything.
+  // Upstream ignores the query if there is a body. But a requested dry run must never delete anything.
   const dryRun = [...(options.dryRun ?? []), ...(body.length > 0 ? call.query.getAll("dryRun") : [])];
   checkDeleteOptions({ ...options, dryRun });
   const { deletionWarning } = def.strategy;
@@ -137,7 +137,7 @@ export async function deleteObject(
   return compareAndSwap<Deletion>(kernel, def, namespace, name, async (stored) => {
     const live = (await viewOf(def, stored)).object;
     const { action, object } = beforeDelete(def, live, options, writeContext(kernel, namespace, call));
-    // Upstream doesn't ask again during a grace period. But the answer shows the object, which a kubelet may only see if it is its own.
+    // Upstream skips admission during a grace period. But the response contains the object, which a kubelet may only see if it is its own.
     await admit(live);
     if (action === "none") return { result: { object, removed: false }, unchanged: true };
     if (dryRun) return { result: { object, removed: action === "remove" } };

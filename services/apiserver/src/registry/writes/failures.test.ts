@@ -52,7 +52,7 @@ const meanwhile = (change: (w: World) => void) => (w: World) => {
 const notWritten = (w: World) => {
   w.store.faults = (key) => (isService(key) ? "not written" : undefined);
 };
-/** Other servers always take one of the chosen ports first. */
+/** Another API server always wins the race for one of the chosen ports. */
 const alwaysSlower = ({ store }: World) => {
   const { swap } = store;
   store.swap = async (key, revision, ...rest) =>
@@ -112,7 +112,7 @@ for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
   });
 }
 
-test("a conflict gives back what was reserved for the old version", async () => {
+test("a conflict releases what was reserved for the old version", async () => {
   const w = await world();
   const two = await w.ask("GET", `${SERVICES}/two`);
   const before = w.reserved();
@@ -155,7 +155,7 @@ test("creating a Service with very many ports a second time leaves the first one
   assert.deepEqual(w.reserved(), before);
 });
 
-test("everything stays reserved if the object may have been written, because only the answer was lost", async () => {
+test("reservations are kept if the write may have succeeded and only the response was lost", async () => {
   const w = await world();
   w.store.faults = (key) => (isService(key) ? "no response" : undefined);
   await assert.rejects(w.ask("POST", SERVICES, LARGE), /the answer was lost/);

@@ -12,7 +12,7 @@ const configMap = (keys: number) => ({
   data: Object.fromEntries(Array.from({ length: keys }, (_, index) => [`key-${index}`, ""])),
 });
 
-/** Returns a server whose store has room for 100 keys of a ConfigMap, but not for their field managers, too. */
+/** Returns a server whose size limit fits a ConfigMap with 100 keys, but only without managedFields. */
 function withSmallStore() {
   const api = apiRig();
   const swap = api.store.swap.bind(api.store);

@@ -88,7 +88,7 @@ async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, option
   const create = async () => {
     const { object, warnings } = await applyInSteps(def, undefined, { ...request, now_ms: kernel.clock.now() }, pacer(kernel.clock));
     call.warnings.push(...warnings);
-    // With a UID, a client applies to one particular object. If that is gone, it must not come back.
+    // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;
     if (uid) throw conflict(def, name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`);
     checkIdentity(def, object, { namespace, name });

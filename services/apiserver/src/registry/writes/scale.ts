@@ -94,7 +94,7 @@ async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, opt
     : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType, def), body, fieldValidation }));
   return (current) => {
     const wanted = cloneJson(next(current));
-    // Zero is the same as no number (omitempty), so who scales an object down to zero doesn't own the field.
+    // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.
     if (replicasOf(wanted) === 0) wanted["spec"] = {};
     trackManagedFields(scales, wanted, current, written());
     return wanted;

@@ -10,7 +10,7 @@ import type { Kernel } from "../kernel.ts";
 
 /** etcd allows 128 changes in a transaction by default. Only Services with very many node ports need more. */
 const COMPANIONS_MAX = 100;
-/** How often other servers may take the chosen addresses or ports first. */
+/** Maximum number of retries when other API servers allocate the chosen addresses or ports first. */
 const CONFLICT_RETRIES_MAX = 50;
 
 interface Write {
@@ -26,9 +26,8 @@ interface Write {
 }
 
 /**
- * Writes an object together with the records that reserve its addresses and ports. Either all of them are stored or none, so nothing
- * has to be given back after a failure.
- * @returns the newer entry if another client has written the object first
+ * Writes an object atomically with the records that allocate its addresses and ports, so a failure needs no rollback.
+ * @returns the newer entry on a conflict
  */
 export async function writeObject(
   kernel: Pick<Kernel, "store" | "hooks">,
@@ -77,7 +76,7 @@ export function removeObject(
 
 type Outcome = { ok: true } | { ok: false; current: Entry | undefined };
 
-/** Repeats a write that failed because one of the object's records has changed, not the object itself. */
+/** Retries a write that conflicted on one of its allocation records rather than on the object itself. */
 async function retryOnRecordConflict<T extends Outcome>(
   store: EtcdStore,
   revision: number,
@@ -99,7 +98,7 @@ async function confirming<T extends Outcome>(reservation: Reservation, write: Pr
     if (result.ok) reservation.confirm();
     return result;
   } catch (error) {
-    // Only the answer may have been lost.
+    // The write may have succeeded, with only the response lost.
     if (isOutcomeUnknown(error)) reservation.confirm();
     throw error;
   }

@@ -20,7 +20,7 @@ test("an update with an old resourceVersion is a conflict, and one without any r
   assert.match(await ask("PUT", `${MAPS}/b`, map({}, { name: "b" })), /^NotFound/);
 });
 
-test("an update that names another UID is a conflict, because it means an object that is gone", async () => {
+test("an update with another UID is a conflict, because it targets a deleted object", async () => {
   const { ask } = apiRig();
   const { metadata } = await ask("POST", MAPS, map({ n: "1" }));
   const answer = await ask("PUT", `${MAPS}/a`, map({ n: "2" }, { uid: "other" }));
@@ -60,7 +60,7 @@ test("an update of the status leaves the spec as it is, and the other way round"
   assert.deepEqual([spec.status.phase, spec.spec.activeDeadlineSeconds], ["Running", 9]);
 });
 
-test("patches of many clients at the same time all take effect", async () => {
+test("concurrent patches all take effect", async () => {
   const { ask } = apiRig();
   await ask("POST", MAPS, map({}));
   const keys = Array.from({ length: 10 }, (_, i) => `k${i}`);
@@ -68,7 +68,7 @@ test("patches of many clients at the same time all take effect", async () => {
   assert.deepEqual(Object.keys((await ask("GET", `${MAPS}/a`)).data).sort(), keys);
 });
 
-test("clients that apply a new object at the same time all succeed", async () => {
+test("concurrent applies of a new object all succeed", async () => {
   const { ask } = apiRig();
   const apply = (key: string) => ask("PATCH", `${MAPS}/a?fieldManager=${key}`, { ...map({ [key]: "1" }) }, "application/apply-patch+yaml");
   const answers = await Promise.all(["x", "y", "z"].map(apply));
@@ -106,7 +106,7 @@ test("a dry run shows the result and writes nothing", async () => {
   assert.equal(store.writes, writes);
 });
 
-test("a deleted object goes when an update removes its last finalizer", async () => {
+test("a terminating object is deleted when an update removes its last finalizer", async () => {
   const { ask } = apiRig();
   await ask("POST", MAPS, map({}, { finalizers: ["example.com/a"] }));
   const marked = await ask("DELETE", `${MAPS}/a`);

@@ -1,9 +1,9 @@
 import { isAlreadyExists, isNotFound } from "@flotilla/api";
 
-/** How often other clients may create and delete the object in between. */
+/** Maximum number of retries when other clients create and delete the object concurrently. */
 const CONFLICT_RETRIES_MAX = 10;
 
-/** Updates an object, or creates it if there is none. If another client is faster with one of them, the other one is tried. */
+/** Updates an object, or creates it if it doesn't exist. After losing a race in one of them, it tries the other. */
 export async function upsert<T>(update: () => Promise<T>, create: () => Promise<T>): Promise<T> {
   for (let race = 1; ; race++) {
     try {

@@ -5,8 +5,8 @@ import { cacheOf, keyOf } from "../../storage/keys.ts";
 import type { Kernel } from "../kernel.ts";
 
 /**
- * Runs `validate`, and adds the warnings that it returns to `warnings`. Upstream reserves the addresses and ports of a Service before
- * anything else. So if nothing can be reserved, clients only hear that, and nothing about other errors, quota or warnings.
+ * Runs `validate`, and appends its warnings to `warnings`. Upstream allocates a Service's addresses and ports first, so an allocation error
+ * takes precedence over other errors, quota and warnings.
  * @returns for a Service, a copy with the addresses and ports that it will get. Validating admission has to see them.
  */
 export async function validated(
@@ -32,7 +32,7 @@ export async function validated(
   let draft: Draft | undefined;
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
-    // Clients that create an object which is there already must hear just that, and not that its own address is taken.
+    // Creating an existing object must fail with AlreadyExists, not with an error about its own address being allocated.
     const isThere = !old && cacheOf(kernel, def).get(keyOf(def, namespace, name)) !== undefined;
     draft = await draftOf(hook, object, old, dryRun).catch((error) => {
       if (!isThere) throw error;

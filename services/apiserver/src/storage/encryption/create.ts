@@ -39,8 +39,8 @@ export function createEncryption(
 }
 
 /**
- * Returns the resource that is stored in a folder. The folders of custom resources
- * contain their group. Unknown folders without a group are assigned to the core group.
+ * Maps the resource segment of an etcd key to its group and resource. For custom resources it contains the group. Unknown names without a
+ * group are assigned to the core group.
  */
 function groupResourceOf(storageResource: string): GroupResource {
   for (const { storage } of BUILTIN_RESOURCES)

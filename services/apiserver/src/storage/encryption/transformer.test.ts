@@ -38,7 +38,7 @@ test("the first key encrypts, all keys decrypt, and values of other keys than th
   assert.deepEqual(decrypting.seal("secrets", KEY, VALUE), VALUE);
 });
 
-test("a value can be decrypted only at its own place, unmodified, and with its own key", () => {
+test("a value can only be decrypted under its own etcd key, unmodified, and with the same encryption key", () => {
   const first = transformer(config(["secrets"], aesgcm(["key1", 1])));
   const sealed = first.seal("secrets", KEY, VALUE);
   const changed = Buffer.from(sealed);

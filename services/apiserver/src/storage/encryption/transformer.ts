@@ -2,7 +2,7 @@ import { apiError } from "@flotilla/api";
 import type { Rule } from "./config.ts";
 import { IDENTITY, type Provider, SEALED } from "./provider.ts";
 
-/** The resource that is stored in a folder. For example, the folder "deployments" has the deployments of the group apps. */
+/** A resource and its API group. For example, "deployments" in etcd keys are the deployments of the group apps. */
 export interface GroupResource {
   group: string;
   resource: string;
@@ -28,7 +28,7 @@ export class Transformer {
   /** Is called when there are new keys, since they may decrypt values that couldn't be read before. */
   onReplaced: () => void = () => {};
 
-  /** @param homeOf returns the resource that is stored in a folder */
+  /** @param groupResourceOf maps the resource segment of an etcd key to its group and resource */
   constructor(rules: readonly Rule[], groupResourceOf: (storageResource: string) => GroupResource) {
     this.rules = rules;
     this.groupResourceOf = groupResourceOf;

@@ -35,7 +35,7 @@ const WARN_PERIOD_MS = 5_000;
 const ROUND_PAUSE_MS = 25;
 const ROUND_PAUSE_MS_MAX = 250;
 
-/** Errors after which a request is repeated, since another member may succeed, or the same one a moment later. */
+/** Retryable errors: another member may succeed, or the same one shortly after. */
 const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
 
 /** Whether a failed write may have been applied nevertheless, because only its answer was lost. */
@@ -68,9 +68,8 @@ class Endpoint {
 }
 
 /**
- * Sends requests to the store. If a member fails, the request is repeated with the next
- * one. So all requests must be safe to repeat, like reads and transactions with a
- * comparison. If `attempts` is more than 1, an earlier attempt may have been applied too.
+ * Sends requests to etcd, failing over to the next member on errors. All requests must therefore be safe to retry, like reads and
+ * conditional transactions. If `attempts` is more than 1, an earlier attempt may have been applied too.
  */
 export class EtcdClient {
   private readonly clock: Clock;

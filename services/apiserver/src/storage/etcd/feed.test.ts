@@ -48,7 +48,7 @@ test("a watch that is behind is kept as long as it makes progress", async (t) =>
   assert.equal(store.watches.length, 1);
 });
 
-test("a watch that stands still is opened again, and each further member gets more time", async (t) => {
+test("a stalled watch is reopened, with a longer timeout for each further member", async (t) => {
   const { clock, store, feed, deliver, catchUp } = await started(t);
   store.revision = 11;
   const done = catchUp();

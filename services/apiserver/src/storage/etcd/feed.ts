@@ -28,8 +28,8 @@ const RECONNECT_MS_MAX = 250;
 /** How often a read from the store checks that the watch isn't behind, unless clients have caused such a read. */
 const PROBE_PERIOD_MS = 2_000;
 /**
- * A watch that is behind and delivers nothing during so many checks in a row is opened again at another member. Checks are counted
- * rather than time, because this process may have been too busy to read what has arrived long ago.
+ * A lagging watch that delivers nothing for this many consecutive checks is reopened on another member. Checks are counted rather than
+ * time, because this process may have been too busy to read data that arrived long ago.
  */
 const LAG_CHECKS_MAX = 3;
 const LAG_CHECK_PERIOD_MS = 100;
@@ -41,10 +41,9 @@ export type FeedClient = Pick<EtcdClient, "range" | "watch" | "failOver">;
 type State = { phase: "loading" } | { phase: "watching"; cancel: () => void; address: string } | { phase: "stopped" };
 
 /**
- * Feed owns the server's only watch on the store, and the caches own the objects that it
- * delivers. It watches all keys, including those of other programs. So its revision grows
- * with every write, and it is always clear whether the cache has reached a certain revision.
- * 1. Changes are passed on in the order of their revisions, and only whole revisions.
+ * Feed owns the server's only etcd watch, and the caches own the objects that it delivers. It watches all keys, including those of other
+ * etcd clients. So its revision advances with every write, and it is always clear whether the cache has reached a given revision.
+ * 1. Changes are delivered in revision order, and a revision is never split.
  * 2. `revision` never decreases.
  */
 export class Feed {
@@ -89,14 +88,14 @@ export class Feed {
     if (state.phase === "watching") state.cancel();
   }
 
-  /** How long ago the store last answered and all its changes had arrived. */
+  /** Time since the feed was last confirmed to be in sync with etcd. */
   get silence_ms(): number {
     return this.clock.monotonic() - this.lastSynced_ms;
   }
 
   /**
-   * Asks the store for its revision, and waits until all changes up to it have been passed on.
-   * @param wait waits for a revision, and resolves to false or rejects if that takes too long
+   * Reads etcd's current revision, and waits until all changes up to it have been delivered.
+   * @param wait waits for a revision, and resolves to false or rejects on timeout
    */
   async catchUp(wait: (revision: number) => Promise<boolean>): Promise<void> {
     const revision = await this.currentRevision();
@@ -243,7 +242,7 @@ export class Feed {
   }
 
   /**
-   * Leaves members whose watch stands still before a revision that the store has confirmed. Each further member gets twice as much time,
+   * Fails over from members whose watch stalls before a revision that etcd has confirmed. The timeout doubles for each further member,
    * since all of them may be slow, and a new watch has to catch up first.
    */
   private checkProgress(wanted: number): Timer {

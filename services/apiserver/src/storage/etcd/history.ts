@@ -59,7 +59,7 @@ export function replay(client: EtcdClient, clock: Clock, from: number, to: numbe
 
 const REGISTRY_PREFIX = Buffer.from(ETCD_PREFIX);
 
-/** Returns whether a key belongs to the API server, since other programs may use the same store. */
+/** Returns whether a key is under the API server's prefix, since other clients may share etcd. */
 export function isRegistryKey(key: Buffer): boolean {
   return key.length > REGISTRY_PREFIX.length && key.compare(REGISTRY_PREFIX, 0, REGISTRY_PREFIX.length, 0, REGISTRY_PREFIX.length) === 0;
 }

@@ -11,12 +11,12 @@ export class ReadIndex {
   private running: Promise<void> | undefined;
   private next: Promise<void> | undefined;
 
-  /** @param ask gets the store's revision and waits until the cache has reached it */
+  /** @param sync reads etcd's revision and waits until the cache has reached it */
   constructor(sync: () => Promise<void>) {
     this.sync = sync;
   }
 
-  /** Resolves when the cache is up to date. Rejects with the error of `ask`. */
+  /** Resolves when the cache is up to date. Rejects with the error of `sync`. */
   fresh(): Promise<void> {
     if (!this.running) return this.begin();
     this.next ??= this.running.then(

@@ -24,7 +24,7 @@ type Used = Pick<
   | "keepAlive"
 >;
 
-/** What can go wrong with a write: it isn't made, or it is made but the answer is lost. */
+/** A write fault: the write fails, or it succeeds but the response is lost. */
 export type Fault = "not written" | "no response";
 
 /** A store in memory for tests. Its caches are always up to date. */
@@ -35,7 +35,7 @@ export class MemoryStore implements Used {
   writes = 0;
   /** Older revisions count as compacted. */
   oldestKept = 0;
-  /** Is asked before each write whether it fails. */
+  /** Called before each write to inject a fault. */
   faults: (key: string) => Fault | undefined = () => undefined;
 
   cache(resource: string): WatchCache {
@@ -101,7 +101,7 @@ export class MemoryStore implements Used {
     return 1;
   }
 
-  /** Makes the next `count` writes fail, like a store that is overloaded for a moment. */
+  /** Makes the next `count` writes fail, like a briefly overloaded etcd. */
   failWrites(count: number): void {
     let left = count;
     this.faults = () => (left-- > 0 ? "not written" : undefined);

@@ -13,7 +13,7 @@ type Item = NonNullable<LimitRange["spec"]>["limits"][number];
 /** Returns how the pod violates the LimitRange, with upstream's messages. */
 export function podViolations(range: LimitRange, pod: Pod): string[] {
   if (!pod.spec) return [];
-  // The bounds are for what the pod's author asks for, so the overhead of its runtime doesn't count.
+  // The bounds apply to the requests in the pod spec, excluding the RuntimeClass overhead.
   const { overhead: _, ...spec } = pod.spec;
   return (range.spec?.limits ?? []).flatMap((item) => {
     if (item.type === "Container") {

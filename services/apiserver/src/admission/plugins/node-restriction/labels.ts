@@ -21,7 +21,7 @@ const RESTRICTED_DOMAIN = "node-restriction.kubernetes.io";
  */
 const ROLE_DOMAIN = "node-role.kubernetes.io";
 
-/** Returns the labels that a kubelet has added, changed or removed although it may not. */
+/** Returns the labels that a kubelet added, changed or removed without being allowed to. */
 export function forbiddenLabels(now: Record<string, string> = {}, before: Record<string, string> = {}, registering: boolean): string[] {
   const changed = Object.keys({ ...now, ...before }).filter((label) => now[label] !== before[label]);
   return changed.filter((label) => !mayChange(label, registering)).sort();

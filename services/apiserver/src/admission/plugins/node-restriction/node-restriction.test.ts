@@ -20,7 +20,7 @@ const store = new MemoryStore()
     { metadata: { name: "mine", namespace: "ns", uid: "u1" }, spec: { nodeName: "w1", volumes: VOLUMES } },
     { metadata: { name: "theirs", namespace: "ns", uid: "u2" }, spec: { nodeName: "w2" } },
   );
-/** Nodes may request tokens for the audience `vault`, even if a pod doesn't ask for one. */
+/** Nodes may request tokens for the audience `vault`, even if no pod uses it. */
 const authorizer: Pick<Authorizer, "authorize"> = {
   authorize: ({ verb, resource }) =>
     verb === "request-serviceaccounts-token-audience" && resource === "vault"

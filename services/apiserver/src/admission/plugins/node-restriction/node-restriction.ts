@@ -18,8 +18,8 @@ import type { NodeWrite } from "./write.ts";
 const NODE_USER = "system:node:";
 
 /**
- * Lets a kubelet write only its own node and the pods on it. The Node authorizer can't check that, as it doesn't see the objects.
- * The plug-in changes nothing, but runs with those that do. So it sees what the kubelet has sent, before validation drops or refuses it.
+ * Restricts a kubelet to writing its own node and the pods on it. The Node authorizer can't check that, as it doesn't see the objects. The
+ * plugin mutates nothing, but runs in the mutating phase, so that it sees what the kubelet sent before validation drops or rejects it.
  */
 export function nodeRestriction({ store, authorizer }: { store: CacheReader; authorizer: Pick<Authorizer, "authorize"> }): AdmissionPlugin {
   const restrict = (attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined) => {
@@ -107,7 +107,7 @@ function checkSlice({ attributes, object, old, node, reject }: NodeWrite): void 
 
 const KUBELET_SIGNERS = ["kubernetes.io/kubelet-serving", "kubernetes.io/kube-apiserver-client-kubelet"];
 
-/** A kubelet may not request certificates with which it would be another node. */
+/** A kubelet may not request certificates for another node's identity. */
 function checkCertificateRequest({ attributes, object, node, reject }: NodeWrite): void {
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
   if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) return;

@@ -10,8 +10,8 @@ interface Spec {
 }
 
 /**
- * A kubelet may only request tokens that are bound to one of its own pods, for audiences that the pod asks for. These tokens become
- * invalid together with the pod.
+ * A kubelet may only request tokens that are bound to one of its own pods, for audiences in the pod spec. These tokens are invalidated with
+ * the pod.
  */
 export async function checkToken(write: NodeWrite): Promise<void> {
   const { attributes, object, node, store, reject } = write;

@@ -3,7 +3,7 @@ import type { Authorizer } from "../../../authz/authorizer.ts";
 import type { CacheReader } from "../../../storage/cached.ts";
 import type { AdmissionAttributes } from "../../plugin.ts";
 
-/** Something that a kubelet wants to write. */
+/** A write request from a kubelet. */
 export interface NodeWrite {
   attributes: AdmissionAttributes;
   object: KubeObject | undefined;

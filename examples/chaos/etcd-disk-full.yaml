@@ -2,12 +2,12 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-disk-full
+  name: etcd-disk-full
 spec:
   description: The etcd leader's disk is full for ten seconds.
   restartBackOff: none
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

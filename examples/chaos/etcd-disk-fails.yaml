@@ -2,12 +2,12 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-disk-fails
+  name: etcd-disk-fails
 spec:
   description: The disk of an etcd member fails for ten seconds.
   restartBackOff: none
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

@@ -1,15 +1,13 @@
-# A one-way partition: the etcd leader receives messages from its peers but can't send any. They must elect a new leader.
+# Partitions the etcd leader from the other two members for ten seconds. It must step down, and the others must keep serving.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-one-way
+  name: etcd-partition
 spec:
-  description: The etcd leader can't send to the other members for ten seconds.
+  description: The etcd leader can't reach the other members for ten seconds.
   load:
-    - name: store
-      store: {}
-      clients: 4
-      perSecond: 40
+    - name: writes
+      api: { verb: write }
   faults:
     entry: cut
     templates:
@@ -18,7 +16,7 @@ spec:
         deadline: 10s
         networkChaos:
           action: partition
-          direction: to
+          direction: both
           mode: one
           selector:
             namespaces: [kube-system]
@@ -29,7 +27,5 @@ spec:
               namespaces: [kube-system]
               labelSelectors: { component: etcd }
   expect:
-    election: 10s
-    longestGap: 15s
-    linearizable: true
-    watches: complete
+    election: 5s
+    longestGap: 10s

@@ -2,11 +2,11 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-clock
+  name: etcd-clock
 spec:
   description: The etcd leader's clock is skewed by ten minutes.
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

@@ -1,13 +1,15 @@
-# Partitions the etcd leader from the other two members for ten seconds. It must step down, and the others must keep serving.
+# A one-way partition: the etcd leader receives messages from its peers but can't send any. They must elect a new leader.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-partition
+  name: etcd-one-way
 spec:
-  description: The etcd leader can't reach the other members for ten seconds.
+  description: The etcd leader can't send to the other members for ten seconds.
   load:
-    - name: writes
-      api: { verb: write }
+    - name: etcd
+      store: {}
+      clients: 4
+      perSecond: 40
   faults:
     entry: cut
     templates:
@@ -16,7 +18,7 @@ spec:
         deadline: 10s
         networkChaos:
           action: partition
-          direction: both
+          direction: to
           mode: one
           selector:
             namespaces: [kube-system]
@@ -27,5 +29,7 @@ spec:
               namespaces: [kube-system]
               labelSelectors: { component: etcd }
   expect:
-    election: 5s
-    longestGap: 10s
+    election: 10s
+    longestGap: 15s
+    linearizable: true
+    watches: complete

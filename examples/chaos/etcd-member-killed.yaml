@@ -2,11 +2,11 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-member-killed
+  name: etcd-member-killed
 spec:
   description: An etcd member is killed.
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

@@ -2,11 +2,11 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-quorum-lost
+  name: etcd-quorum-lost
 spec:
   description: Two of the three etcd members are unavailable for ten seconds.
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

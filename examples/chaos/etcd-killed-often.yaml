@@ -2,12 +2,12 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-killed-often
+  name: etcd-killed-often
 spec:
   description: An etcd member is killed every ten seconds, for 35 seconds.
   restartBackOff: none
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40

@@ -2,11 +2,11 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
-  name: store-packet-loss
+  name: etcd-packet-loss
 spec:
   description: The network between etcd members has 10% packet loss for 15 seconds.
   load:
-    - name: store
+    - name: etcd
       store: {}
       clients: 4
       perSecond: 40
