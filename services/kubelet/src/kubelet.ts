@@ -44,7 +44,7 @@ export class Kubelet {
       this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
     };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
-    void host.watchStaticPods({ clock, log, podCache, refused }, deliver, signal);
+    void host.watchStaticPods({ clock, log, podCache, onInvalid: refused }, deliver, signal);
     if (api) startNode({ ...this.deps, api }, this.config, this.components, port, signal);
     void this.components.eviction.run(signal);
     void host.rotateLogs(podCache, signal);

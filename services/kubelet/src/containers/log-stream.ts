@@ -65,7 +65,7 @@ export async function streamFrom(source: LogSource, options: LogOptions, deps: L
       if (output.full) break;
       if (running) await source.changed(file, position, signal);
       const rotated = await source.replaced(file);
-      // The container's state was checked before the file was read. So if it has ended, everything has been copied.
+      // The container's state was checked before the file was read. So if it has exited, everything has been copied.
       if (!running && !rotated) break;
       if (rotated) {
         await copy(file, position, output, signal);

@@ -79,12 +79,12 @@ function profile(wanted: Profile | undefined, privileged: boolean, locate: (name
 
 function requireNonRoot(pod: Pod, container: Container, uid: number | undefined, image: cri.Image | undefined): void {
   const where = `(pod: ${JSON.stringify(describePod(pod))}, container: ${container.name})`;
-  const refuse = (why: string) => new StartError("CreateContainerConfigError", `${why} ${where}`);
+  const configError = (why: string) => new StartError("CreateContainerConfigError", `${why} ${where}`);
   const requested = container.securityContext?.runAsUser ?? pod.spec?.securityContext?.runAsUser;
-  if (requested === 0) throw refuse("container's runAsUser breaks non-root policy");
+  if (requested === 0) throw configError("container's runAsUser breaks non-root policy");
   if (uid !== undefined && uid > 0) return;
   if (uid === undefined && image?.username) {
-    throw refuse(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`);
+    throw configError(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`);
   }
-  throw refuse("container has runAsNonRoot and image will run as root");
+  throw configError("container has runAsNonRoot and image will run as root");
 }

@@ -3,7 +3,7 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { ContainerEventType } from "@flotilla/rpc/cri";
 import type { Runtime } from "./runtime.ts";
 
-/** A stream that has been open for this time is reliable. Before, the runtime may still refuse it. */
+/** A stream that has been open for this time is reliable. Before, the runtime may still reject it. */
 const MIN_STREAM_AGE_MS = 1_000;
 
 type State = { kind: "open"; since_ms: number } | { kind: "closed" } | { kind: "unsupported" };

@@ -163,7 +163,7 @@ export class PodCache {
 
 /**
  * Ignores the error that a sandbox or container was removed after it was listed. Any other error makes the observation fail.
- * Otherwise a container could seem to be missing, and would be started again.
+ * Otherwise a container could seem to be missing, and would be restarted.
  */
 function ignoreNotFound(error: unknown): undefined {
   if (!isRpcNotFound(error)) throw error;

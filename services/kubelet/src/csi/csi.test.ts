@@ -92,9 +92,9 @@ describe("storage drivers", { concurrency: true }, () => {
   test("a volume that definitely wasn't staged is not unstaged, but one that may have been is", async (t) => {
     const k = await world(t, false);
     let code: Code = Code.INVALID_ARGUMENT;
-    const asked: string[] = [];
+    const requested: string[] = [];
     const before = (call: string) => {
-      asked.push(call);
+      requested.push(call);
       if (call === "stage") throw Object.assign(new Error("not now"), { code });
     };
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { before });
@@ -103,12 +103,12 @@ describe("storage drivers", { concurrency: true }, () => {
       ["refused", false],
       ["unheard", true],
     ] as const) {
-      asked.length = 0;
+      requested.length = 0;
       await k.api.create(Pods, k.usesIt(name));
-      await eventually("an attempt", () => asked.includes("stage"));
+      await eventually("an attempt", () => requested.includes("stage"));
       await k.api.delete(Pods, name, { namespace: "default" });
       await k.gone(name);
-      assert.equal(asked.includes("unstage"), expected, name);
+      assert.equal(requested.includes("unstage"), expected, name);
       code = Code.DEADLINE_EXCEEDED;
     }
   });

@@ -2,7 +2,7 @@ import { compareQuantity, type PersistentVolumeClaim, parseQuantity, quantityVal
 import { Code } from "@flotilla/rpc";
 import { messageOf } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
-import type { CsiUse } from "./requests.ts";
+import type { CsiVolumeSpec } from "./requests.ts";
 
 export interface ExpansionDeps {
   nodeName: string;
@@ -17,7 +17,7 @@ export interface ExpansionDeps {
 }
 
 /** What an expansion needs to know about a volume. `driver` and `handle` identify it. */
-type Use = Pick<CsiUse, "name" | "driver" | "handle" | "size" | "readOnly">;
+type Use = Pick<CsiVolumeSpec, "name" | "driver" | "handle" | "size" | "readOnly">;
 
 /** Enlarges the file system of one volume. */
 export interface Expander {
@@ -48,9 +48,9 @@ export class VolumeExpansion {
    * The size of each volume for which no further call is needed. Either the volume has this size, or the driver can't enlarge it
    * while it is in use.
    */
-  private readonly settled = new Map<string, string>();
+  private readonly expandedSizes = new Map<string, string>();
   /** Volumes whose last expansion the driver has rejected. */
-  private readonly refused = new Set<string>();
+  private readonly failed = new Set<string>();
 
   constructor(deps: ExpansionDeps) {
     this.deps = deps;
@@ -59,7 +59,7 @@ export class VolumeExpansion {
   /** Whether the volume is larger than its claim says. Pods that mount it read-only don't expand it. */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
-    if (has === undefined || use.readOnly || this.settled.get(keyOf(use)) === use.size) return false;
+    if (has === undefined || use.readOnly || this.expandedSizes.get(keyOf(use)) === use.size) return false;
     return NODE_RESIZE_STATUSES.includes(stepOf(claim!)) && isSmaller(has, use.size);
   }
 
@@ -71,7 +71,7 @@ export class VolumeExpansion {
       if (!(await expander.expands())) return;
       if (stepOf(claim) === "NodeResizePending") await this.deps.progressed(claim, "NodeResizeInProgress");
       await expander.expand(quantityValue(use.size)).catch(async (error) => {
-        if (stepOf(claim) !== undefined && expander.isFinal(error)) await this.recordRefusal(use, claim, error);
+        if (stepOf(claim) !== undefined && expander.isFinal(error)) await this.recordFailure(use, claim, error);
         throw error;
       });
       await this.deps.expanded(claim, use.size);
@@ -79,23 +79,23 @@ export class VolumeExpansion {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
       if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
-      if (onlyOffline) this.settled.set(keyOf(use), use.size);
+      if (onlyOffline) this.expandedSizes.set(keyOf(use), use.size);
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${use.name}" : ${why}`;
       this.deps.event(pod, "Warning", "VolumeResizeFailed", message);
       return;
     }
-    this.settled.set(keyOf(use), use.size);
-    this.refused.delete(keyOf(use));
+    this.expandedSizes.set(keyOf(use), use.size);
+    this.failed.delete(keyOf(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;
     for (const object of [pod, claim]) this.deps.event(object, "Normal", "FileSystemResizeSuccessful", message);
   }
 
   /** Records a failed expansion in the claim's status, for its controller and the user. */
-  private async recordRefusal(use: Use, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
+  private async recordFailure(use: Use, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
     // If the user has requested another size since the last failure, hand control back to the controller.
     const wanted = claim.spec?.resources?.requests?.["storage"] ?? use.size;
-    const isGivenUp = this.refused.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
-    this.refused.add(keyOf(use));
+    const isGivenUp = this.failed.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
+    this.failed.add(keyOf(use));
     const step = isGivenUp || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
     await this.deps.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
   }
@@ -103,12 +103,12 @@ export class VolumeExpansion {
   /**
    * Called when no pod on this node uses the volume anymore. An expansion that has failed before may succeed at the next mount.
    */
-  forget(volume: Pick<CsiUse, "driver" | "handle">): void {
-    this.settled.delete(keyOf(volume));
-    this.refused.delete(keyOf(volume));
+  forget(volume: Pick<CsiVolumeSpec, "driver" | "handle">): void {
+    this.expandedSizes.delete(keyOf(volume));
+    this.failed.delete(keyOf(volume));
   }
 }
 
 const stepOf = ({ status }: PersistentVolumeClaim): string | undefined => status?.allocatedResourceStatuses?.["storage"];
 const isSmaller = (a: string, b: string): boolean => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
-const keyOf = ({ driver, handle }: Pick<CsiUse, "driver" | "handle">): string => `${driver}^${handle}`;
+const keyOf = ({ driver, handle }: Pick<CsiVolumeSpec, "driver" | "handle">): string => `${driver}^${handle}`;

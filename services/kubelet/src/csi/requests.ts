@@ -11,7 +11,7 @@ export interface NamespacedName {
 }
 
 /** A CSI volume as a pod uses it. It comes from a PersistentVolume, or the pod's spec describes it (an inline volume). */
-export interface CsiUse {
+export interface CsiVolumeSpec {
   /** The name of the volume's directory: that of the PersistentVolume, or for an inline volume that of the volume in the pod. */
   name: string;
   driver: string;
@@ -38,7 +38,13 @@ export const stagingDirName = (handle: string): string => sha256(handle);
 /** Returns the name of the VolumeAttachment object for a volume and a node. */
 export const attachmentName = (handle: string, driver: string, node: string): string => `csi-${sha256(handle + driver + node)}`;
 
-export function useOf(pod: Pod, volume: Volume, persistent: PersistentVolume | undefined, readOnly: boolean, block: boolean): CsiUse {
+export function csiVolumeSpec(
+  pod: Pod,
+  volume: Volume,
+  persistent: PersistentVolume | undefined,
+  readOnly: boolean,
+  block: boolean,
+): CsiVolumeSpec {
   const source = persistent?.spec?.csi;
   if (persistent && source) {
     return {
@@ -93,7 +99,7 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
  * @param group the pod's fsGroup, if the driver applies it itself
  * @param countsWriters whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */
-export function capabilityOf(use: CsiUse, group: number | undefined, countsWriters: boolean): VolumeCapability {
+export function capabilityOf(use: CsiVolumeSpec, group: number | undefined, countsWriters: boolean): VolumeCapability {
   const accessMode = { mode: (countsWriters ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
   if (use.block) return { accessType: { $case: "block", value: {} }, accessMode };
   const mount = { fsType: use.fsType, mountFlags: [...use.mountOptions], volumeMountGroup: group === undefined ? "" : String(group) };
@@ -112,7 +118,7 @@ export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
 }
 
 /** Whether the kubelet has to set the group of the volume's files to the pod's fsGroup. */
-export function takesGroup(use: CsiUse, driver: CSIDriver | undefined): boolean {
+export function takesGroup(use: CsiVolumeSpec, driver: CSIDriver | undefined): boolean {
   const policy = driver?.spec?.fsGroupPolicy ?? "ReadWriteOnceWithFSType";
   if (use.block || use.readOnly || policy === "None") return false;
   return policy === "File" || (use.fsType !== "" && use.accessModes.some((mode) => mode.startsWith("ReadWriteOnce")));

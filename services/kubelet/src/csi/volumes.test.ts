@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import type { PersistentVolume, VolumeAttachment } from "@flotilla/api";
 import { VolumeCapability_AccessMode_Mode as Mode, type NodePublishVolumeRequest } from "@flotilla/rpc/csi";
 import type { Pod } from "../pods/pod.ts";
-import { stagingDirName, useOf } from "./requests.ts";
+import { csiVolumeSpec, stagingDirName } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
 /** A node with a fake driver and API server. Each pod has a volume with its own name. */
@@ -35,9 +35,9 @@ function world(t: TestContext) {
     const pod = { metadata: { uid } } as Pod;
     const volume: PersistentVolume = { metadata: { name }, spec: { accessModes, csi: { driver: "toy", volumeHandle: name } } };
     const objects = { csiDriver: nothing, attachment: async () => attachment };
-    return volumes.mount(pod, useOf(pod, { name }, volume, false, false), { objects } as never);
+    return volumes.mount(pod, csiVolumeSpec(pod, { name }, volume, false, false), { objects } as never);
   };
-  /** Lets the API server refuse reports while `work` runs, which must fail therefore. */
+  /** Makes the API server reject reports while `work` runs, and expects `work` to fail. */
   const offline = async (work: () => Promise<unknown>) => {
     state.answer = () => Promise.reject(new Error("offline"));
     await assert.rejects(work(), /offline/);

@@ -13,7 +13,7 @@ import { PodRejectionError } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
 import { type Expander, type ExpansionDeps, VolumeExpansion } from "./expansion.ts";
-import { attachmentName, type CsiUse, capabilityOf, type NamespacedName, podInfo, stagingDirName, takesGroup } from "./requests.ts";
+import { attachmentName, type CsiVolumeSpec, capabilityOf, type NamespacedName, podInfo, stagingDirName, takesGroup } from "./requests.ts";
 
 /** Reads the API objects that describe drivers, attached volumes and claims. */
 export interface CsiSource {
@@ -86,7 +86,7 @@ export class CsiVolumes {
    * Mounts a volume for a pod. Returns its path, and whether the kubelet still has to set the group of its files. @throws Error
    * if this isn't possible yet
    */
-  mount(pod: Pod, use: CsiUse, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
+  mount(pod: Pod, use: CsiVolumeSpec, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
     return this.withVolumeLock(use, async () => {
       const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
       const csiDriver = await sources.objects.csiDriver(use.driver);
@@ -184,7 +184,7 @@ export class CsiVolumes {
   }
 
   /**
-   * Unstages volumes again whose driver has failed to do so, unless a pod uses them meanwhile. It also repeats a failed report
+   * Retries failed unstage operations, unless a pod uses them meanwhile. It also repeats a failed report
    * of the volumes in use, without which they would stay attached to this node forever.
    * @throws the last driver's error, after all volumes have been tried
    */
@@ -215,9 +215,14 @@ export class CsiVolumes {
    * Returns the metadata that the attachment of the volume has produced.
    * @throws Error if the volume isn't attached yet; PodRejection if the node holds fewer volumes than the scheduler knew (KEP-4876)
    */
-  private async attached(pod: Pod, use: CsiUse, csiDriver: CSIDriver | undefined, source: CsiSource): Promise<Record<string, string>> {
+  private async attached(
+    pod: Pod,
+    use: CsiVolumeSpec,
+    csiDriver: CSIDriver | undefined,
+    source: CsiSource,
+  ): Promise<Record<string, string>> {
     const attachment = await source.attachment(attachmentName(use.handle, use.driver, this.nodeName)).catch((error) => {
-      // A node may only read its own attachments, so it is also refused one that doesn't exist yet.
+      // A node may only read its own attachments, so one that doesn't exist yet is Forbidden too.
       if (isApiError(error, "Forbidden")) return undefined;
       throw error;
     });
@@ -299,7 +304,7 @@ export class CsiVolumes {
   }
 }
 
-function checkMode({ inline, driver }: CsiUse, csiDriver: CSIDriver | undefined): void {
+function checkMode({ inline, driver }: CsiVolumeSpec, csiDriver: CSIDriver | undefined): void {
   const modes = csiDriver?.spec?.volumeLifecycleModes ?? ["Persistent"];
   const mode = inline ? "Ephemeral" : "Persistent";
   if (modes.includes(mode)) return;
@@ -308,7 +313,7 @@ function checkMode({ inline, driver }: CsiUse, csiDriver: CSIDriver | undefined)
 
 type ExpandTarget = Omit<NodeExpandVolumeRequest, "capacityRange" | "secrets">;
 
-const expanderOf = (driver: CsiDriver, target: ExpandTarget, use: CsiUse, sources: CsiSources): Expander => ({
+const expanderOf = (driver: CsiDriver, target: ExpandTarget, use: CsiVolumeSpec, sources: CsiSources): Expander => ({
   expands: () => driver.expands(),
   expand: async (requiredBytes) =>
     driver.expand({ ...target, capacityRange: { requiredBytes, limitBytes: 0 }, secrets: await secretsOf(use.expandSecret, sources) }),

@@ -2,7 +2,7 @@ interface Pull<T> {
   result: Promise<T>;
   /** The number of pods that wait for the pull. */
   waiting: number;
-  end: AbortController;
+  abort: AbortController;
 }
 
 /** Lets pods that need the same image share one pull. The pull is canceled when the last of these pods doesn't need it anymore. */
@@ -22,15 +22,15 @@ export class SharedPulls<T> {
       reject(pod.reason);
       if (--pull.waiting > 0) return;
       this.forget(key, pull); // a pod that comes later needs a new pull
-      pull.end.abort();
+      pull.abort.abort();
     };
     pod.addEventListener("abort", leave, { once: true });
     return Promise.race([left, pull.result]).finally(() => pod.removeEventListener("abort", leave));
   }
 
   private begin(key: string, start: (signal: AbortSignal) => Promise<T>): Pull<T> {
-    const end = new AbortController();
-    const pull: Pull<T> = { result: start(end.signal).finally(() => this.forget(key, pull)), waiting: 0, end };
+    const abort = new AbortController();
+    const pull: Pull<T> = { result: start(abort.signal).finally(() => this.forget(key, pull)), waiting: 0, abort };
     this.running.set(key, pull);
     return pull;
   }

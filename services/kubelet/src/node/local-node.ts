@@ -63,8 +63,8 @@ export class LocalNode {
   /** Returns the addresses at which this node is reached. Those in the pod network are known once the node has a pod CIDR. */
   addresses(): readonly string[] {
     const { nodeIPs, reachedByPodNetwork } = this.settings;
-    const ranges = reachedByPodNetwork && this.object ? podCIDRsOf(this.object) : [];
-    return ranges.length > 0 ? ranges.map((cidr) => addressAt(parseCidr(cidr)!, 0)) : nodeIPs;
+    const podCIDRs = reachedByPodNetwork && this.object ? podCIDRsOf(this.object) : [];
+    return podCIDRs.length > 0 ? podCIDRs.map((cidr) => addressAt(parseCidr(cidr)!, 0)) : nodeIPs;
   }
 
   /** Returns the resources that pods can request. Resources that others have added to the node come from its status. */

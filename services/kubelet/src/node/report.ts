@@ -26,7 +26,7 @@ export function createNodeReport(
   let listed_ms = Number.NEGATIVE_INFINITY;
   return async () => {
     const { name, version, supplementalGroupsPolicy, handlers, ...state } = deps.watch.state;
-    const { problem, ...facts } = fixed();
+    const { problem, ...rest } = fixed();
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = deps.network.problem();
     if (deps.clock.monotonic() - listed_ms >= IMAGES_FRESH_MS) {
@@ -34,7 +34,7 @@ export function createNodeReport(
       listed_ms = deps.clock.monotonic();
     }
     return {
-      ...facts,
+      ...rest,
       containerRuntimeVersion: `${name}://${version}`,
       supplementalGroupsPolicy,
       handlers,

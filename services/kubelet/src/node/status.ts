@@ -69,9 +69,9 @@ type Condition = NonNullable<NonNullable<Node["status"]>["conditions"]>[number];
 export function nodeStatus(before: Node["status"], report: NodeReport): NonNullable<Node["status"]> {
   const ready = report.problems.length === 0;
   const conditions: Condition[] = [
-    ...Object.entries(PRESSURES).map(([type, words]) => {
+    ...Object.entries(PRESSURES).map(([type, messages]) => {
       const status = report.pressures.includes(type) ? "True" : "False";
-      return condition(before, type, status, ...words[status], report.now_ms);
+      return condition(before, type, status, ...messages[status], report.now_ms);
     }),
     ready
       ? condition(before, "Ready", "True", "KubeletReady", "kubelet is posting ready status", report.now_ms)

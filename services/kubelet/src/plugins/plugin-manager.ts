@@ -39,7 +39,7 @@ export class PluginManager {
   private hasSubdirectories = false;
   private readonly failed = new Map<string, { tries: number; again_ms: number }>();
 
-  /** @param mounts paths of this node that lie elsewhere on its host, as for `onHost` */
+  /** @param mounts maps node paths to host paths, as for `onHost` */
   constructor(deps: PluginManager["deps"], dir: string, types: PluginManager["types"], mounts: PluginManager["mounts"] = {}) {
     this.deps = deps;
     this.dir = dir;

@@ -65,8 +65,8 @@ export const claimedResources = ({ status }: Pod): ReadonlySet<string> =>
 
 /** Returns the pod's termination grace period in seconds. The deletion's grace period overrides that of the spec. */
 export function gracePeriodOf(pod: Pod): number {
-  const asked = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_S;
-  return Math.max(Number(asked), 1);
+  const requested_s = pod.metadata.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_S;
+  return Math.max(Number(requested_s), 1);
 }
 
 /** Returns the path in the container at which a volume is mounted. The API also accepts a `mountPath` without the first slash. */

@@ -59,8 +59,8 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
   async exec({ command = [] }, probeClient, { container, containerId }, timeout_ms) {
     // As upstream, only literal values from the pod's spec are expanded.
     const values = new Map(container.env?.map(({ name, value = "" }) => [name, value]));
-    const words = command.map((word) => expand(word, values));
-    const result = await probeClient.execSync(containerId, words, Math.ceil(timeout_ms / 1000));
+    const args = command.map((word) => expand(word, values));
+    const result = await probeClient.execSync(containerId, args, Math.ceil(timeout_ms / 1000));
     const output = Buffer.concat([result.stdout, result.stderr]).toString("utf8");
     return { success: result.exitCode === 0, output };
   },

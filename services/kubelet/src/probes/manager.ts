@@ -17,7 +17,7 @@ const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
 
 /** The result of a single probe. */
-export interface Probed {
+export interface ProbeOutcome {
   pod: Pod;
   container: Container;
   kind: ProbeKind;
@@ -30,7 +30,7 @@ export interface ProbeDeps extends StarvationRetryDeps {
   /** Called when a probe result has changed, so the pod needs a sync. */
   changed(uid: string): void;
   event(pod: Pod, container: Container, reason: "Unhealthy" | "ProbeWarning", message: string): void;
-  probed?(result: Probed): void;
+  probed?(result: ProbeOutcome): void;
 }
 
 interface ProbeWorker {
@@ -50,7 +50,7 @@ interface ProbedContainer {
   containerId: string;
   podIP: string;
   startedAt_ms: number;
-  watches: ProbeWorker[];
+  workers: ProbeWorker[];
   stopped: boolean;
 }
 
@@ -79,17 +79,17 @@ export class ProbeManager implements ProbeResults {
    */
   add(pod: Pod, container: Container, containerId: string, podIP: string, startedAt_ms: number, before: PreviousStatus = {}): void {
     if (this.closed || this.probed.has(containerId)) return;
-    const watches = KINDS.flatMap((kind) => {
+    const workers = KINDS.flatMap((kind) => {
       const spec = probeOf(container, kind);
       if (!spec) return [];
       const state = initialState(kind);
-      if (before.ready || (before.started && kind === "startup")) state.verdict = true;
+      if (before.ready || (before.started && kind === "startup")) state.result = true;
       return [{ kind, spec, state, due_ms: 0, extra_ms: FIRST_EXTRA_MS } as ProbeWorker];
     });
-    if (watches.length === 0) return;
-    const probed: ProbedContainer = { pod, container, containerId, podIP, startedAt_ms, watches, stopped: false };
+    if (workers.length === 0) return;
+    const probed: ProbedContainer = { pod, container, containerId, podIP, startedAt_ms, workers, stopped: false };
     this.probed.set(containerId, probed);
-    for (const watch of watches) this.arm(probed, watch, this.firstDelay_ms(probed, watch, before.started === true));
+    for (const worker of workers) this.arm(probed, worker, this.firstDelay_ms(probed, worker, before.started === true));
   }
 
   /** Stops all probes permanently. A sync that is still in flight can't add new ones. */
@@ -102,7 +102,7 @@ export class ProbeManager implements ProbeResults {
     const probed = this.probed.get(containerId);
     if (!probed) return;
     probed.stopped = true;
-    for (const watch of probed.watches) watch.timer?.cancel();
+    for (const worker of probed.workers) worker.timer?.cancel();
     this.probed.delete(containerId);
   }
 
@@ -118,70 +118,70 @@ export class ProbeManager implements ProbeResults {
   stopLiveness(uid: string): void {
     for (const p of this.probed.values()) {
       if (p.pod.metadata.uid !== uid) continue;
-      for (const watch of p.watches) if (watch.kind !== "readiness") watch.timer?.cancel();
-      p.watches = p.watches.filter((w) => w.kind === "readiness" || (w.kind === "startup" && w.state.verdict === true));
+      for (const worker of p.workers) if (worker.kind !== "readiness") worker.timer?.cancel();
+      p.workers = p.workers.filter((w) => w.kind === "readiness" || (w.kind === "startup" && w.state.result === true));
     }
   }
 
-  startup = (id: string): boolean | undefined => this.verdict(id, "startup");
-  liveness = (id: string): boolean | undefined => this.verdict(id, "liveness");
-  readiness = (id: string): boolean | undefined => this.verdict(id, "readiness");
+  startup = (id: string): boolean | undefined => this.result(id, "startup");
+  liveness = (id: string): boolean | undefined => this.result(id, "liveness");
+  readiness = (id: string): boolean | undefined => this.result(id, "readiness");
 
-  private verdict(id: string, kind: ProbeKind): boolean | undefined {
-    return this.probed.get(id)?.watches.find((w) => w.kind === kind)?.state.verdict;
+  private result(id: string, kind: ProbeKind): boolean | undefined {
+    return this.probed.get(id)?.workers.find((w) => w.kind === kind)?.state.result;
   }
 
-  private firstDelay_ms(probed: ProbedContainer, watch: ProbeWorker, adopted: boolean): number {
-    const { initial_ms, period_ms } = schedule(watch.spec);
+  private firstDelay_ms(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
+    const { initial_ms, period_ms } = schedule(worker.spec);
     const since_ms = this.deps.clock.now() - probed.startedAt_ms;
     // After a kubelet restart all probes would run at the same time, so they are spread over their period.
     return Math.max(0, initial_ms - since_ms) + (adopted ? this.deps.random.next() * period_ms : 0);
   }
 
-  private arm(probed: ProbedContainer, watch: ProbeWorker, delay_ms: number, isExtra = false): void {
+  private arm(probed: ProbedContainer, worker: ProbeWorker, delay_ms: number, isExtra = false): void {
     if (probed.stopped) return;
-    watch.timer?.cancel();
-    watch.timer = this.deps.clock.setTimeout(() => void this.probe(probed, watch, isExtra), delay_ms);
+    worker.timer?.cancel();
+    worker.timer = this.deps.clock.setTimeout(() => void this.probe(probed, worker, isExtra), delay_ms);
   }
 
-  /** @param isExtra the clock can't tell this, because the timer of a regular probe may fire a moment before it is due */
-  private async probe(probed: ProbedContainer, watch: ProbeWorker, isExtra: boolean): Promise<void> {
-    const { period_ms, timeout_ms } = schedule(watch.spec);
-    const startup = this.verdict(probed.containerId, "startup");
-    const hasStartup = probed.watches.some((w) => w.kind === "startup");
-    if (watch.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, watch, Math.min(period_ms, 1000));
-    if (watch.kind === "startup" && startup === true) return;
-    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.probeClient, watch.spec, probed, ms));
-    if (probed.stopped || !probed.watches.includes(watch)) return;
-    if (!result) return this.arm(probed, watch, period_ms);
+  /** @param isExtra can't be derived from the clock, because the timer of a regular probe may fire a moment before it is due */
+  private async probe(probed: ProbedContainer, worker: ProbeWorker, isExtra: boolean): Promise<void> {
+    const { period_ms, timeout_ms } = schedule(worker.spec);
+    const startup = this.result(probed.containerId, "startup");
+    const hasStartup = probed.workers.some((w) => w.kind === "startup");
+    if (worker.kind !== "startup" && hasStartup && startup !== true) return this.arm(probed, worker, Math.min(period_ms, 1000));
+    if (worker.kind === "startup" && startup === true) return;
+    const result = await runWithStarvationRetry(this.deps, timeout_ms, (ms) => runProbe(this.deps.probeClient, worker.spec, probed, ms));
+    if (probed.stopped || !probed.workers.includes(worker)) return;
+    if (!result) return this.arm(probed, worker, period_ms);
     const { pod, container } = probed;
-    const name = watch.kind === "startup" ? "Startup" : watch.kind === "liveness" ? "Liveness" : "Readiness";
+    const name = worker.kind === "startup" ? "Startup" : worker.kind === "liveness" ? "Liveness" : "Readiness";
     if (result.unknown) {
       this.deps.event(pod, container, "Unhealthy", `${name} probe errored and resulted in unknown state: ${result.output}`);
-      return this.arm(probed, watch, period_ms);
+      return this.arm(probed, worker, period_ms);
     }
     const now_ms = this.deps.clock.monotonic();
-    if (!result.success && isExtra && now_ms < watch.due_ms) return this.armExtra(probed, watch, now_ms);
-    watch.due_ms = now_ms + period_ms;
-    this.deps.probed?.({ pod: probed.pod, container: probed.container, kind: watch.kind, success: result.success });
-    const before = watch.state.verdict;
-    watch.state = step(watch.state, result.success, watch.spec);
+    if (!result.success && isExtra && now_ms < worker.due_ms) return this.armExtra(probed, worker, now_ms);
+    worker.due_ms = now_ms + period_ms;
+    this.deps.probed?.({ pod: probed.pod, container: probed.container, kind: worker.kind, success: result.success });
+    const before = worker.state.result;
+    worker.state = step(worker.state, result.success, worker.spec);
     if (!result.success) this.deps.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
     else if (result.warning) this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
-    if (watch.state.verdict !== before) this.deps.changed(probed.pod.metadata.uid);
+    if (worker.state.result !== before) this.deps.changed(probed.pod.metadata.uid);
     // The container is being killed. That may take a while, during which further failures would only be noise.
-    if (watch.kind !== "readiness" && watch.state.verdict === false) return;
-    if (watch.kind === "startup" && watch.state.verdict) {
-      for (const other of probed.watches) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));
+    if (worker.kind !== "readiness" && worker.state.result === false) return;
+    if (worker.kind === "startup" && worker.state.result) {
+      for (const other of probed.workers) if (other.kind === "readiness") this.arm(probed, other, this.firstDelay_ms(probed, other, false));
     }
     const isNew = this.deps.clock.now() - probed.startedAt_ms < EXTRA_PROBES_MS;
-    if (!result.success && isNew && watch.kind !== "liveness" && !watch.spec.exec) return this.armExtra(probed, watch, now_ms);
-    this.arm(probed, watch, period_ms);
+    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec) return this.armExtra(probed, worker, now_ms);
+    this.arm(probed, worker, period_ms);
   }
 
-  private armExtra(probed: ProbedContainer, watch: ProbeWorker, now_ms: number): void {
-    const untilDue_ms = watch.due_ms - now_ms;
-    this.arm(probed, watch, Math.min(watch.extra_ms, untilDue_ms), watch.extra_ms < untilDue_ms);
-    watch.extra_ms *= 2;
+  private armExtra(probed: ProbedContainer, worker: ProbeWorker, now_ms: number): void {
+    const untilDue_ms = worker.due_ms - now_ms;
+    this.arm(probed, worker, Math.min(worker.extra_ms, untilDue_ms), worker.extra_ms < untilDue_ms);
+    worker.extra_ms *= 2;
   }
 }

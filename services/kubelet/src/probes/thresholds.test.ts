@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { initialState, type ProbeKind, step } from "./thresholds.ts";
 
-/** Gives results ("+" and "-") to a probe, and compares its verdict after each one. */
+/** Feeds results ("+" and "-") to a probe, and checks its thresholded result after each one. */
 const check = (kind: ProbeKind, spec: { failureThreshold?: number; successThreshold?: number }, results: string, expected: string) =>
   test(`${kind} ${JSON.stringify(spec)}: ${results}`, () => {
     let state = initialState(kind);
     let shown = "";
     for (const result of results) {
       state = step(state, result === "+", spec);
-      shown += state.verdict === undefined ? "?" : state.verdict ? "+" : "-";
+      shown += state.result === undefined ? "?" : state.result ? "+" : "-";
     }
     assert.equal(shown, expected);
   });

@@ -8,19 +8,19 @@ export interface ProbeState {
   run: number;
   last: boolean | undefined;
   /** The result after applying the thresholds. Undefined before the first decision. */
-  verdict: boolean | undefined;
+  result: boolean | undefined;
 }
 
 /** Returns the state before the first result, as upstream: a container isn't ready, is alive, and hasn't started. */
 export function initialState(kind: ProbeKind): ProbeState {
-  return { run: 0, last: undefined, verdict: kind === "readiness" ? false : kind === "liveness" ? true : undefined };
+  return { run: 0, last: undefined, result: kind === "readiness" ? false : kind === "liveness" ? true : undefined };
 }
 
 /** Returns the state after another result. */
 export function step(state: ProbeState, success: boolean, spec: ProbeSpec): ProbeState {
   const run = state.last === success ? state.run + 1 : 1;
   const threshold = success ? (spec.successThreshold ?? 1) : (spec.failureThreshold ?? 3);
-  return { run, last: success, verdict: run >= threshold ? success : state.verdict };
+  return { run, last: success, result: run >= threshold ? success : state.result };
 }
 
 /** Returns the probe's times in milliseconds. Missing ones have Kubernetes' defaults. */

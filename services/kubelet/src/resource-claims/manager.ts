@@ -207,8 +207,8 @@ export class DraManager {
 
 /** Returns the pod's claims by the names that its containers use. Claims that don't exist yet are omitted. */
 function claimNames({ spec, status }: Pod): Map<string, string> {
-  const made = new Map(status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]));
-  const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? made.get(name)]);
+  const generated = new Map(status?.resourceClaimStatuses?.map(({ name, resourceClaimName }) => [name, resourceClaimName]));
+  const entries = (spec.resourceClaims ?? []).map(({ name, resourceClaimName }) => [name, resourceClaimName ?? generated.get(name)]);
   const extended = [EXTENDED, status?.extendedResourceClaimStatus?.resourceClaimName];
   return new Map([...entries, extended].filter((entry): entry is [string, string] => entry[1] !== undefined));
 }

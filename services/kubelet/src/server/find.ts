@@ -67,8 +67,8 @@ export function logContainerId(pod: Pod, statuses: readonly ContainerStatus[], c
     throw apiError("BadRequest", `previous terminated ${pair} not found`);
   }
   if (status.state?.running && status.containerID) return id(status.containerID);
-  const ended = status.state?.terminated?.containerID ?? last;
-  if (ended) return id(ended);
+  const terminated = status.state?.terminated?.containerID ?? last;
+  if (terminated) return id(terminated);
   const reason = status.state?.waiting?.reason ?? "ContainerCreating";
   const pulling = reason === "ErrImagePull" || reason === "ImagePullBackOff";
   throw apiError("BadRequest", `${pair} is waiting to start: ${pulling ? "trying and failing to pull image" : reason}`);

@@ -132,10 +132,10 @@ test("the container whose log is requested is found", () => {
       return (error as Error).message;
     }
   };
-  const ended = { terminated: { containerID: "docker://old" } };
-  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: ended }), "new");
-  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: ended }, true), "old");
-  assert.equal(id({ state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: ended }), "old");
+  const terminated = { terminated: { containerID: "docker://old" } };
+  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }), "new");
+  assert.equal(id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }, true), "old");
+  assert.equal(id({ state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: terminated }), "old");
   assert.equal(
     id({ state: { waiting: { reason: "ContainerCreating" } } }),
     'container "c" in pod "p" is waiting to start: ContainerCreating',

@@ -94,8 +94,8 @@ async function serveRequest(dispatch: Dispatch, request: IncomingMessage, respon
   response.on("error", () => {});
   try {
     const { page, route } = await dispatch(request, response);
-    if (!route.page) throw new HttpError(400, "Upgrade request required");
-    await route.page(page, response);
+    if (!route.handler) throw new HttpError(400, "Upgrade request required");
+    await route.handler(page, response);
   } catch (error) {
     if (response.headersSent) return void response.destroy();
     const { code, text } = errorResponse(error);

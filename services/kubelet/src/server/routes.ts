@@ -4,7 +4,7 @@ export interface Route {
   methods: readonly string[];
   /** A path such as "/exec/:namespace/:pod/:container". If it ends with "*", it also matches everything below it. */
   path: string;
-  page?: Handler;
+  handler?: Handler;
   upgrade?: UpgradeHandler;
 }
 
@@ -25,22 +25,22 @@ export function findRoute(routes: readonly Route[], method: string, path: string
 
 function match(pattern: string, path: string): Record<string, string> | undefined {
   const below = pattern.endsWith("/*");
-  const wanted = parts(below ? pattern.slice(0, -2) : pattern);
-  const given = parts(path);
+  const wanted = segments(below ? pattern.slice(0, -2) : pattern);
+  const given = segments(path);
   if (below ? given.length < wanted.length : given.length !== wanted.length) return undefined;
   const params: Record<string, string> = {};
-  for (const [at, part] of wanted.entries()) {
-    if (part.startsWith(":")) params[part.slice(1)] = decode(given[at]!);
-    else if (part !== given[at]) return undefined;
+  for (const [at, segment] of wanted.entries()) {
+    if (segment.startsWith(":")) params[segment.slice(1)] = decode(given[at]!);
+    else if (segment !== given[at]) return undefined;
   }
   return params;
 }
 
-const parts = (path: string): string[] => path.replace(/\/$/, "").split("/");
+const segments = (path: string): string[] => path.replace(/\/$/, "").split("/");
 
-function decode(part: string): string {
+function decode(segment: string): string {
   try {
-    return decodeURIComponent(part);
+    return decodeURIComponent(segment);
   } catch (cause) {
     throw new HttpError(400, "malformed path", { cause });
   }

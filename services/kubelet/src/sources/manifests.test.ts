@@ -75,13 +75,13 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
   writeFileSync(join(h.root, "manifests/needs.yaml"), JSON.stringify(needs));
   await runs("b", "other");
   await runs("old");
-  const told = await eventually("the events", () => {
+  const reported = await eventually("the events", () => {
     const events = h.events("InvalidStaticPodManifest");
     return events.length === 3 ? events : undefined;
   });
-  assert.match(told.map((e) => e.message).join("\n"), /needs.yaml cannot be used: static pods may not reference secrets/);
-  assert.match(told.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod keeps running unchanged/s);
-  assert.match(told.map((e) => e.message).join("\n"), /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/);
+  assert.match(reported.map((e) => e.message).join("\n"), /needs.yaml cannot be used: static pods may not reference secrets/);
+  assert.match(reported.map((e) => e.message).join("\n"), /web.yaml cannot be used: .*its pod keeps running unchanged/s);
+  assert.match(reported.map((e) => e.message).join("\n"), /other.yaml.bak is ignored: pod kube-system\/other-m1 comes from other.yaml/);
   await h.stop();
 });
 
@@ -92,7 +92,7 @@ test("static pods stay if their directory or manifest can't be examined, and sto
   const file = join(directory, "web.yaml");
   mkdirSync(directory);
   writeFileSync(file, JSON.stringify({ kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "c", image: "app" }] } }));
-  const manifests = new ManifestDirectory({ clock: systemClock, log: silentLogger, refused() {} }, directory, "m1");
+  const manifests = new ManifestDirectory({ clock: systemClock, log: silentLogger, onInvalid() {} }, directory, "m1");
   const names = async () => (await manifests.read())?.map((pod) => pod.metadata.name);
   // A symlink to itself makes stat fail with ELOOP, even for root.
   const breakPath = (path: string) => {

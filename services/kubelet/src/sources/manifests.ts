@@ -12,7 +12,7 @@ export interface ManifestDeps {
   clock: Clock;
   log: Logger;
   /** Reports a manifest that can't be used. It is called once for each problem. */
-  refused(message: string): void;
+  onInvalid(message: string): void;
 }
 
 /**
@@ -124,7 +124,7 @@ export class ManifestDirectory {
   }
 
   private reportProblems(problems: readonly string[]): void {
-    for (const problem of problems) if (!this.reported.has(problem)) this.deps.refused(problem);
+    for (const problem of problems) if (!this.reported.has(problem)) this.deps.onInvalid(problem);
     this.reported = new Set(problems);
   }
 }

@@ -5,7 +5,7 @@ import type { PodPhase } from "./phase.ts";
 export type PodCondition = NonNullable<PodStatus["conditions"]>[number];
 
 /** The types of conditions that the kubelet writes. Conditions of other types in a pod's status come from other clients. */
-export const OWN_CONDITIONS = [
+export const KUBELET_CONDITIONS = [
   "PodReadyToStartContainers",
   "Initialized",
   "Ready",
@@ -45,17 +45,17 @@ export function podConditions(
   now_ms: number,
   extra: readonly ConditionResult[] = [],
 ): PodCondition[] {
-  const containersReady = containersReadyVerdict(pod, phase, init, main);
-  const verdicts: ConditionResult[] = [
+  const containersReady = containersReadyCondition(pod, phase, init, main);
+  const results: ConditionResult[] = [
     { type: "PodReadyToStartContainers", status: sandboxReady },
-    initializedVerdict(pod, phase, init, main, previous),
-    readyVerdict(pod, containersReady, previous),
+    initializedCondition(pod, phase, init, main, previous),
+    readyCondition(pod, containersReady, previous),
     containersReady,
     { type: "PodScheduled", status: true },
     ...extra,
   ];
-  const own = verdicts.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, now_ms));
-  return [...own, ...previous.filter((c) => !OWN_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type))];
+  const own = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, now_ms));
+  return [...own, ...previous.filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type))];
 }
 
 function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms: number): PodCondition {
@@ -72,7 +72,7 @@ function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms
   };
 }
 
-function initializedVerdict(
+function initializedCondition(
   pod: Pod,
   phase: PodPhase,
   init: readonly ContainerStatus[],
@@ -99,7 +99,7 @@ function initializedVerdict(
   };
 }
 
-function containersReadyVerdict(
+function containersReadyCondition(
   pod: Pod,
   phase: PodPhase,
   init: readonly ContainerStatus[],
@@ -120,7 +120,7 @@ function containersReadyVerdict(
   return { type, status: false, reason: "ContainersNotReady", message: messages.join(", ") };
 }
 
-function readyVerdict(pod: Pod, containersReady: ConditionResult, previous: readonly PodCondition[]): ConditionResult {
+function readyCondition(pod: Pod, containersReady: ConditionResult, previous: readonly PodCondition[]): ConditionResult {
   if (!containersReady.status) return { ...containersReady, type: "Ready" };
   const messages = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const gate = previous.find(({ type }) => type === conditionType);

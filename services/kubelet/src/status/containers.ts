@@ -48,13 +48,13 @@ const LISTS: Record<ContainerList, (pod: Pod) => Container[]> = {
 export function containerStatuses(
   pod: Pod,
   observed: ObservedPod,
-  facts: ContainerStatusInput,
+  input: ContainerStatusInput,
   previous: readonly ContainerStatus[],
   list: ContainerList,
 ): ContainerStatus[] {
   const initialized = initContainers(pod).length === 0;
   // No container of a deleted pod is started anymore, so it doesn't matter why one couldn't be.
-  const shown = pod.metadata.deletionTimestamp ? { ...facts, startFailure: () => undefined } : facts;
+  const shown = pod.metadata.deletionTimestamp ? { ...input, startFailure: () => undefined } : input;
   return LISTS[list](pod).map((container) => {
     const instances = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
@@ -70,7 +70,7 @@ function statusOf(
   pod: Pod,
   container: Container,
   instances: ObservedContainer[],
-  facts: ContainerStatusInput,
+  input: ContainerStatusInput,
   before: ContainerStatus | undefined,
   waiting: State,
   list: ContainerList,
@@ -88,34 +88,34 @@ function statusOf(
     ...mountsOf(container, current),
   };
   if (!current) {
-    if (facts.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
+    if (input.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
     // The runtime has no record of the container anymore, so its status is based on the last one.
-    if (before?.state?.terminated || before?.state?.running) return withoutRecord(pod, container, before, facts);
+    if (before?.state?.terminated || before?.state?.running) return withoutRecord(pod, container, before, input);
     if (before?.lastState?.terminated) status.lastState = before.lastState;
-    const failure = facts.startFailure(container.name);
+    const failure = input.startFailure(container.name);
     if (failure) status.state = { waiting: { ...failure } };
     return status;
   }
   Object.assign(status, {
-    state: stateOf(pod, container, current, facts),
+    state: stateOf(pod, container, current, input),
     image: current.image || container.image,
     imageID: current.imageRef,
-    containerID: `${facts.runtimeName}://${current.id}`,
+    containerID: `${input.runtimeName}://${current.id}`,
     restartCount: Math.max(current.restartCount, before?.restartCount ?? 0),
-    ...(list === "ephemeral" ? {} : resourcesOf(container, current, facts)),
-    ...devicesOf(facts.devices(container)),
+    ...(list === "ephemeral" ? {} : resourcesOf(container, current, input)),
+    ...devicesOf(input.devices(container)),
     ...(current.user ? { user: { linux: current.user } } : {}),
   });
-  if (older) status.lastState = { terminated: terminatedOf(container, older, facts) };
+  if (older) status.lastState = { terminated: terminatedOf(container, older, input) };
   else if (before?.lastState?.terminated) status.lastState = before.lastState;
   if (status.state?.running) {
-    status.started = facts.started(container, current.id);
+    status.started = input.started(container, current.id);
     status.ready =
-      list === "ephemeral" || (list === "init" && !isSidecar(container)) ? false : status.started && facts.ready(container, current.id);
+      list === "ephemeral" || (list === "init" && !isSidecar(container)) ? false : status.started && input.ready(container, current.id);
   } else if (list === "init" && current.state === "exited" && current.exitCode === 0 && !isSidecar(container)) {
     status.ready = true;
   }
-  if (current.state !== "running" && willRestart(pod, container, current)) explainWaiting(status, container.name, facts);
+  if (current.state !== "running" && willRestart(pod, container, current)) explainWaiting(status, container.name, input);
   return status;
 }
 
@@ -138,11 +138,11 @@ const devicesOf = (devices: ContainerStatus["allocatedResourcesStatus"] = []): P
 function resourcesOf(
   { resources = {} }: Container,
   { id, state }: ObservedContainer,
-  facts: ContainerStatusInput,
+  input: ContainerStatusInput,
 ): Partial<ContainerStatus> {
   return {
     ...(resources.requests ? { allocatedResources: resources.requests } : {}),
-    resources: (state === "running" && facts.resources(id)) || resources,
+    resources: (state === "running" && input.resources(id)) || resources,
   };
 }
 
@@ -153,9 +153,9 @@ function willRestart(pod: Pod, container: Container, current: ObservedContainer)
 /**
  * Updates the state of a container that is due to restart but can't yet. It becomes "waiting", and its termination becomes the last state.
  */
-function explainWaiting(status: ContainerStatus, name: string, facts: ContainerStatusInput): void {
-  const failure = facts.startFailure(name);
-  if (!failure || facts.terminal) return;
+function explainWaiting(status: ContainerStatus, name: string, input: ContainerStatusInput): void {
+  const failure = input.startFailure(name);
+  if (!failure || input.terminal) return;
   if (status.state?.terminated) status.lastState = status.state;
   status.state = { waiting: { ...failure } };
 }
@@ -169,24 +169,24 @@ function removedForRestart(status: ContainerStatus, before: ContainerStatus | un
   return { ...status, state: { waiting: REMOVED }, lastState: { terminated: { exitCode: KILLED, ...REMOVED } } };
 }
 
-function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, facts: ContainerStatusInput): ContainerStatus {
+function withoutRecord(pod: Pod, container: Container, before: ContainerStatus, input: ContainerStatusInput): ContainerStatus {
   if (before.state?.terminated) {
     const status = { ...before, ready: before.ready && before.state.terminated.exitCode === 0 };
-    if (restartsAfter(pod, container, before.state.terminated.exitCode)) explainWaiting(status, container.name, facts);
+    if (restartsAfter(pod, container, before.state.terminated.exitCode)) explainWaiting(status, container.name, input);
     return status;
   }
   const terminated = { ...UNKNOWN_TERMINATION, containerID: before.containerID };
   return { ...before, ready: false, started: false, state: { terminated } };
 }
 
-function stateOf(_pod: Pod, container: Container, current: ObservedContainer, facts: ContainerStatusInput): State {
+function stateOf(_pod: Pod, container: Container, current: ObservedContainer, input: ContainerStatusInput): State {
   if (current.state === "running") return { running: { startedAt: rfc3339(current.startedAt_ms) } };
-  if (current.state === "exited") return { terminated: terminatedOf(container, current, facts) };
+  if (current.state === "exited") return { terminated: terminatedOf(container, current, input) };
   return { waiting: { reason: "ContainerCreating" } };
 }
 
-function terminatedOf(container: Container, c: ObservedContainer, facts: ContainerStatusInput): NonNullable<State["terminated"]> {
-  const message = [c.message, facts.terminationMessage(container, c.id)].filter(Boolean).join(": ");
+function terminatedOf(container: Container, c: ObservedContainer, input: ContainerStatusInput): NonNullable<State["terminated"]> {
+  const message = [c.message, input.terminationMessage(container, c.id)].filter(Boolean).join(": ");
   return {
     exitCode: c.exitCode,
     reason: c.reason || (c.exitCode === 0 ? "Completed" : "Error"),
@@ -194,6 +194,6 @@ function terminatedOf(container: Container, c: ObservedContainer, facts: Contain
     // As upstream, a container that could never be started has a start in 1970.
     startedAt: rfc3339(c.startedAt_ms),
     finishedAt: rfc3339(c.finishedAt_ms),
-    containerID: `${facts.runtimeName}://${c.id}`,
+    containerID: `${input.runtimeName}://${c.id}`,
   } as NonNullable<State["terminated"]>;
 }

@@ -3,7 +3,7 @@ import { isApiError, isNotFound, type PodStatus, Pods } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, readJson, sleep, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
-import { DISRUPTION_TARGET, OWN_CONDITIONS } from "./conditions.ts";
+import { DISRUPTION_TARGET, KUBELET_CONDITIONS } from "./conditions.ts";
 
 /** All pods of a node fail together when the API server is down, and must not flood it with retries when it recovers. */
 const RETRY = { initial_ms: 300, max_ms: 5_000, jitter: 0.5 };
@@ -92,7 +92,7 @@ export class StatusManager {
     if (entry?.writing) entry.seen = seen;
     if (!entry?.written || entry.writing || entry.writtenUid !== seen.metadata.uid) return;
     if (Number(seen.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
-    if (verdict(seen.status) === verdict(entry.status)) return;
+    if (statusFingerprint(seen.status) === statusFingerprint(entry.status)) return;
     const { clock } = this.deps;
     const wait_ms = entry.corrected_ms + CORRECTION_MS - clock.monotonic();
     if (wait_ms > 0) {
@@ -149,7 +149,7 @@ export class StatusManager {
       if (!target) return; // the mirror pod doesn't exist yet; `resync` is called when it does
       const status = entry.status;
       const base = entry.writtenUid === target.metadata.uid ? entry.written! : (target.status ?? {});
-      if (isDeepStrictEqual(plain(ownPart(base, status)), plain(ownPart(status, status)))) {
+      if (isDeepStrictEqual(plain(kubeletOwnedStatus(base, status)), plain(kubeletOwnedStatus(status, status)))) {
         entry.written = status;
         entry.writtenUid = target.metadata.uid;
         return;
@@ -170,7 +170,7 @@ export class StatusManager {
   private async patch(target: Pod, base: PodStatus, status: PodStatus): Promise<Pod> {
     const removed = Object.fromEntries(
       Object.keys(base)
-        .filter((key) => !(key in status) && !NOT_OURS.has(key))
+        .filter((key) => !(key in status) && !FOREIGN_FIELDS.has(key))
         .map((key) => [key, null]),
     );
     const conditions = ownConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
@@ -195,20 +195,20 @@ const isOfAnotherPod = (error: unknown): boolean =>
   (isApiError(error, "Invalid") && !!error.status.details?.causes?.some(({ field }) => field === "metadata.uid"));
 
 /** Fields of a pod's status that other clients write. */
-const NOT_OURS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
+const FOREIGN_FIELDS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
 
 /** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `own` status has it. */
 function ownConditions({ conditions = [] }: PodStatus, own: PodStatus) {
   const disrupted = own.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
-  return conditions.filter(({ type }) => OWN_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
+  return conditions.filter(({ type }) => KUBELET_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
 }
 
-const ownPart = (status: PodStatus, own: PodStatus): PodStatus => ({ ...status, conditions: ownConditions(status, own) });
+const kubeletOwnedStatus = (status: PodStatus, own: PodStatus): PodStatus => ({ ...status, conditions: ownConditions(status, own) });
 
 /** Adds the conditions of other clients as the API has them. */
 function withForeign(status: PodStatus, shown: PodStatus): PodStatus {
   const own = ownConditions(status, status);
-  const foreign = (shown.conditions ?? []).filter((c) => !OWN_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
+  const foreign = (shown.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
   return { ...status, conditions: [...own, ...foreign] };
 }
 
@@ -223,8 +223,8 @@ const deleteDirectives = <K extends string>(
  * Returns the parts of a status that matter to other clients, as a text that can be compared. The API server may change the
  * format of other parts.
  */
-function verdict(status: PodStatus | undefined): string {
-  const conditions = (status?.conditions ?? []).filter((c) => OWN_CONDITIONS.includes(c.type)).map((c) => `${c.type}=${c.status}`);
+function statusFingerprint(status: PodStatus | undefined): string {
+  const conditions = (status?.conditions ?? []).filter((c) => KUBELET_CONDITIONS.includes(c.type)).map((c) => `${c.type}=${c.status}`);
   return [status?.phase, ...conditions.sort()].join(" ");
 }
 

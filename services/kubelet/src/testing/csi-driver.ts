@@ -12,7 +12,7 @@ export interface DriverOptions {
   expands?: boolean;
   /** Where the driver sees the kubelet's directory, if that isn't its real path. */
   kubeletDirectory?: string;
-  /** Called before each call. It can throw to refuse the call, with a gRPC code if necessary. */
+  /** Called before each call. It can throw to fail the call, with a gRPC code if necessary. */
   before?(call: string): void;
 }
 

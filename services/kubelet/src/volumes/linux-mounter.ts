@@ -5,7 +5,7 @@ import { PROVISIONED_BY, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import type { VolumeExpansion } from "../csi/expansion.ts";
-import { useOf } from "../csi/requests.ts";
+import { csiVolumeSpec } from "../csi/requests.ts";
 import type { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
@@ -83,8 +83,8 @@ export class LinuxMounter implements VolumeMounter {
         return plan.path;
       case "csi": {
         if (!this.deps.csi) throw new Error("CSI volumes require an API server");
-        const { path, takesGroup } = await this.deps.csi.mount(pod, useOf(pod, volume, persistent, readOnly, block), sources);
-        if (takesGroup) await this.own(pod, volume.name, path);
+        const { path, takesGroup } = await this.deps.csi.mount(pod, csiVolumeSpec(pod, volume, persistent, readOnly, block), sources);
+        if (takesGroup) await this.applyFsGroup(pod, volume.name, path);
         return path;
       }
       case "image":
@@ -102,7 +102,7 @@ export class LinuxMounter implements VolumeMounter {
     const local = { path: onHost(this.hostPathMounts, plan.source), fsType: plan.fsType, readOnly, mountOptions };
     const path = await (block ? blockDevice(local.path) : mountLocal(exec, local, plan.path));
     // A read-only pod must not change the group ownership that writers depend on.
-    if (!block && !readOnly) await this.own(pod, volume.name, path);
+    if (!block && !readOnly) await this.applyFsGroup(pod, volume.name, path);
     const { name = "", uid = "" } = persistent.metadata;
     const use = { name, driver: "local", handle: uid, size: storageCapacity(persistent), readOnly };
     // For a raw block volume, the pod manages the contents. Only the claim's status is updated.
@@ -125,7 +125,7 @@ export class LinuxMounter implements VolumeMounter {
     }
   }
 
-  private async own(pod: Pod, volume: string, path: string): Promise<void> {
+  private async applyFsGroup(pod: Pod, volume: string, path: string): Promise<void> {
     const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
     const key = `${pod.metadata.uid}/${volume}`;
     if (fsGroup === undefined || this.owned.has(key)) return;

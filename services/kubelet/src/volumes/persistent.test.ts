@@ -132,8 +132,8 @@ test("a group that the files can't get doesn't fail the mount", async () => {
 
 test("any user can write to a provisioned directory, and a missing local directory is an error", async () => {
   const path = join(dir, "volumes/v");
-  const made = mounting(claim(), { hostPath: { path, type: "DirectoryOrCreate" } }, { "pv.kubernetes.io/provisioned-by": "x" });
-  assert.deepEqual(await made.mount(usesClaim(true)), { path, readOnly: true });
+  const created = mounting(claim(), { hostPath: { path, type: "DirectoryOrCreate" } }, { "pv.kubernetes.io/provisioned-by": "x" });
+  assert.deepEqual(await created.mount(usesClaim(true)), { path, readOnly: true });
   assert.equal(statSync(path).mode & 0o777, 0o777);
   await assert.rejects(mounting(claim(), { local: { path: join(dir, "none") } }).mount(usesClaim()), {
     message: `MountVolume.SetUp failed for volume "v" : path "${dir}/none" does not exist`,
@@ -266,8 +266,8 @@ test("a subPath can't lead out of its volume, and nothing is created outside of 
   const prepare = (subPath: string) => prepareSubPath(container, mount, volume, subPath);
   assert.equal(await prepare("new/deep"), join(volume, "new/deep"));
   assert.equal(await prepare("inside/x"), join(volume, "real/x"));
-  const refused = { message: 'failed to prepare subPath for volumeMount "d" of container "c"' };
-  for (const path of ["escape", "escape/new", "dangling", "dangling/new"]) await assert.rejects(prepare(path), refused, path);
+  const configError = { message: 'failed to prepare subPath for volumeMount "d" of container "c"' };
+  for (const path of ["escape", "escape/new", "dangling", "dangling/new"]) await assert.rejects(prepare(path), configError, path);
   assert.equal(existsSync(join(dir, "outside/new")), false);
   await assert.rejects(prepare("/etc"), /must not be an absolute path/);
   await assert.rejects(prepare("a/../../x"), /must not contain '\.\.'/);

@@ -8,9 +8,9 @@ import type { VolumeMount } from "../files/host-files.ts";
 
 /** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the node. */
 export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
-  refused(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
+  configError(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
 
-const refused = (why: string, cause?: unknown) => new StartError("CreateContainerConfigError", why, { cause });
+const configError = (why: string, cause?: unknown) => new StartError("CreateContainerConfigError", why, { cause });
 
 const O_PATH = 0x200000;
 const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
@@ -25,14 +25,14 @@ const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
  * @throws StartError
  */
 export async function prepareSubPath(container: Container, mount: VolumeMount, volume: string, subPath: string): Promise<string> {
-  if (subPath.startsWith("/")) throw refused(`error SubPath \`${subPath}\` must not be an absolute path`);
-  const parts = subPath.split("/").filter((part) => part !== "" && part !== ".");
-  if (parts.includes("..")) throw refused(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
+  if (subPath.startsWith("/")) throw configError(`error SubPath \`${subPath}\` must not be an absolute path`);
+  const segments = subPath.split("/").filter((segment) => segment !== "" && segment !== ".");
+  if (segments.includes("..")) throw configError(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
   const base = await realpath(volume);
   const { mode } = await stat(base);
   let path = base;
-  for (const part of parts) {
-    path = await step(base, path, part, mode & 0o7777).catch((error) => {
+  for (const segment of segments) {
+    path = await step(base, path, segment, mode & 0o7777).catch((error) => {
       throw notPrepared(container, mount, error);
     });
     if (path !== base && !path.startsWith(`${base}/`)) {
@@ -67,8 +67,8 @@ async function step(base: string, path: string, name: string, mode: number): Pro
     const next = below(dir, name);
     if (!(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
-      const made = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
-      await made.chmod(mode).finally(() => made.close()); // mkdir's own mode would be changed by the umask
+      const created = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+      await created.chmod(mode).finally(() => created.close()); // mkdir's own mode would be changed by the umask
     }
     return await realpath(next);
   } finally {
@@ -80,9 +80,9 @@ async function step(base: string, path: string, name: string, mode: number): Pro
 async function openDirectory(base: string, path: string): Promise<FileHandle> {
   const flags = O_PATH | O_DIRECTORY | O_NOFOLLOW;
   let dir = await open(base, flags);
-  for (const part of relative(base, path).split("/").filter(Boolean)) {
+  for (const segment of relative(base, path).split("/").filter(Boolean)) {
     const parent = dir;
-    dir = await open(below(parent, part), flags).finally(() => parent.close());
+    dir = await open(below(parent, segment), flags).finally(() => parent.close());
   }
   return dir;
 }

@@ -42,12 +42,12 @@ export function checkBackoff(
   deps: { clock: Clock; restarts: Pick<KeyedBackoff, "delay_ms" | "next" | "remaining_ms"> },
   pod: Pod,
   container: Container,
-  ended_ms: number | undefined,
+  exited_ms: number | undefined,
   emit: EmitEvent,
 ): void {
-  if (ended_ms === undefined) return;
+  if (exited_ms === undefined) return;
   const key = backoffKey(pod, container);
-  const finished_ms = ended_ms || deps.clock.now();
+  const finished_ms = exited_ms || deps.clock.now();
   if (deps.restarts.remaining_ms(key, finished_ms, deps.clock.now()) > 0) {
     emit("Warning", "BackOff", `Back-off restarting failed container ${container.name} in pod ${describePod(pod)}`);
     const delay = formatDuration(Math.round(deps.restarts.delay_ms(key) / 1000) * 1000);

@@ -8,7 +8,7 @@ import type { WorkerDeps } from "./deps.ts";
 
 export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>;
 
-/** A hook's output becomes part of the pod's status, which the API server would refuse if it were huge. */
+/** A hook's output becomes part of the pod's status, which the API server would reject if it were huge. */
 const OUTPUT_BYTES_MAX = 10 * 1024;
 
 /** A hook's timeout in milliseconds, or a signal that aborts it. */

@@ -19,13 +19,13 @@ export async function killContainer(
   observed: ObservedContainer,
   grace_s: number,
   message?: string,
-  turn?: Promise<unknown>,
+  barrier?: Promise<unknown>,
 ): Promise<void> {
   const container = allContainers(pod).find((c) => c.name === observed.name);
   deps.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
   const end_ms = deps.clock.monotonic() + grace_s * 1000;
   if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(deps, pod, container, observed, grace_s);
-  if (turn) await raceTimeout(deps.clock, end_ms - deps.clock.monotonic(), turn);
+  if (barrier) await raceTimeout(deps.clock, end_ms - deps.clock.monotonic(), barrier);
   const left_s = Math.ceil((end_ms - deps.clock.monotonic()) / 1000);
   const timeout_s = grace_s === 0 ? 0 : Math.max(left_s, Math.min(GRACE_MIN_S, grace_s));
   try {
@@ -59,12 +59,12 @@ export async function killPod(
     .filter(isSidecar)
     .map((c) => c.name);
   const alive = observed.containers.filter((c) => c.state === "running" || c.state === "unknown");
-  const ends = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(deps, pod, c, grace_s));
+  const kills = alive.filter((c) => !sidecars.includes(c.name)).map((c) => killContainer(deps, pod, c, grace_s));
   for (const name of sidecars.toReversed()) {
-    const turn = Promise.allSettled([...ends]);
-    ends.push(...alive.filter((c) => c.name === name).map((c) => killContainer(deps, pod, c, grace_s, undefined, turn)));
+    const barrier = Promise.allSettled([...kills]);
+    kills.push(...alive.filter((c) => c.name === name).map((c) => killContainer(deps, pod, c, grace_s, undefined, barrier)));
   }
-  await all(ends);
+  await all(kills);
   await all(
     observed.sandboxes.map(async (sandbox) => {
       try {

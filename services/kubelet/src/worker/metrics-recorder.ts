@@ -1,10 +1,10 @@
-import type { Probed } from "../probes/manager.ts";
+import type { ProbeOutcome } from "../probes/manager.ts";
 
 /** Records the kubelet's metrics. */
 export interface KubeletMetricsRecorder {
   /** Called after each PLEG relist. */
   relisted(took_ms: number): void;
-  probed(result: Probed): void;
+  probed(result: ProbeOutcome): void;
   /** Called when the pod with this UID has been removed. */
   forget(uid: string): void;
   /** Called when a pod runs. `took_ms` is the time since the kubelet first saw it. */

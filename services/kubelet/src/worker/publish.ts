@@ -71,7 +71,7 @@ export async function publish(
     failure: end?.failure,
     terminal: end?.terminal,
     resize: syncState.resources,
-    ...facts(deps, pod, syncState),
+    ...containerStatusInput(deps, pod, syncState),
   });
   deps.status.set(pod, status);
   if (status.phase === "Running" && previous.phase !== "Running") deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seen_ms);
@@ -91,7 +91,7 @@ function countTerminations(metrics: KubeletMetricsRecorder | undefined, now: Sta
 
 type Statuses = PodStatus["containerStatuses"];
 
-function facts(deps: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
+function containerStatusInput(deps: Pick<WorkerDeps, "claims" | "devices" | "probes">, pod: Pod, syncState: PodSyncState) {
   return {
     devices: (container: Container) => [
       ...(deps.devices.health(pod, container.name) ?? []),

@@ -38,7 +38,7 @@ export interface StartContext {
 
 /**
  * Pulls the image of a container, then creates and starts it. Each step creates the same events as upstream. @throws StartError
- * @param made called with the ID of the new container
+ * @param onCreated called with the ID of the new container
  */
 export async function startContainer(
   deps: WorkerDeps,
@@ -46,12 +46,12 @@ export async function startContainer(
   container: Container,
   observed: ObservedPod,
   context: StartContext,
-  made: (id: string) => void,
+  onCreated: (id: string) => void,
 ): Promise<void> {
   const emit = (type: "Normal" | "Warning", reason: string, message: string) => deps.events.emit(pod, type, reason, message, container);
   const resumed = await resumeStart(deps, container, observed, context);
   if (resumed) {
-    made(resumed.id);
+    onCreated(resumed.id);
     if (resumed.state === "running" && container.lifecycle?.postStart) await postStart(deps, pod, container, resumed.id, context, emit);
     return;
   }
@@ -65,7 +65,7 @@ export async function startContainer(
   const volumes = await withImageVolumes(deps, pod, container, images);
   const containerId = await deps.starts.run(isCritical(pod) ? "critical" : "finish", context.signal, async () => {
     const id = await create(deps, pod, container, observed, { ...context, volumes }, image, emit);
-    made(id);
+    onCreated(id);
     emit("Normal", "Created", "Container created");
     try {
       await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(id));
@@ -96,8 +96,8 @@ async function resumeStart(
     await context.starts.wait(deps.clock, deps.starts.limit_ms, deps.runtime.startContainer(last.id));
   } catch (error) {
     // The runtime also refuses if the first start has finished meanwhile, so the container's state decides.
-    const isRefusal = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
-    if (!isRefusal) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
+    const isRejection = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
+    if (!isRejection) throw new StartError("RunContainerError", runtimeMessageOf(error), { cause: error });
   }
   const { containers } = await deps.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
@@ -116,8 +116,8 @@ async function create(
 ): Promise<string> {
   try {
     const config = await buildConfig(deps, pod, container, observed, context, image);
-    const made = deps.runtime.createContainer(context.sandboxId, config, context.sandbox);
-    return await context.starts.wait(deps.clock, deps.starts.limit_ms, made);
+    const creation = deps.runtime.createContainer(context.sandboxId, config, context.sandbox);
+    return await context.starts.wait(deps.clock, deps.starts.limit_ms, creation);
   } catch (error) {
     const message = runtimeMessageOf(error);
     emit("Warning", "Failed", `Error: ${message}`);

@@ -136,10 +136,10 @@ async function act(
     if (!actions.create) return { now: await observeAfter(deps, uid, state), changed: false };
     await prepareClaims(deps, pod);
     sandboxId = await createSandbox(deps, pod, state, sandbox, runtimeHandler, prepared.signal);
-    const made = await deps.podCache.observe(uid);
-    podIPs = made.sandboxes.find((s) => s.id === sandboxId)?.ips ?? [];
+    const created = await deps.podCache.observe(uid);
+    podIPs = created.sandboxes.find((s) => s.id === sandboxId)?.ips ?? [];
     // The status shows the pod's address and PodReadyToStartContainers before images are pulled.
-    await publish(deps, pod, made, state);
+    await publish(deps, pod, created, state);
   } else {
     sandboxId = actions.sandboxId;
     const grace_s = Number(pod.spec?.terminationGracePeriodSeconds ?? 30);
@@ -282,9 +282,9 @@ function nextDelay_ms(
     else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") delay_ms = Math.min(delay_ms, START_RETRY_MS);
   }
   for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
-    const ended_ms = exitedAt_ms(observed, container, state.restartedAll_ms);
-    if (ended_ms === undefined) continue;
-    const left_ms = deps.restarts.remaining_ms(backoffKey(pod, container), ended_ms, deps.clock.now());
+    const exited_ms = exitedAt_ms(observed, container, state.restartedAll_ms);
+    if (exited_ms === undefined) continue;
+    const left_ms = deps.restarts.remaining_ms(backoffKey(pod, container), exited_ms, deps.clock.now());
     if (left_ms > 0) delay_ms = Math.min(delay_ms, left_ms);
   }
   return Math.max(delay_ms, 10);

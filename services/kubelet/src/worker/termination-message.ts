@@ -22,8 +22,8 @@ interface Deps {
  * messages would make its status too large.
  */
 export async function terminationMessage(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {
-  const part_bytes = Math.floor(POD_BYTES_MAX / Math.max(1, allContainers(pod).length));
-  return Buffer.from(await readMessage(deps, pod, container)).toString("utf8", 0, part_bytes);
+  const share_bytes = Math.floor(POD_BYTES_MAX / Math.max(1, allContainers(pod).length));
+  return Buffer.from(await readMessage(deps, pod, container)).toString("utf8", 0, share_bytes);
 }
 
 async function readMessage(deps: Deps, pod: Pod, container: ObservedContainer): Promise<string> {

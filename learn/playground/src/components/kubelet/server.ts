@@ -31,9 +31,9 @@ export function kubeletPort(
 ): KubeletPort {
   const logs = containerLogsHandler(parts, parts.workerDeps.host.files.streamLog);
   const routes: Route[] = [
-    { methods: GET, path: "/containerLogs/:namespace/:pod/:container", page: logs },
-    { methods: GET, path: "/stats/summary", page: async (_, response) => respondJson(response, summaryOf(runtime)) },
-    { methods: GET, path: "/healthz", page: async (_, response) => respond(response, TEXT, "ok") },
+    { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
+    { methods: GET, path: "/stats/summary", handler: async (_, response) => respondJson(response, summaryOf(runtime)) },
+    { methods: GET, path: "/healthz", handler: async (_, response) => respond(response, TEXT, "ok") },
   ];
   const read = (url: string, routes: readonly Route[]) => {
     const [path = "", query] = url.split("?");
@@ -47,7 +47,7 @@ export function kubeletPort(
       // These pages only use members that the pretended classes have.
       const asked = { ...found, signal: gone.signal } as unknown as HandlerRequest;
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-      await route.page!(asked, response as any);
+      await route.handler!(asked, response as any);
     } catch (error) {
       const { code, text } = errorResponse(error);
       response.writeHead(code, { "content-type": TEXT }).end(text);

@@ -26,25 +26,25 @@ export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: r
   ];
   const health = new HealthMetrics();
   const routes: Route[] = [
-    { methods: READ, path: "/healthz", page: healthChecks(kubelet, health) },
-    { methods: READ, path: "/healthz/:check", page: healthChecks(kubelet, health) },
-    { methods: READ, path: "/pods", page: podsHandler(components) },
-    { methods: READ, path: "/runningpods", page: runningPodsHandler(components.workerDeps) },
-    { methods: READ, path: "/configz", page: configzHandler(config) },
+    { methods: READ, path: "/healthz", handler: healthChecks(kubelet, health) },
+    { methods: READ, path: "/healthz/:check", handler: healthChecks(kubelet, health) },
+    { methods: READ, path: "/pods", handler: podsHandler(components) },
+    { methods: READ, path: "/runningpods", handler: runningPodsHandler(components.workerDeps) },
+    { methods: READ, path: "/configz", handler: configzHandler(config) },
     ...metrics,
-    { methods: READ, path: "/metrics/slis", page: async (_, response) => respond(response, EXPOSITION, await health.text()) },
-    { methods: READ, path: "/logs/*", page: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery) },
-    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", page: containerLogsHandler(components, streamLog) },
+    { methods: READ, path: "/metrics/slis", handler: async (_, response) => respond(response, EXPOSITION, await health.text()) },
+    { methods: READ, path: "/logs/*", handler: systemLogsHandler(config.podLogsDirectory, config.enableSystemLogQuery) },
+    { methods: READ, path: "/containerLogs/:namespace/:pod/:container", handler: containerLogsHandler(components, streamLog) },
     { methods: STREAM, path: "/exec/:namespace/:pod/:container", upgrade: exec },
     { methods: STREAM, path: "/exec/:namespace/:pod/:uid/:container", upgrade: exec },
     { methods: STREAM, path: "/attach/:namespace/:pod/:container", upgrade: attach },
     { methods: STREAM, path: "/attach/:namespace/:pod/:uid/:container", upgrade: attach },
     { methods: STREAM, path: "/portForward/:namespace/:pod", upgrade: portForward },
     { methods: STREAM, path: "/portForward/:namespace/:pod/:uid", upgrade: portForward },
-    { methods: ["POST"], path: "/run/:namespace/:pod/:container", page: run },
-    { methods: ["POST"], path: "/run/:namespace/:pod/:uid/:container", page: run },
-    { methods: READ, path: "/statusz", page: zPage(zPages, () => routes) },
-    { methods: READ, path: "/flagz", page: zPage(zPages, () => routes) },
+    { methods: ["POST"], path: "/run/:namespace/:pod/:container", handler: run },
+    { methods: ["POST"], path: "/run/:namespace/:pod/:uid/:container", handler: run },
+    { methods: READ, path: "/statusz", handler: zPage(zPages, () => routes) },
+    { methods: READ, path: "/flagz", handler: zPage(zPages, () => routes) },
   ];
   return routes;
 }

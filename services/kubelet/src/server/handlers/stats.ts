@@ -23,31 +23,35 @@ export function statsRoutes(
   const volumes = new VolumeMetrics(deps.clock);
   const { cpus, memory_bytes } = readResources("/");
   const machine = { ...readMachine(config.nodeName), cpus, memory_bytes };
-  const facts = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
+  const input = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
   const methods = ["GET", "HEAD"];
   return [
     {
       methods: [...methods, "POST"],
       path: "/stats/summary",
-      page: async ({ query }, response) => {
+      handler: async ({ query }, response) => {
         const onlyCpuAndMemory = ["true", "1"].includes(query.get("only_cpu_and_memory") ?? "");
-        respondJson(response, await summaryOf(await usage.read(), await processes.read(), facts, onlyCpuAndMemory));
+        respondJson(response, await summaryOf(await usage.read(), await processes.read(), input, onlyCpuAndMemory));
       },
     },
     {
       methods,
       path: "/metrics",
-      page: async (_, response) => {
+      handler: async (_, response) => {
         const families = await volumes.families(deps.volumes.claims());
         respond(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
       },
     },
-    { methods, path: "/metrics/probes", page: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()) },
+    { methods, path: "/metrics/probes", handler: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()) },
     {
       methods,
       path: "/metrics/cadvisor",
-      page: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
+      handler: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
     },
-    { methods, path: "/metrics/resource", page: async (_, response) => respond(response, EXPOSITION, resourceMetrics(await usage.read())) },
+    {
+      methods,
+      path: "/metrics/resource",
+      handler: async (_, response) => respond(response, EXPOSITION, resourceMetrics(await usage.read())),
+    },
   ];
 }

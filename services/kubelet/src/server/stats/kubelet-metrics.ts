@@ -2,7 +2,7 @@ import { BUILD, type Clock, GIT_VERSION, KUBERNETES_MAJOR, KUBERNETES_MINOR } fr
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Runtime } from "../../cri/runtime.ts";
-import type { Probed } from "../../probes/manager.ts";
+import type { ProbeOutcome } from "../../probes/manager.ts";
 import type { ContainerType } from "../../worker/metrics-recorder.ts";
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -222,7 +222,7 @@ export class KubeletMetrics {
     this.requestSeconds.observe(labels, took_ms / 1000);
   }
 
-  probed({ pod, container, kind, success }: Probed): void {
+  probed({ pod, container, kind, success }: ProbeOutcome): void {
     const { name = "", namespace = "", uid = "" } = pod.metadata;
     const probe_type = kind.charAt(0).toUpperCase() + kind.slice(1);
     this.probeResults.inc({

@@ -5,7 +5,7 @@ import type { InterfaceCounters } from "./network.ts";
 import type { ProcessUsage } from "./processes.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
-export interface SummaryFacts {
+export interface SummaryInput {
   nodeName: string;
   startedAt_ms: number;
   memory_bytes: number;
@@ -19,11 +19,11 @@ export interface SummaryFacts {
 export async function summaryOf(
   usage: NodeUsage,
   processes: readonly ProcessUsage[],
-  facts: SummaryFacts,
+  input: SummaryInput,
   onlyCpuAndMemory: boolean,
 ): Promise<object> {
   const time = rfc3339(usage.at_ms);
-  const disk = onlyCpuAndMemory ? undefined : await diskOf(facts.rootDirectory, time);
+  const disk = onlyCpuAndMemory ? undefined : await diskOf(input.rootDirectory, time);
   const cpu = (cpu_nanoCores: number, cpu_ns: number, psi?: PressureStall) => ({
     time,
     usageNanoCores: cpu_nanoCores,
@@ -53,19 +53,19 @@ export async function summaryOf(
       ...(onlyCpuAndMemory ? {} : { network: networkOf(each.interfaces, time) }),
     };
   };
-  const available = Math.max(0, facts.memory_bytes - usage.workingSet_bytes);
+  const available = Math.max(0, input.memory_bytes - usage.workingSet_bytes);
   const memory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
-  const program = ({ name, startedAt_ms, cpu_nanoCores, cpu_ns, memory_bytes }: ProcessUsage) => ({
+  const systemContainer = ({ name, startedAt_ms, cpu_nanoCores, cpu_ns, memory_bytes }: ProcessUsage) => ({
     name,
     startTime: rfc3339(startedAt_ms),
     cpu: cpu(cpu_nanoCores, cpu_ns),
     memory: { time, usageBytes: memory_bytes, workingSetBytes: memory_bytes, rssBytes: memory_bytes },
   });
-  const allPods = { name: "pods", startTime: rfc3339(facts.startedAt_ms), cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns), memory };
+  const allPods = { name: "pods", startTime: rfc3339(input.startedAt_ms), cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns), memory };
   const node = {
-    nodeName: facts.nodeName,
-    systemContainers: [...processes.map(program), allPods],
-    startTime: rfc3339(facts.startedAt_ms),
+    nodeName: input.nodeName,
+    systemContainers: [...processes.map(systemContainer), allPods],
+    startTime: rfc3339(input.startedAt_ms),
     cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns, usage.pressures.cpu),
     memory: { ...memory, psi: usage.pressures.memory },
     ...io(usage.pressures.io),
