@@ -1,4 +1,4 @@
-// Runs a cluster in a Web Worker, in real time, and talks with the page that shows it.
+// The Web Worker's entry point: runs a cluster in real time and serves the dashboard's messages.
 import type { Begin, FromWorker, ToWorker } from "@flotilla/recording";
 import { serve } from "./dashboard/messages.ts";
 import { type Opened, openCluster } from "./dashboard/open.ts";
@@ -12,16 +12,16 @@ import { Tempo } from "./pacer.ts";
 import { unpack } from "./scenario/packed.ts";
 import { readScenario, type Scenario } from "./scenario/scenario.ts";
 
-/** How often the page is told what time it is in the cluster. */
+/** How often the simulated time is sent to the dashboard. */
 const TIME_MS = 250;
 
-/** What this program uses of a Web Worker's global object. */
+/** The subset of a Web Worker's global scope that is used here. */
 interface WorkerScope {
   onmessage: ((event: { data: ToWorker }) => void) | null;
   postMessage(message: FromWorker): void;
   readonly indexedDB: DatabaseFactory;
 }
-// The types of Node, which the rest of this room has, don't include it.
+// This package uses Node's types, which don't include it.
 const scope = globalThis as unknown as WorkerScope;
 const realTime = {
   now_ms: () => performance.now(),
@@ -48,7 +48,7 @@ async function begin({ scenario: text, saved: packed, labs }: Begin): Promise<(m
   return follow(opened, tempo, labs);
 }
 
-/** Lets the cluster's time pass. Returns a function that takes the page's messages. */
+/** Runs the simulated clock. Returns the handler of the dashboard's messages. */
 function follow({ simulator, site, answers }: Opened, tempo: Tempo, labs: string): (message: ToWorker) => void {
   const tellTime = () => {
     const { speed, reached } = tempo;

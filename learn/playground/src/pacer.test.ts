@@ -4,13 +4,13 @@ import { Simulator } from "@flotilla/etcd/virtual";
 import { Tempo } from "./pacer.ts";
 
 interface Given {
-  /** How long the browser is busy with each 100 ms of the cluster. */
+  /** The real time that each 100 ms of simulated time costs. */
   busy_ms?: number;
   /** Called after five seconds. */
   change?: (tempo: Tempo) => void;
 }
 
-/** Lets time pass in a cluster for ten seconds. */
+/** Runs a cluster for ten seconds of real time. */
 async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Given = {}): Promise<{ passed_ms: number; tempo: Tempo }> {
   const simulator = new Simulator(1);
   const stop = new AbortController();
@@ -33,10 +33,10 @@ async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Giv
   return { passed_ms: simulator.now_ms, tempo };
 }
 
-/** The first moments of a new cluster pass quickly at any speed. */
+/** A new cluster's startup is fast-forwarded at any speed. */
 const START_MS = 400;
 
-test("time passes as fast as somebody chooses", async () => {
+test("simulated time advances at the chosen speed", async () => {
   for (const speed of [0.1, 1, 100]) {
     const ratio = ((await tenSeconds(speed)).passed_ms - START_MS) / (10_000 * speed);
     assert.ok(ratio > 0.97 && ratio <= 1.01, `${ratio} at ${speed}×`);
@@ -45,12 +45,12 @@ test("time passes as fast as somebody chooses", async () => {
   assert.ok(slowed > 50_000 && slowed < 51_500, `${slowed}`);
 });
 
-test("time stands still while nobody sees the cluster", async () => {
+test("simulated time stops while the tab is hidden", async () => {
   const { passed_ms: until } = await tenSeconds(1, { change: (tempo) => (tempo.isStopped = true) });
   assert.ok(until > 5000 && until < 5500, `${until}`);
 });
 
-test("the speed that is reached is known, and a busy browser is only slower", async () => {
+test("the actual speed is measured, and a busy browser only slows the cluster down", async () => {
   // Each second in the cluster takes the browser 100 ms, so it can't be faster than 10 times.
   const { tempo } = await tenSeconds(100, { busy_ms: 10 });
   assert.ok(tempo.reached > 9 && tempo.reached <= 10.5, `${tempo.reached}`);

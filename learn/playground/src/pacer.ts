@@ -1,31 +1,31 @@
 import type { Simulator } from "@flotilla/etcd/virtual";
 
-/** Virtual time passes in steps of this length. Between them, it is checked how late it is. */
+/** Simulated time advances in steps of this length. The real clock is checked between steps. */
 const STEP_MS = 20;
-/** What a busy browser hasn't done after this time is left out: the cluster is then slower, and nothing in it fails for that. */
+/** A backlog beyond this is dropped, so a busy browser slows the cluster down instead of causing failures in it. */
 const LATE_MS_MAX = 100;
-/** For so long it is measured how fast time passes. */
+/** The window over which the actual speed is measured. */
 const MEASURED_MS = 2000;
 
-/** In its first moments a new cluster only waits for the election of the store's leader, so they pass quickly. */
+/** A new cluster first only waits for etcd's leader election, so that period is fast-forwarded. */
 const START = { duration_ms: 400, speed: 20 };
 
 export interface RealTime {
   now_ms(): number;
-  /** Resolves after this time, and after everything else that waits. */
+  /** Resolves after this time, and after all other pending tasks. */
   pause(ms: number): Promise<void>;
 }
 
-/** Lets the virtual time of a cluster pass as fast as real time, or so many times as fast. */
+/** Advances a cluster's simulated time at a multiple of real time. */
 export class Tempo {
-  /** Whether time stands still. */
+  /** Whether the clock is stopped. */
   isStopped = false;
   private readonly simulator: Simulator;
   private readonly real: RealTime;
   private wanted = 1;
-  /** How fast time has passed lately. A busy browser reaches less than the wanted speed. */
+  /** The recently measured speed. In a busy browser, it is lower than the requested speed. */
   reached = 1;
-  /** When measuring began, in real time and in that of the cluster. */
+  /** The start of the measurement window, in real and simulated time. */
   private since: { real_ms: number; world_ms: number } | undefined;
 
   constructor(simulator: Simulator, real: RealTime) {
@@ -42,7 +42,7 @@ export class Tempo {
     this.since = undefined;
   }
 
-  /** @param signal ends the cluster's time */
+  /** @param signal stops the clock */
   async run(signal: AbortSignal): Promise<void> {
     const { simulator, real } = this;
     let last_ms = real.now_ms();

@@ -1,4 +1,4 @@
-// Opens the site as a reader does: from a plain file server, below a path, in a real browser.
+// Opens the playground as a user does: from a static file server, under a path prefix, in a real browser.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
@@ -16,7 +16,7 @@ import { serveFolder } from "./testing/serve.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const LIMIT_BYTES = 1_000_000;
-/** On a busy machine, a browser may take long for each step. */
+/** On a busy host, each browser step may be slow. */
 const LIMIT_MS = 180_000;
 
 const REQUEST_PEM = `-----BEGIN CERTIFICATE REQUEST-----
@@ -45,12 +45,12 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The page of a browser that can't keep a site for later. Keeping it takes as much processor time as a third of the cluster's start. */
+/** Simulates a browser without service workers. Caching the playground costs a third as much CPU time as starting the cluster. */
 const KEEPS_NOTHING = 'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
 
 /**
- * Opens a page of the site in a window of its own. Whatever the page complains about must be expected in the end.
- * @param options with `serviceWorkers: "allow"`, the browser keeps the site for later
+ * Opens the playground in a new window. The test must account for every error that the page reports.
+ * @param options with `serviceWorkers: "allow"`, the browser caches the playground for offline use
  */
 async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
@@ -71,7 +71,7 @@ async function open(path = "", options: BrowserContextOptions = {}): Promise<{ p
 const shows = (page: Page, what: string, text: RegExp) =>
   eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), LIMIT_MS);
 
-/** Returns who leads the store. In a busy browser, it may take a moment until somebody does. */
+/** Returns the etcd leader. In a busy browser, the election may take a moment. */
 async function leaderOn(page: Page): Promise<string> {
   const named = await eventually(
     "the headline names a leader",
@@ -81,7 +81,7 @@ async function leaderOn(page: Page): Promise<string> {
   return named[1]!;
 }
 
-test("all scripts of the site together have less than 1 MB", () => {
+test("the playground's scripts total less than 1 MB", () => {
   const scripts = readdirSync(join(folder, "assets")).filter((name) => name.endsWith(".js.br"));
   const bytes = scripts.reduce((sum, name) => sum + statSync(join(folder, "assets", name)).size, 0);
   assert.ok(scripts.length > 0 && bytes < LIMIT_BYTES, `${bytes} bytes`);
@@ -116,7 +116,7 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
   await page.context().close();
 });
 
-test("a newcomer sees by a few clicks why two of three machines must agree", async () => {
+test("the guided tour shows a newcomer why etcd needs a quorum", async () => {
   const { page, complaints } = await open();
   const guide = page.getByRole("region", { name: "Why does etcd need a quorum?" });
   const step = async (button: string | RegExp, shown: RegExp) => {
@@ -152,7 +152,7 @@ test("on a phone, everything fits, and a lab is visible together with its termin
   await page.context().close();
 });
 
-test("a lab is played in Spanish with the keyboard, and the browser keeps what was reached", async () => {
+test("a lab can be done in Spanish with the keyboard, and the browser persists the progress", async () => {
   const { page, complaints } = await open("", { locale: "es-ES", acceptDownloads: true });
   await shows(page, ".headline", /Líder de etcd: cp/);
   const press = async (name: string | RegExp) => {
@@ -181,7 +181,7 @@ test("a lab is played in Spanish with the keyboard, and the browser keeps what w
   await page.context().close();
 });
 
-test("a link brings a question and faults, and a saved file goes on without a server, as often as it is saved", async () => {
+test("a link restores a question and faults, and a saved file resumes without a server and can be saved again", async () => {
   const scenario = encodeURIComponent("{question: What is missing?, steps: [stop worker2]}");
   const { page, complaints } = await open(`#scenario=${scenario}`, { acceptDownloads: true });
   await shows(page, ".asked", /What is missing\?/);
@@ -210,7 +210,7 @@ test("a link brings a question and faults, and a saved file goes on without a se
   await page.context().close();
 });
 
-test("two tabs don't disturb each other", async () => {
+test("two tabs are independent", async () => {
   const { page: first, complaints } = await open();
   const second = await first.context().newPage();
   second.setDefaultTimeout(LIMIT_MS);
@@ -229,7 +229,7 @@ test("two tabs don't disturb each other", async () => {
   await first.context().close();
 });
 
-test("after the first visit, the site opens without a server", async () => {
+test("after the first visit, the playground works offline", async () => {
   const { page } = await open("", { serviceWorkers: "allow" });
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
@@ -238,7 +238,7 @@ test("after the first visit, the site opens without a server", async () => {
   await page.context().close();
 });
 
-test("nothing on the site's pages keeps anybody with a keyboard or a screen reader out", async () => {
+test("all pages are accessible by keyboard and screen reader", async () => {
   const { page } = await open("#scenario=question: Who leads?");
   await shows(page, ".headline", /3\/3 members healthy/);
   await page.getByRole("button", { name: "Share" }).click();
@@ -250,15 +250,15 @@ test("nothing on the site's pages keeps anybody with a keyboard or a screen read
   await page.context().close();
 });
 
-/** Keeps the page's workers, so that the test can ask the cluster, too. */
+/** Captures the page's workers, so that the test can query the cluster too. */
 const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
-/** Asks the cluster for the states that it has noted. */
+/** Fetches the states that the cluster has recorded. */
 const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(JSON.parse(data.text)));
   cluster.postMessage({ kind: "request", id: -1, method: "GET", path: "states" });
 })`;
 
-test("with a seed, a scenario ends in the same states on the page as with `npm run sim`", async () => {
+test("a seeded scenario reaches the same states in the browser as with `npm run sim`", async () => {
   const scenario =
     "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
   const simulated = execFileSync(process.execPath, [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"], {

@@ -1,6 +1,6 @@
 import { dirname, join, normalize } from "node:path";
 
-/** A file in memory. Programs replace its text as a whole. */
+/** An in-memory file. Writes replace its entire contents. */
 export class File {
   text: string;
   readonly isProgram: boolean;
@@ -11,7 +11,7 @@ export class File {
   }
 }
 
-/** A folder in memory. Several trees can have the same folder, as containers that share a volume. */
+/** An in-memory directory. Several trees can share one, as containers share a volume. */
 export class Folder {
   readonly entries: Map<string, File | Folder>;
 
@@ -20,13 +20,13 @@ export class Folder {
   }
 }
 
-/** Something that a container has besides its own files, such as the folder of a volume. */
+/** A file or directory that is mounted into a container, such as a volume. */
 export interface Mount {
   readonly entry: File | Folder;
   readonly readOnly: boolean;
 }
 
-/** What went wrong with a path, in the words of Linux. */
+/** A file system error, with Linux's message. */
 export class FileError extends Error {
   override name = "FileError";
   readonly path: string;
@@ -37,11 +37,11 @@ export class FileError extends Error {
   }
 }
 
-/** Returns the path from the root, without "." and "..". */
+/** Returns the normalized absolute path. */
 export const absolute = (path: string, folder = "/"): string =>
   normalize(path.startsWith("/") ? path : join("/", folder, path)).replace(/(.)\/$/, "$1");
 
-/** The files of a machine or a container. All paths begin at the root. */
+/** The file system of a node or a container. All paths are absolute. */
 export class FileTree {
   readonly root: Folder;
   private mounts: ReadonlyMap<string, Mount> = new Map();
@@ -64,7 +64,7 @@ export class FileTree {
     return found.text;
   }
 
-  /** @throws FileError if the folder is missing or read-only */
+  /** @throws FileError if the parent directory is missing or read-only */
   write(path: string, text: string): void {
     if (path === "/dev/null") return;
     const known = this.find(path);
@@ -79,25 +79,25 @@ export class FileTree {
     this.write(path, (known instanceof File ? known.text : "") + text);
   }
 
-  /** Puts a file or a folder at this path, in place of what was there. @throws FileError if the folder around it is missing or read-only */
+  /** Replaces the entry at this path. @throws FileError if the parent directory is missing or read-only */
   replace(path: string, entry: File | Folder): void {
     const { folder, name } = this.place(path);
     folder.entries.set(name, entry);
   }
 
-  /** Does the same, and makes missing folders on the way. @throws FileError */
+  /** Like `replace`, but creates missing parent directories. @throws FileError */
   put(path: string, entry: File | Folder): void {
     this.folder(dirname(absolute(path)));
     this.replace(path, entry);
   }
 
-  /** Puts volumes at their paths. A path that is read-only is so with all below it, except for other volumes there. */
+  /** Mounts volumes. A read-only mount covers everything below it, except for nested mounts. */
   mount(volumes: ReadonlyMap<string, Mount>): void {
     for (const [path, { entry }] of volumes) this.put(path, entry);
     this.mounts = new Map([...volumes].map(([path, volume]) => [absolute(path), volume]));
   }
 
-  /** Returns a folder, which is made if it is missing, with those around it. @throws FileError */
+  /** Returns a directory, creating it and its parents if needed, like `mkdir -p`. @throws FileError */
   folder(path: string): Folder {
     let at = this.root;
     for (const part of partsOf(path)) {
@@ -118,7 +118,7 @@ export class FileTree {
     folder.entries.delete(name);
   }
 
-  /** Returns the paths that match a pattern such as "/data/*.txt", in their order. */
+  /** Returns the sorted paths that match a glob such as "/data/*.txt". */
   match(pattern: string, patternOf: (text: string) => RegExp): string[] {
     let found = [""];
     for (const part of partsOf(pattern)) {

@@ -2,11 +2,11 @@ import { type Clock, type Random, raceAbort, type Timer } from "@flotilla/base";
 import { absolute, FileError, type FileTree } from "./files.ts";
 import type { Input, Output } from "./streams.ts";
 
-/** The signals that programs get here, with their numbers. */
+/** The supported signals and their numbers. */
 export const SIGNALS = { HUP: 1, INT: 2, QUIT: 3, KILL: 9, PIPE: 13, TERM: 15 } as const;
 export type Signal = keyof typeof SIGNALS;
 
-/** Thrown in a program that has to end. */
+/** Thrown inside a process that has been killed. */
 export class Ended extends Error {
   override name = "Ended";
   readonly code: number;
@@ -20,13 +20,13 @@ export class Ended extends Error {
 /** A program that can be started by its name. */
 export interface Program {
   readonly names: readonly string[];
-  /** Returns the exit code. @throws Ended */
+  /** Returns the exit code. @throws TerminatedError */
   run(process: Process): number | Promise<number>;
 }
 
-/** All processes of a machine or a container that run, by their numbers. The first one has the number 1. */
+/** The process table of a node or a container, by PID. PIDs start at 1. */
 export class Processes extends Map<number, Process> {
-  /** The number of the newest process. */
+  /** The most recently assigned PID. */
   last = 0;
 
   add(process: Process): number {
@@ -35,7 +35,7 @@ export class Processes extends Map<number, Process> {
   }
 }
 
-/** A machine or a container, as its programs see it. */
+/** A node or a container, as its processes see it. */
 export interface System {
   readonly clock: Clock;
   readonly random: Random;
@@ -53,7 +53,7 @@ export interface Streams {
 
 export interface ProcessOptions extends Streams {
   readonly system: System;
-  /** Its name and its arguments. */
+  /** The command name and arguments (argv). */
   readonly words: readonly string[];
   readonly variables: ReadonlyMap<string, string>;
   readonly folder: string;
@@ -70,7 +70,7 @@ export class Process {
   output: Output;
   errors: Output;
   readonly startedAt_ms: number;
-  /** What the program does when a signal arrives. Without an entry, it ends. */
+  /** Signal handlers. A signal without a handler terminates the process. */
   readonly traps = new Map<Signal, () => void>();
   private readonly ending = new AbortController();
   private readonly closing: (() => void)[] = [];
@@ -91,17 +91,17 @@ export class Process {
     return this.words.slice(1);
   }
 
-  /** Aborts when the program has to end. */
+  /** Aborts when the process is killed. */
   get signal(): AbortSignal {
     return this.ending.signal;
   }
 
-  /** Closes something when the program has ended in whatever way. */
+  /** Registers a cleanup function that runs when the process exits for any reason. */
   whenOver(close: () => void): void {
     this.closing.push(close);
   }
 
-  /** Runs a program and returns its exit code. Afterwards this process is gone. */
+  /** Runs the process to completion, removes it from the process table, and returns its exit code. */
   async run(work: () => number | Promise<number>): Promise<number> {
     try {
       return await this.unlessEnded(Promise.resolve().then(work));
@@ -116,7 +116,7 @@ export class Process {
     }
   }
 
-  /** Returns the path from the root of a file that the program's user has named. */
+  /** Resolves a path against the working directory. */
   path(name: string): string {
     return absolute(name, this.folder);
   }
@@ -133,21 +133,21 @@ export class Process {
   send(signal: Signal): void {
     const trap = this.traps.get(signal);
     if (trap && signal !== "KILL") return trap();
-    // As in Linux, the first process of a container only ends by signals for which it has a trap, so that nothing ends it by mistake.
+    // As on Linux, PID 1 ignores signals for which it has no handler, so that it isn't killed by accident.
     if (this.number !== 1) this.end(128 + SIGNALS[signal]);
   }
 
-  /** Ends the program at once. */
+  /** Kills the process with this exit code. */
   end(code: number): void {
     this.ending.abort(new Ended(code));
   }
 
-  /** Waits for something. @throws Ended as soon as the program has to end */
+  /** Awaits a promise. @throws TerminatedError as soon as the process is killed */
   unlessEnded<T>(work: Promise<T>): Promise<T> {
     return raceAbort(this.signal, work);
   }
 
-  /** @throws Ended */
+  /** @throws TerminatedError */
   async sleep(delay_ms: number): Promise<void> {
     let timer: Timer | undefined;
     const over = new Promise<void>((resolve) => {

@@ -1,6 +1,6 @@
 import { File, Folder } from "./files.ts";
 
-/** A folder as JSON: its entries by name. A file is its text, and null is one of the programs that every machine has. */
+/** A directory as JSON: its entries by name. A file is a string, and null marks a built-in program. */
 export interface SavedFolder {
   readonly [name: string]: SavedFolder | string | null;
 }

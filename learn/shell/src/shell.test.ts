@@ -40,7 +40,7 @@ const CASES: [script: string, output: string][] = [
   [`i=3; echo $((i * (i + 1) / 2 % 4)) $((i > 2 && i != 4))`, "2 1\n"],
   [`set -- a "b c"; for x in "$@"; do echo "<$x>"; done; echo $# $1; shift; echo $#`, "<a>\n<b c>\n2 a\n1\n"],
   [`touch b.txt a.txt c.md; echo *.txt "*.txt" x*`, "a.txt b.txt *.txt x*\n"],
-  // What follows what
+  // Control flow
   [`false && echo no || echo yes; ! false; echo $?`, "yes\n0\n"],
   [`if test 2 -gt 10; then echo a; elif [ -n "$HOME" ]; then echo b; else echo c; fi`, "b\n"],
   [`i=0; while [ $i -lt 9 ]; do i=$((i+1)); [ $i = 2 ] && continue; [ $i = 4 ] && break; echo $i; done`, "1\n3\n"],
@@ -84,4 +84,4 @@ const CASES: [script: string, output: string][] = [
 ];
 for (const [script, output] of CASES) test(script.replaceAll("\n", "⏎"), async () => assert.equal(await run(script), output));
 
-test("a program reads its input", async () => assert.equal(await run("read a; echo $a; cat", "1\n2\n3\n"), "1\n2\n3\n"));
+test("a program reads stdin", async () => assert.equal(await run("read a; echo $a; cat", "1\n2\n3\n"), "1\n2\n3\n"));

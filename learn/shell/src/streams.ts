@@ -4,7 +4,7 @@ export interface Output {
 
 export const NOWHERE: Output = { write() {} };
 
-/** What a program reads. Several programs can read from it one after the other, as in `while read line`. */
+/** A program's stdin. Several programs can read from it in turn, as in `while read line`. */
 export class Input {
   private readonly source: AsyncIterator<string>;
   private rest = "";
@@ -22,7 +22,7 @@ export class Input {
     );
   }
 
-  /** Returns what has arrived, or undefined at the end. */
+  /** Returns the available input, or undefined at EOF. */
   async read(): Promise<string | undefined> {
     if (this.rest === "") await this.more();
     const { rest } = this;
@@ -30,7 +30,7 @@ export class Input {
     return rest === "" ? undefined : rest;
   }
 
-  /** Returns a line with its end, or undefined if there is no more. */
+  /** Returns a line including its newline, or undefined at EOF. */
   async line(): Promise<string | undefined> {
     while (!this.rest.includes("\n") && !this.ended) await this.more();
     const end = this.rest.indexOf("\n");

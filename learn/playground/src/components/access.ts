@@ -3,7 +3,7 @@ import { ServerPool } from "@flotilla/client/grpc/servers.ts";
 import { CONTROLLERS } from "@flotilla/controller-manager";
 import type { SimProcess } from "../virtual/process.ts";
 
-/** The users of the cluster and their groups. Each has its own name as its token. */
+/** The cluster's static users and their groups. Each user's token is derived from its name. */
 const USERS: Readonly<Record<string, string>> = {
   admin: "system:masters",
   "system:kube-controller-manager": "",
@@ -42,8 +42,8 @@ export function connect(process: SimProcess, { user, servers }: Access): ApiClie
 }
 
 /**
- * Connects somebody outside of the cluster to the API servers.
- * @param isUsable tells of a server by its index whether new requests and watches may go to it
+ * Creates an API client for a user outside the cluster.
+ * @param isUsable whether the server at this index may receive new requests and watches
  */
 export function connectFromOutside(process: SimProcess, { user, servers }: Access, isUsable: (index: number) => boolean): ApiClient {
   const ports = portsOf(process);
@@ -51,7 +51,7 @@ export function connectFromOutside(process: SimProcess, { user, servers }: Acces
   return createClient({ ...ports, servers: new CheckedServers(ports, config, isUsable) }, config);
 }
 
-/** Leaves out servers that aren't usable, unless none is. */
+/** Skips unusable servers, unless all are unusable. */
 class CheckedServers extends ServerPool {
   private readonly isUsable: (index: number) => boolean;
 

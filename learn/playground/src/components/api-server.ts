@@ -9,9 +9,9 @@ import type { KubeletPorts } from "./kubelet/port.ts";
 import { PretendedKubelets } from "./kubelet-client.ts";
 
 export interface KeptPast {
-  /** How many changes of each resource it keeps for watches that reconnect. */
+  /** How many events per resource the watch cache retains for watches that reconnect. */
   readonly history_max: number;
-  /** Old versions of objects stay in the store for one or two times this long. */
+  /** The etcd compaction interval. Old revisions are retained for one to two intervals. */
   readonly compaction_ms: number;
   readonly eventTtl_seconds: number;
 }
@@ -20,20 +20,20 @@ export interface KeptPast {
 const KEPT = { compaction_ms: 300_000, eventTtl_seconds: 3600 };
 
 export interface ApiServerOptions {
-  /** The address under which the server registers itself in the cluster. */
+  /** The address that the server advertises. */
   readonly address: string;
-  /** The members of the store. */
+  /** The etcd endpoints. */
   readonly store: readonly string[];
   readonly nodes: readonly string[];
-  /** How much of the past it keeps. By default as much as a real one. */
+  /** History retention. Defaults to that of a real API server. */
   readonly kept?: KeptPast;
-  /** Sees each request before the server handles it. A planted bug changes it. */
+  /** Intercepts each request before the server handles it. Injected bugs use this to modify it. */
   readonly tamper: (call: Call) => void;
-  /** Called when a component has asked for something that its role doesn't allow. */
+  /** Called when a component's request is denied by the authorizer. */
   readonly onWrong: (what: string) => void;
-  /** Finds the kubelets, for logs and programs in containers. Without it, the server can't reach any. */
+  /** Finds kubelets for logs, exec and attach. Without it, the server can't reach any. */
   readonly kubelets?: KubeletPorts;
-  /** Called when the server starts, so that it also answers in other ways than by gRPC. */
+  /** Called when the server starts, so that the caller can also serve it over other transports than gRPC. */
   readonly started?: (server: RunningServer) => void;
 }
 
@@ -70,7 +70,7 @@ export function apiServer(options: ApiServerOptions): Program {
     };
     options.started?.({ process, metrics: core.metrics, handle });
     process.listen([grpcApi({ clock, random, log, metrics: core.metrics }, handle)]);
-    // A failure has been logged. As a real server, this one then answers with errors until it is restarted.
+    // The failure has been logged. Like a real server, this one then returns errors until it is restarted.
     core.start().catch(() => {});
   };
 }

@@ -1,16 +1,16 @@
 import { type Random, uuid } from "@flotilla/base";
 import type { ElectionConfig } from "@flotilla/client";
 
-/** Returns a name for a process that takes part in an election. */
+/** Generates the identity of a leader election candidate. */
 export type NameCandidate = (random: Random) => string;
 
-/** A new process has a new name, as upstream's components do. */
+/** Each new process gets a new identity, as upstream. */
 export const newCandidate =
   (machine: string): NameCandidate =>
   (random) =>
     `${machine}_${uuid(random)}`;
 
-/** Upstream's default times for leader election. */
+/** Upstream's default leader election timings. */
 export const electionOf = (name: string, identity: string): ElectionConfig => ({
   namespace: "kube-system",
   name,

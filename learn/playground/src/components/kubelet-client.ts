@@ -10,7 +10,7 @@ import { PretendedResponse } from "../virtual/http.ts";
 import type { SimProcess } from "../virtual/process.ts";
 import type { KubeletPort, KubeletPorts } from "./kubelet/port.ts";
 
-/** Lets an API server reach kubelets over the pretended network. */
+/** The API server's kubelet client on the simulated network. */
 export class PretendedKubelets extends KubeletClient {
   private readonly process: SimProcess;
   private readonly ports: KubeletPorts;
@@ -49,7 +49,7 @@ export class PretendedKubelets extends KubeletClient {
 
   override async command({ node, path }: RemoteCommand, _request: IncomingMessage, socket: Duplex): Promise<void> {
     const kubelet = this.find(node, "Post", path);
-    // Only the page opens such connections, and its sockets are pretended.
+    // Only the dashboard opens such connections, and its sockets are simulated.
     const client = new WebSocketCommand((socket as unknown as PretendedSocket).accept());
     const lost = () => client.finish({ status: "Failure", message: "error reading from error stream: unexpected EOF" });
     const wire = this.process.wireTo(kubelet.process, lost);
@@ -88,7 +88,7 @@ export class PretendedKubelets extends KubeletClient {
   }
 }
 
-/** Stands for the IncomingMessage of a kubelet's answer. Its data wait until somebody reads them. */
+/** A fake IncomingMessage for a kubelet's response. It buffers the body until it is read. */
 class Answer extends EventEmitter {
   statusCode = 0;
   readonly chunks = new Queue<Buffer>();

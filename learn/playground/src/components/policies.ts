@@ -4,11 +4,11 @@ import { createInformerFactory } from "@flotilla/client";
 import { factsOf, namespaceLabels, PolicyModel, parsePolicy } from "@flotilla/kube-proxy/network-policy";
 import type { SimProcess } from "../virtual/process.ts";
 
-/** Judges connections between pods by the cluster's NetworkPolicies, as kube-proxy does. */
+/** Enforces the cluster's NetworkPolicies on connections between pods, as kube-proxy does. */
 export class PolicyJudge {
   private model: (() => PolicyModel) | undefined;
 
-  /** Follows the policies. What they refer to is only followed when there is a first one. */
+  /** Watches NetworkPolicies. The pod and namespace informers start only when the first policy exists. */
   start({ clock, random, log }: SimProcess, client: ApiClient): void {
     const ports = { clock, random, log, client };
     const first = createInformerFactory(ports);

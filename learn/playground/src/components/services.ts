@@ -19,8 +19,7 @@ export interface Node {
 }
 
 /**
- * What kube-proxy and DNS do in a real cluster: it leads connections to Services, and finds the addresses of names. The decisions are
- * theirs. Only the packets are pretended.
+ * Routes connections to Services and resolves names, with the real logic of kube-proxy and the DNS server. Only the packets are simulated.
  */
 export class ServiceNetwork implements ServiceRoutes {
   private readonly nodes: readonly Node[];
@@ -36,7 +35,7 @@ export class ServiceNetwork implements ServiceRoutes {
     this.servers = servers;
   }
 
-  /** Follows the Services of the cluster. */
+  /** Watches the cluster's Services and EndpointSlices. */
   readonly program: Program = (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "admin", servers: this.servers });
@@ -52,12 +51,12 @@ export class ServiceNetwork implements ServiceRoutes {
 
   allows({ address }: Place, endpoint: string): boolean {
     const [server = "", port] = endpoint.split(":");
-    // Nothing hinders a pod from reaching itself.
+    // A pod can always reach itself.
     return address === server || this.policies.allows(address, server, Number(port));
   }
 
   endpointOf({ node }: Place, address: string, port: number): string | "none" | undefined {
-    // A node port is answered by the node that has the address.
+    // A NodePort is served by the node that owns the address.
     const answering = this.nodes.find((each) => each.address === address)?.name ?? node;
     const rule = this.rulesOf(answering).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
@@ -67,7 +66,7 @@ export class ServiceNetwork implements ServiceRoutes {
     return backends[turn % backends.length] ?? "none";
   }
 
-  /** Returns the addresses of a full name such as "web.default.svc.cluster.local". */
+  /** Resolves an FQDN such as "web.default.svc.cluster.local". */
   lookUp(name: string): string[] {
     const config = { domain: DOMAIN, ttl_seconds: TTL_S, serial: () => 0, pods: true };
     const answer = this.facts && answerZone({ name, type: "A" }, this.facts, config);
@@ -78,7 +77,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const known = this.rules.get(node);
     if (known) return known;
     const address = this.nodes.find(({ name }) => name === node)?.address;
-    // Only the cluster's nodes know the way to Services.
+    // Only the cluster's nodes have Service rules.
     if (address === undefined) return new Map();
     const facts: NodeFacts = {
       nodeName: node,

@@ -24,23 +24,23 @@ export interface ContainerOptions {
   readonly folder: string;
   readonly variables: ReadonlyMap<string, string>;
   readonly hostname: string;
-  /** What other containers may share, by path. */
+  /** Volume mounts, by mount path. */
   readonly volumes: ReadonlyMap<string, Mount>;
   readonly files: Readonly<Record<string, string>>;
   readonly place: Place;
   readonly network: PodNetwork;
-  /** Returns the addresses of a name. */
+  /** Resolves a host name. */
   readonly lookUp: (name: string) => readonly string[];
   readonly memoryLimit_bytes: number;
-  /** Starts the first program and returns its exit code. */
+  /** Starts the main process (PID 1) and returns its exit code. */
   readonly first: (container: Container, started: (process: Process) => void) => Promise<number>;
 }
 
-/** What a program needs if it doesn't say so. */
+/** The default memory usage of a process. */
 const MEMORY_BYTES = 2 << 20;
 const KILLED = 137;
 
-/** A pretended container: files, processes and a network. */
+/** A simulated container: a file system, processes and a network. */
 export class Container {
   readonly log: ContainerLog;
   readonly system: System;
@@ -61,7 +61,7 @@ export class Container {
     this.system = { clock, random, hostname, files: this.makeFiles(), processes: new Processes(), program: (name) => this.program(name) };
   }
 
-  /** Runs the first program. Resolves when it has ended, and everything else in the container with it. */
+  /** Runs the main process. When it exits, kills all other processes and resolves. */
   async run(): Promise<Exit> {
     const exitCode = await this.options.first(this, (process) => {
       this.first = process;
@@ -71,7 +71,7 @@ export class Container {
     return { exitCode, reason: this.isOutOfMemory ? "OOMKilled" : exitCode === 0 ? "Completed" : "Error" };
   }
 
-  /** Runs another program beside the first one. Returns its exit code. */
+  /** Starts another process in the container. Returns its exit code. */
   start(words: readonly string[], streams: Streams, started: (process: Process) => void = () => {}): Promise<number> {
     return this.open(words, streams, (process) => {
       started(process);
@@ -79,7 +79,7 @@ export class Container {
     });
   }
 
-  /** Runs something in a new process. */
+  /** Runs a function as a new process. */
   open(words: readonly string[], streams: Streams, work: (process: Process) => number | Promise<number>): Promise<number> {
     const { variables, folder } = this.options;
     const process = new Process({ ...streams, system: this.system, words, variables, folder });
@@ -91,7 +91,7 @@ export class Container {
     return this.program(name) ? undefined : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
   }
 
-  /** Asks the first program to end. */
+  /** Sends SIGTERM to the main process. */
   stop(): void {
     this.first?.send("TERM");
   }
@@ -104,7 +104,7 @@ export class Container {
     return [...this.system.processes.values()].reduce((sum, process) => sum + (this.memory.get(process) ?? MEMORY_BYTES), 0);
   }
 
-  /** How many processors it keeps busy. */
+  /** CPU usage in cores. */
   get cores(): number {
     return [...this.system.processes.values()].reduce((sum, process) => sum + (this.computing.get(process) ?? 0), 0);
   }

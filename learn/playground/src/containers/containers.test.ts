@@ -13,7 +13,7 @@ const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UT
 const site = new Site(simulator);
 let system: System;
 
-/** Runs a script on the reader's computer. Returns what it prints, with its exit code if it isn't 0. */
+/** Runs a script on the simulated host. Returns its output, followed by the exit code if that isn't 0. */
 async function run(script: string, typed = "", limit_ms = 120_000): Promise<string> {
   let text = "";
   const output = { write: (more: string) => void (text += more) };
@@ -35,7 +35,7 @@ before(async () => {
 });
 after(() => {});
 
-test("a web server answers by its address and its Service, and writes a log", async () => {
+test("a web server is reachable by pod IP and through its Service, and logs requests", async () => {
   await run("kubectl create deployment web --image=nginx --replicas=2; kubectl expose deployment web --port=80");
   await run("kubectl run box --image=busybox --command -- sleep 100000; kubectl wait --for=condition=Ready pod --all --timeout=60s");
   // Without a readiness probe, a pod is ready a moment before its server listens.
@@ -49,7 +49,7 @@ test("a web server answers by its address and its Service, and writes a log", as
   assert.match(await run("kubectl exec box -- wget -qO- web"), /can't connect to remote host \(10\.[\d.]+\): Connection refused/);
 });
 
-test("a program can be run in a container, with its own files, variables and input", async () => {
+test("exec runs a command with the container's files, environment and stdin", async () => {
   const pod = `{"spec":{"containers":[{"name":"two","image":"busybox","command":["sleep","9999"],"env":[{"name":"A","value":"x$(B)"}]}]}}`;
   await run(`kubectl run two --image=busybox --overrides='${pod}'; kubectl wait --for=condition=Ready pod/two --timeout=60s`);
   assert.equal(await run(`kubectl exec two -- sh -c 'echo $A; hostname; echo a > /tmp/f; ls /tmp'`), "x$(B)\ntwo\nf\n");
@@ -61,20 +61,20 @@ test("a program can be run in a container, with its own files, variables and inp
   );
 });
 
-test("a container that fails starts again later and later, and its last log can be read", async () => {
+test("a crashing container restarts with backoff, and its previous log can be read", async () => {
   await run("kubectl run bad --image=busybox -- sh -c 'echo attempt; exit 1'; sleep 25");
   assert.match(await run("kubectl get pod bad --no-headers"), /bad +0\/1 +CrashLoopBackOff +\d/);
   assert.equal(await run("kubectl logs bad --previous"), "attempt\n");
   assert.match(await run("kubectl describe pod bad"), /Back-off restarting failed container bad/);
 });
 
-test("a container that needs more memory than its limit is killed", async () => {
+test("a container that exceeds its memory limit is OOM-killed", async () => {
   const limits = `{"spec":{"containers":[{"name":"hog","image":"polinux/stress","resources":{"limits":{"memory":"100Mi"}},"command":["stress"],"args":["--vm","1","--vm-bytes","250M"]}]}}`;
   await run(`kubectl run hog --image=polinux/stress --restart=Never --overrides='${limits}'; sleep 8`);
   assert.match(await run("kubectl get pod hog --no-headers"), /OOMKilled/);
 });
 
-test("an image that doesn't exist is named with those that do", async () => {
+test("the pull error for an unknown image lists the available images", async () => {
   await run("kubectl run typo --image=ngnix; sleep 4");
   assert.match(await run("kubectl get pod typo --no-headers"), /ErrImagePull|ImagePullBackOff/);
   assert.match(
@@ -83,7 +83,7 @@ test("an image that doesn't exist is named with those that do", async () => {
   );
 });
 
-test("probes ask the pretended programs", async () => {
+test("probes reach the simulated processes", async () => {
   const probe = `{"httpGet":{"port":80,"path":"/ready"},"periodSeconds":1}`;
   const spec = `{"spec":{"containers":[{"name":"probed","image":"nginx","readinessProbe":${probe}}]}}`;
   await run(`kubectl run probed --image=nginx --overrides='${spec}'; sleep 6`);
@@ -132,7 +132,7 @@ test("files are copied into a container and back", async () => {
   assert.match(await run("kubectl cp store:/nothing x"), /tar: \/nothing: No such file or directory\ncommand terminated with exit code 1/);
 });
 
-test("ports of pods and Services are forwarded to the reader's computer", async () => {
+test("ports of pods and Services are forwarded to the host", async () => {
   await run("kubectl run page --image=nginx --port=80 --expose; kubectl wait --for=condition=Ready pod/page --timeout=60s");
   const script =
     "kubectl port-forward service/page 8080:80 > log & sleep 1; curl -s localhost:8080 | grep title; curl -s http://[::1]:8080/x -o x; cat log";
@@ -157,14 +157,14 @@ test("ports of pods and Services are forwarded to the reader's computer", async 
   );
 });
 
-test("kubectl attach shows what a program prints from now on, and passes on what is typed", async () => {
+test("kubectl attach streams new output and forwards stdin", async () => {
   await run("kubectl run echo --image=busybox -i --restart=Never --attach=false -- sh -c 'while read line; do echo got $line; done'");
   await run("kubectl wait --for=condition=Ready pod/echo --timeout=60s");
   assert.equal(await run("kubectl attach echo -i -q", "one\ntwo\n"), "got one\ngot two\n");
   assert.match(await run("kubectl attach nothing"), /^Error from server \(NotFound\): pods "nothing" not found/);
 });
 
-test("kubectl events lists what has happened, the last at the end", async () => {
+test("kubectl events lists events, newest last", async () => {
   await run("kubectl run seen --image=nginx; kubectl wait --for=condition=Ready pod/seen --timeout=60s");
   assert.match(
     await run("kubectl events --for pod/seen"),
@@ -184,7 +184,7 @@ test("DockerCoins mines", async () => {
   assert.match(await run("kubectl exec deployment/redis -- redis-cli get hashes"), /^"\d+"\n$/);
 });
 
-test("an object is changed by the command that KUBE_EDITOR names", async () => {
+test("kubectl edit uses the command in KUBE_EDITOR", async () => {
   await run("kubectl create configmap edited --from-literal=k=old");
   assert.equal(await run("export KUBE_EDITOR='sed -i s/old/new/'; kubectl edit configmap edited"), "configmap/edited edited\n");
   assert.equal(await run("kubectl get configmap edited -o jsonpath='{.data.k}'"), "new");
@@ -192,7 +192,7 @@ test("an object is changed by the command that KUBE_EDITOR names", async () => {
   assert.match(await run("kubectl edit configmap edited"), /^error: a web page has no editor/);
 });
 
-test("kubectl top shows what the pretended programs need", async () => {
+test("kubectl top shows the resource usage of simulated processes", async () => {
   await run("kubectl run busy --image=polinux/stress -- stress --vm 1 --vm-bytes 64M --cpu 1; sleep 6");
   assert.match(await run("kubectl top pod busy"), /^NAME +CPU\(cores\) +MEMORY\(bytes\) *\nbusy +1000m +64Mi *\n$/);
   assert.match(await run("kubectl top nodes"), /\nworker1 +\d+m +\d+% +\d+Mi +\d+% *\n/);

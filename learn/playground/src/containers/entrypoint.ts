@@ -5,7 +5,7 @@ import { inTerminal } from "./terminal-session.ts";
 
 type Start = (container: Container, words: readonly string[], typed: Queue<string>, started: (process: Process) => void) => Promise<number>;
 
-/** Starts a container's first program, whose output is the container's log. */
+/** Starts a container's main process, with its output going to the container's log. */
 export const plainly: Start = (container, words, typed, started) => {
   const { log } = container;
   const [output, errors] = [log.output("stdout"), log.output("stderr")];
@@ -15,10 +15,10 @@ export const plainly: Start = (container, words, typed, started) => {
   return Promise.resolve(CANNOT_START);
 };
 
-/** The exit code of containers whose program doesn't exist. */
+/** The exit code of a container whose executable doesn't exist. */
 const CANNOT_START = 128;
 
-/** Does the same for a container with `tty: true`. */
+/** Starts the main process of a container with `tty: true`. */
 export const withTerminal: Start = (container, words, typed, started) => {
   const output = container.log.output("stdout");
   return inTerminal(container, {

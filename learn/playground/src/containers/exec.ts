@@ -5,7 +5,7 @@ import type { Container } from "./container.ts";
 import type { NodeContainers } from "./node-containers.ts";
 import { inTerminal } from "./terminal-session.ts";
 
-/** Runs a program in a container for somebody else, as `kubectl exec` does. Returns its exit code. */
+/** Runs a command in a container for an exec client. Returns its exit code. */
 export function runFor(client: CommandClient, container: Container, words: readonly string[], hasTerminal: boolean): Promise<number> {
   const typed = typedBy(client);
   const show = (text: string) => void client.stdout(Buffer.from(text));
@@ -20,7 +20,7 @@ export function runFor(client: CommandClient, container: Container, words: reado
   return container.start(words, { input: new Input(typed), output: { write: show }, errors }, started);
 }
 
-/** Connects a client with the first program of a container, as `kubectl attach` does. */
+/** Attaches a client to a container's main process, as `kubectl attach` does. */
 export function attachTo(containers: NodeContainers, id: string, client: CommandClient): void {
   const leave = containers.find(id)!.log.listen({
     write: (stream, text) => void client[stream](Buffer.from(text)),

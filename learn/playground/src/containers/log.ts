@@ -2,10 +2,10 @@ import type { Clock } from "@flotilla/base";
 import type { LogFile, LogSource } from "@flotilla/kubelet/core";
 import type { Output } from "@flotilla/shell";
 
-/** A new file begins when the log has become so large, as in a real cluster. There the limit is 10 MiB. */
+/** The log is rotated at this size. In a real cluster, the limit is 10 MiB. */
 const BYTES_MAX = 512 * 1024;
 
-/** A file that only grows. */
+/** An append-only file. */
 class Text implements LogFile {
   private bytes = Buffer.alloc(1024);
   length = 0;
@@ -43,11 +43,11 @@ interface Listener {
   ended(): void;
 }
 
-/** The log of one container, in the format of container runtimes. The kubelet reads it as it reads real ones. */
+/** The log of one container, in the CRI log format. The kubelet reads it like a real one. */
 export class ContainerLog implements LogSource {
   private file = new Text();
   private readonly clock: Clock;
-  /** Lines that aren't complete yet. */
+  /** The incomplete last line of each stream. */
   private readonly begun = { stdout: "", stderr: "" };
   private readonly readers = new Set<() => void>();
   private readonly listeners = new Set<Listener>();
@@ -56,7 +56,7 @@ export class ContainerLog implements LogSource {
     this.clock = clock;
   }
 
-  /** Passes on everything that is written from now on. Returns a function that ends this. */
+  /** Subscribes to all further output. Returns a function that unsubscribes. */
   listen(listener: Listener): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
@@ -73,7 +73,7 @@ export class ContainerLog implements LogSource {
     };
   }
 
-  /** Writes what has no end of line. */
+  /** Flushes incomplete lines and notifies the listeners that the log is closed. */
   end(): void {
     for (const stream of ["stdout", "stderr"] as const) if (this.begun[stream] !== "") this.add(stream, "P", this.begun[stream]);
     this.begun.stdout = this.begun.stderr = "";
@@ -81,7 +81,7 @@ export class ContainerLog implements LogSource {
     for (const listener of this.listeners) listener.ended();
   }
 
-  /** Everything in the present file, with a line for each line of the container. */
+  /** The contents of the current log file. */
   get text(): string {
     return this.file.text;
   }

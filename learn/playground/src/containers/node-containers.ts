@@ -17,7 +17,7 @@ export interface NodePorts {
   readonly address: string;
   readonly disk: FileTree;
   readonly network: PodNetwork;
-  /** Returns the addresses of a full name. */
+  /** Resolves an FQDN. */
   lookUp(name: string): readonly string[];
 }
 
@@ -56,7 +56,7 @@ export class NodeContainers implements ContainerBackend {
     return this.all.get(id)?.container;
   }
 
-  /** What is sent to the input of a container's first program. */
+  /** The stdin of a container's main process. */
   typed(id: string): Queue<string> | undefined {
     return this.all.get(id)?.typed;
   }
@@ -76,7 +76,7 @@ export class NodeContainers implements ContainerBackend {
     const typed = new Queue<string>();
     if (!config.stdin) typed.end();
     const { command, args, envs, tty } = config;
-    // A command of the pod also replaces the arguments of the image.
+    // The pod's `command` also overrides the image's default arguments.
     const words = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
     const hostname = sandbox.hostname || this.ports.node;
     const container = new Container({
@@ -162,7 +162,7 @@ export class NodeContainers implements ContainerBackend {
     return place;
   }
 
-  /** Tries a name in the domains of resolv.conf first if it has few dots. */
+  /** Applies the search domains of resolv.conf. They are tried first if the name has fewer than NDOTS dots. */
   private lookUp(name: string, searches: readonly string[]): readonly string[] {
     const plain = name.replace(/\.$/, "");
     const more = searches.map((domain) => `${plain}.${domain}`);

@@ -4,13 +4,13 @@ import { Code, RpcError } from "@flotilla/rpc";
 import { Image as Pulled, type PullImageRequest } from "@flotilla/rpc/cri";
 import { IMAGES, imageOf } from "./images/index.ts";
 
-/** The time until a registry answers, and how much it sends per second. */
+/** The registry's latency and throughput. */
 const ANSWER_MS = 300;
 const MB_PER_S = 50;
 
 const BYTES_PER_MB = 1_000_000;
 
-/** The images on one machine. Those that are missing come from a pretended registry. */
+/** The images on one node. Missing ones are pulled from a simulated registry. */
 export class ImageStore {
   private readonly clock: Clock;
   private readonly present = new Map<string, Pulled>();
@@ -31,7 +31,7 @@ export class ImageStore {
     this.present.delete(withDefaultTag(id));
   }
 
-  /** @throws RpcError in the words of containerd */
+  /** @throws RpcError with containerd's message */
   async pullImage({ image }: PullImageRequest): Promise<string> {
     const name = image!.image;
     await sleep(this.clock, ANSWER_MS);

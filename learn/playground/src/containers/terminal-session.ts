@@ -12,8 +12,7 @@ export interface TerminalSession {
 }
 
 /**
- * Runs a program in a container that has a terminal: what is typed appears, and Ctrl-C interrupts. A shell also has a prompt. Returns the
- * exit code.
+ * Runs a command in a container with a TTY: input is echoed, and Ctrl-C sends SIGINT. A shell also shows a prompt. Returns the exit code.
  */
 export function inTerminal(container: Container, { words, show, typed, started }: TerminalSession): Promise<number> {
   const output: Output = { write: (text) => show(text.replace(/\r?\n/g, "\r\n")) };

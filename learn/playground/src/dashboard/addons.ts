@@ -14,7 +14,7 @@ import { permissions, runtimeClass, standardStorageClass } from "@flotilla/clust
 const RETRY_MS = 500;
 const PROVISIONER = "flotilla:local-volume-provisioner";
 
-/** Creates what flotillad adds to every new cluster, as far as it means something here: classes for volumes and for programs of the cluster. */
+/** Creates those of flotillad's default addons that apply here: the StorageClass, its provisioner's RBAC objects, and the RuntimeClass. */
 export async function createAddOns(clock: Clock, api: ApiClient): Promise<void> {
   const [role, binding] = permissions().filter(({ metadata }) => metadata.name === PROVISIONER);
   const create = [
@@ -24,7 +24,7 @@ export async function createAddOns(clock: Clock, api: ApiClient): Promise<void> 
     () => api.create(ClusterRoleBindings, binding as ClusterRoleBinding),
   ];
   for (const one of create) {
-    // The API servers have only just been started.
+    // Retry, because the API servers are still starting.
     while (!(await one().then(() => true, isAlreadyExists))) await sleep(clock, RETRY_MS);
   }
 }

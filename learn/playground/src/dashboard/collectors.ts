@@ -15,7 +15,7 @@ import type { RunningServer } from "../components/api-server.ts";
 import { partsOf, statusOf } from "../nodes/targets.ts";
 import type { Site } from "./site.ts";
 
-/** Observes the cluster for the page. The machines are looked at directly, and everything else as in a cluster of real ones. */
+/** The dashboard's collectors. Node state is read directly from the simulation, and everything else is collected as in a real cluster. */
 export const collectors = (sources: Sources, site: Site): Collector<Site>[] => [
   clusterState(sources),
   processes(sources),
@@ -59,7 +59,7 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
   };
 }
 
-/** The members of the store. */
+/** Collects the status of the etcd members. */
 function members({ clock, live, unknown }: Sources): Collector<Site> {
   return {
     name: "members",
@@ -86,7 +86,7 @@ function members({ clock, live, unknown }: Sources): Collector<Site> {
   };
 }
 
-/** How many requests each API server answers. */
+/** Collects the request rate of each API server. */
 function traffic({ clock, live }: Sources): Collector<Site> {
   const before = new Map<string, { reads: number; writes: number; errors: number; at_ms: number }>();
   return {
@@ -108,7 +108,7 @@ function traffic({ clock, live }: Sources): Collector<Site> {
   };
 }
 
-/** Reads a metric's values without writing them as text first, which would take more time than all else that the page looks at. */
+/** Reads a metric's values directly. Serializing them as text would cost more than all other collectors together. */
 async function countersOf(registry: RunningServer["metrics"]["registry"], metric: string): Promise<Counter[]> {
   const { values } = await registry.getSingleMetric(metric)!.get();
   return values.map(({ labels, value }) => ({ metric, verb: String(labels["verb"]), code: String(labels["code"]), value }));

@@ -12,7 +12,7 @@ import { saveSite } from "./save.ts";
 import type { Site } from "./site.ts";
 import { whyAnswer } from "./why.ts";
 
-/** What the page asks, and who answers. Most answers are those of flotillad. @param speed returns how fast time passes */
+/** The handlers of the dashboard's requests. Most are shared with flotillad. @param speed returns the simulation speed */
 export function answersOf(site: Site, speed: () => number): Record<string, RouteHandler> {
   const { clock, cluster, faults, observation, spec } = site;
   const { live, recording } = observation;
@@ -45,7 +45,7 @@ export function answersOf(site: Site, speed: () => number): Record<string, Route
         .join("\n"),
     "GET lines": async (query) => linesOf(site, query),
     "GET why": whyAnswer(site),
-    // The page puts it into an HTML file.
+    // The dashboard embeds it in an HTML file.
     "GET file": async () => pack(JSON.stringify(await saveSite(site, speed())), "gzip"),
     "POST scenario": async (_query, body) => {
       const { question } = body as { question?: string };
@@ -58,7 +58,7 @@ export function answersOf(site: Site, speed: () => number): Record<string, Route
   };
 }
 
-/** @throws NotHere */
+/** @throws NotFoundError */
 function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[] {
   const [type, machine, component] = (query.get("key") ?? "").split("/");
   if (type !== "process") {
@@ -66,7 +66,7 @@ function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
-  // The members of the store log under the names of their machines.
+  // etcd members log under the names of their nodes.
   const who = component === "etcd" ? machine! : `${component}-${machine}`;
   return simulator.linesOf(who, Number(query.get("until") ?? Number.POSITIVE_INFINITY));
 }

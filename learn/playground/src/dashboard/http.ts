@@ -1,5 +1,4 @@
-// Requests to an API server over REST. They pass the same code as requests from a socket (Front of the API server), which sees the two
-// pretended halves of an HTTP exchange here.
+// An in-memory REST transport. Requests go through the API server's real HttpHandler, with fake request and response objects.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { HttpHandler } from "@flotilla/apiserver/embedded";
@@ -11,7 +10,7 @@ import { PretendedRequest, PretendedResponse } from "../virtual/http.ts";
 
 const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
 
-/** @param server returns the API server that gets the next request, or undefined if none runs */
+/** @param server returns the API server for the next request, or undefined if none is running */
 export function httpPort(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
   const fronts = new WeakMap<RunningServer, HttpHandler>();
   const frontOf = (one: RunningServer): HttpHandler => {
@@ -32,7 +31,7 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
           reject(request.signal!.reason);
         });
         one.process.enter(() => {
-          // The front only uses the members of these classes.
+          // The handler only uses members that these fakes implement.
           void frontOf(one).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
           incoming.send();
         });
@@ -45,7 +44,7 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
         const incoming = new PretendedRequest({ path, method: "GET", headers: { ...headers, ...asking } });
         const socket = new PretendedSocket(protocols, resolve, reject);
         one.process.enter(() => {
-          // As above. Only the pretended kubelet uses the socket itself.
+          // As above. Only the simulated kubelet client uses the socket itself.
           void frontOf(one).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
         });
       }),

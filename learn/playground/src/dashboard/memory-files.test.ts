@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryFiles } from "./memory-files.ts";
 
-test("complete files of the recording take little memory, and are read as they were written, also after they were saved", async () => {
+test("finished recording segments are compressed and read back unchanged, also after saving", async () => {
   const text = '{"at":1,"key":"pod/default/web"}\n'.repeat(1000);
   const files = new MemoryFiles();
   const events = files.of("events");

@@ -2,14 +2,14 @@ import type { SegmentFiles } from "@flotilla/recording";
 import { compress, decompress } from "../scenario/packed.ts";
 
 type Part = "frames" | "objects" | "events";
-/** A file that is complete is compressed, which makes it about ten times smaller. */
+/** A finished segment is compressed, to about a tenth of its size. */
 type Contents = string | Uint8Array<ArrayBuffer>;
-/** A text, or a compressed one in base64. */
+/** Plain text, or gzip data in base64. */
 type SavedContents = string | { readonly gzip: string };
-/** The files of each part of the recording, by the moments at which they begin. */
+/** The segments of each stream of the recording, by start time. */
 export type SavedFiles = Readonly<Record<Part, readonly (readonly [number, SavedContents])[]>>;
 
-/** Keeps the recording in memory, for as long as the page is open. */
+/** Keeps the recording in memory while the tab is open. */
 export class MemoryFiles {
   private readonly parts: Record<Part, Map<number, Contents>>;
 

@@ -2,15 +2,15 @@ import { NoSuchFaultError, UsageError } from "@flotilla/control/errors.ts";
 import { HtmlPage, NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { FromWorker, ToWorker } from "@flotilla/recording";
 
-/** What takes the place of a WebSocket of the page. */
+/** Replaces one of the dashboard's WebSockets. */
 export interface PageSocket {
   send(text: string): void;
-  /** "read" tells that the page has read one more text. */
+  /** "read" acknowledges that the dashboard has processed a message. */
   on(event: "close" | "text" | "typed" | "read", listener: (text: string) => void): void;
 }
 
 export interface Parts {
-  /** By method and first part of the path, as in flotillad: "GET history". */
+  /** By method and first path segment, as in flotillad: "GET history". */
   readonly answers: Record<string, RouteHandler>;
   readonly sockets: Record<string, (socket: PageSocket, query: URLSearchParams) => void>;
 }
@@ -19,7 +19,7 @@ const typed = (type: string) => ({ "content-type": type });
 
 type Request = Extract<ToWorker, { kind: "request" }>;
 
-/** Answers the messages of the page as flotillad answers its requests. Returns a function that takes them. */
+/** Serves the dashboard's worker messages as flotillad serves its HTTP requests. Returns the message handler. */
 export function serve({ answers, sockets }: Parts, post: (message: FromWorker) => void): (message: ToWorker) => void {
   const open = new Map<number, { event: string; listener: (text: string) => void }[]>();
   const tell = (id: number, event: string, text = "") => {

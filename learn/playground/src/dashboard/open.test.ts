@@ -12,7 +12,7 @@ const LIMIT_MS = 60_000;
 
 const open = (scenario: Scenario, saved?: SavedCluster): Opened => {
   const opened = openCluster({ scenario, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 2 });
-  opened.happened.catch(() => {}); // the tests that expect a failure look at it
+  opened.happened.catch(() => {}); // the tests that expect a failure check it
   return opened;
 };
 
@@ -20,7 +20,7 @@ async function until(what: string, { simulator }: Opened, isSo: () => boolean): 
   for (let waited_ms = 0; !isSo(); waited_ms += STEP_MS) {
     assert.ok(waited_ms < LIMIT_MS, `${what}: not after ${LIMIT_MS} ms`);
     await simulator.run(STEP_MS, () => {});
-    // Texts are packed outside of the cluster's time.
+    // Compression runs in real time, not simulated time.
     await new Promise<void>((resolve) => void setImmediate(resolve));
   }
 }
@@ -37,7 +37,7 @@ const entries = <T extends Parameters<typeof entriesOf>[1]>({ site }: Opened, ty
 const runningPods = (opened: Opened) =>
   [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready).length;
 
-test("a scenario breaks what it names, and a link to what is there then does the same", async () => {
+test("a scenario injects its faults, and a link made from the resulting state reproduces them", async () => {
   const first = open(
     await readScenario(
       `{ objects: [${JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } })}], steps: [stop cp3, after 2s cut worker1 worker2 for 600s] }`,
@@ -62,7 +62,7 @@ test("a scenario breaks what it names, and a link to what is there then does the
   await until("three pods run in the new cluster", second, () => runningPods(second) === 3);
 });
 
-test("a scenario that the API server refuses says why", async () => {
+test("a scenario that the API server rejects reports the reason", async () => {
   const opened = open({ objects: [{ apiVersion: "v1", kind: "Service", metadata: { name: "Wrong Name" } }] });
   let why = "";
   opened.happened.catch((error: Error) => (why = error.message));
@@ -70,7 +70,7 @@ test("a scenario that the API server refuses says why", async () => {
   assert.match(why, /Service "Wrong Name" is invalid/);
 });
 
-test("a saved cluster goes on as it was: with its pods, leaders, broken machines and its past", async () => {
+test("a saved cluster resumes with its pods, leaders, failed nodes and recording", async () => {
   const before = open({});
   await until("it runs", before, () => entries(before, "cluster").get("cluster/in-your-browser")?.state === "running");
   await ask(before, "POST apply", { text: DEPLOYMENT });
@@ -79,7 +79,7 @@ test("a saved cluster goes on as it was: with its pods, leaders, broken machines
   await ask(before, "POST act", { action: "pause", target: "scheduler@cp3" });
   await before.simulator.run(3000, () => {});
   const leaders = entries(before, "leader");
-  // Compressing takes real time, and no time of the cluster.
+  // Compression runs in real time, not simulated time.
   const file = (await before.answers["GET file"]!(new URLSearchParams(), undefined, "")) as string;
   const saved = JSON.parse(await unpack(file, "gzip")) as SavedCluster;
   assert.equal(saved.speed, 2);

@@ -8,16 +8,16 @@ import type { SavedCluster } from "./saved.ts";
 import { Site } from "./site.ts";
 import { noteStates } from "./states.ts";
 
-/** Up to this speed, each look at the cluster can make a difference on the screen. */
+/** Up to this speed, every poll of the cluster can make a visible difference. */
 const SEEN_SPEED = 2;
 
 export interface Wanted {
   readonly scenario: Scenario;
   readonly saved?: SavedCluster | undefined;
-  /** The seed and the Unix time of a cluster without a seed of its own. */
+  /** The seed and Unix time to use if the scenario has no seed. */
   readonly seed: number;
   readonly now_ms: number;
-  /** Returns how fast time passes, which a saved cluster remembers. */
+  /** Returns the simulation speed, which is saved with the cluster. */
   readonly speed: () => number;
 }
 
@@ -25,27 +25,27 @@ export interface Opened {
   readonly simulator: LoggingSimulator;
   readonly site: Site;
   readonly answers: Record<string, RouteHandler>;
-  /** Resolves when the scenario has happened. Rejects if it can't. */
+  /** Resolves when the scenario has finished, and rejects if it fails. */
   readonly happened: Promise<void>;
-  /** What the store contained every ten seconds, if the scenario has a seed. */
+  /** The state of etcd every ten seconds, if the scenario has a seed. */
   readonly states: readonly string[];
 }
 
 /**
- * Starts a cluster in which a scenario happens. If the scenario has a seed, everything is the same each time, wherever this runs: the
- * time begins at the same moment, and each event waits until the one before has had all its consequences, which takes longer.
+ * Starts a cluster and runs a scenario in it. With a seed, the run is deterministic on any platform: the clock starts at a fixed time, and
+ * all microtasks are flushed between events, which is slower.
  */
 export function openCluster({ scenario, saved, seed, now_ms, speed }: Wanted): Opened {
   const simulator =
     scenario.seed === undefined
       ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? now_ms)
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
-  // With a seed, the same must happen at each speed, so the cluster is always looked at in the same way.
+  // A seeded run must not depend on the speed, so its poll intervals are fixed.
   const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / SEEN_SPEED) : 1);
   const site = new Site(simulator, saved, pace);
   const states = scenario.seed === undefined ? [] : noteStates(simulator, site.cluster);
   const answers = { ...answersOf(site, speed), "GET states": async () => states };
-  // With somebody who always watches, the cluster is observed in the same way whenever a page opens.
+  // A permanent subscriber keeps the poll intervals independent of when the dashboard connects.
   site.observation.subscribe(() => {});
   site.start();
   const { clock, observation } = site;

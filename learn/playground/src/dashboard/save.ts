@@ -3,7 +3,7 @@ import { saveMachines } from "../nodes/save.ts";
 import type { SavedCluster } from "./saved.ts";
 import type { Site } from "./site.ts";
 
-/** @param speed how fast the time of the cluster passes */
+/** @param speed the simulation speed */
 export async function saveSite(site: Site, speed: number): Promise<SavedCluster> {
   const { clock, cluster, faults, observation, files, home } = site;
   const active = await faults.leases.list();

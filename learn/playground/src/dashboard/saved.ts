@@ -7,37 +7,37 @@ import type { SavedFolder } from "@flotilla/shell";
 import type { SavedMachines } from "../nodes/saved.ts";
 import type { SavedFiles } from "./memory-files.ts";
 
-/** A lab that had begun. */
+/** A lab in progress. */
 export interface SavedLab {
   readonly current: Current;
   /** The entries of its journal. */
   readonly entries: readonly LabEntry[];
 }
 
-/** A cluster as it was at a moment, with its recorded past. A file with it goes on from there when somebody opens it. */
+/** A snapshot of a cluster with its recording. Opening the saved file resumes the cluster from it. */
 export interface SavedCluster {
   /** The time in the cluster, in Unix milliseconds. */
   readonly at: number;
   readonly speed: number;
   readonly machines: SavedMachines;
-  /** The files of the reader's pretended computer. */
+  /** The files of the simulated host. */
   readonly home: SavedFolder;
   readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly left_ms: number }[];
   readonly recording: SavedFiles;
   readonly lab?: SavedLab;
-  /** What the page has shown last. */
+  /** The entries that the dashboard showed last. */
   readonly entries: Frame["entries"];
 }
 
-/** Faults begin anew, and the requests of the last second are over. */
+/** The keys of entries that aren't restored: faults are injected again, and request rates are stale. */
 const OVER = /^(fault|traffic)\//;
 
-/** Shows the cluster as it was, until it is observed again. */
+/** Shows the saved state until the collectors have polled again. */
 export function showSaved(live: LiveTable, { entries }: SavedCluster): void {
   for (const [key, entry] of Object.entries(entries) as [Key, Entry][]) if (!OVER.test(key)) live.set(key, entry);
 }
 
-/** Breaks again what was broken, for the time that was left. */
+/** Injects the saved faults again, for their remaining duration. */
 export async function breakAgain(leases: FaultLeases, { faults }: SavedCluster, note: (problem: string) => void): Promise<void> {
   for (const { fault, owner, left_ms } of faults) await leases.inject(fault, owner, left_ms).catch((error: Error) => note(error.message));
 }

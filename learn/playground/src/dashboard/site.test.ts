@@ -14,7 +14,7 @@ import { openTerminal } from "./terminal.ts";
 const STEP_MS = 100;
 const TERMINAL = -1;
 
-/** A cluster with a page that asks it. Time only passes while somebody waits for something. */
+/** A cluster with a dashboard client. Time only advances while a test waits. */
 function setUp() {
   const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
   const site = new Site(simulator);
@@ -67,7 +67,7 @@ function setUp() {
   };
 }
 
-test("a killed leader of the store is replaced, and its member comes back", async () => {
+test("a killed etcd leader is replaced, and its member rejoins", async () => {
   const { site, until, ask, entries, ready } = setUp();
   await ready();
   await until(
@@ -81,7 +81,7 @@ test("a killed leader of the store is replaced, and its member comes back", asyn
   await until("all members answer", () => entries("member").every(({ role }) => role !== "unreachable"), 5000);
 });
 
-test("the page makes a Deployment, and its pods run", async () => {
+test("the dashboard creates a Deployment, and its pods run", async () => {
   const { until, ask, entries, ready } = setUp();
   await ready();
   const { body } = await ask("POST", "apply", { text: DEPLOYMENT });
@@ -91,7 +91,7 @@ test("the page makes a Deployment, and its pods run", async () => {
   assert.equal(list.body.done.rows.length, 3);
 });
 
-test("while a control plane is cut off from the others, requests reach one that isn't, and the page sees what they do", async () => {
+test("while a control plane node is partitioned, requests go to another one, and the dashboard sees their effects", async () => {
   const { until, ask, entries, ready } = setUp();
   await ready();
   for (const other of ["cp2", "cp3"]) await ask("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });

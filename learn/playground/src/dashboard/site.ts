@@ -19,11 +19,11 @@ import { MemoryFiles } from "./memory-files.ts";
 import { breakAgain, type SavedCluster, type SavedLab, showSaved } from "./saved.ts";
 
 const USER = "admin";
-/** Most of it is compressed to a tenth. */
+/** Most of the recording is compressed to a tenth of its size. */
 const RECORDING_BYTES_MAX = 8 * 1024 * 1024;
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
 
-/** The cluster together with those who observe it for the page. */
+/** The simulated cluster together with the observer that feeds the dashboard. */
 export class Site implements AnyCluster {
   readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
   readonly state = { wanted: "running" } as const;
@@ -31,23 +31,23 @@ export class Site implements AnyCluster {
   readonly observation: Observer;
   readonly faults: { leases: FaultLeases };
   readonly clock: Clock;
-  /** The API servers that run, by machine. */
+  /** The running API servers, by node. */
   readonly servers = new Map<string, RunningServer>();
   readonly http: ReturnType<typeof httpPort>;
   readonly token = tokenOf(USER);
-  /** The files of the reader's pretended computer. */
+  /** The files of the simulated host. */
   readonly home: FileTree;
   readonly simulator: LoggingSimulator;
   /** The recording. */
   readonly files: MemoryFiles;
-  /** Returns the lab that is going on. Until somebody opens the labs, it is that of the saved cluster. */
+  /** Returns the lab in progress. Until the labs are opened, this is the saved cluster's lab. */
   lab: () => SavedLab | undefined;
   private readonly client: ApiClient;
   private readonly saved: SavedCluster | undefined;
 
   /**
-   * @param saved an earlier cluster that goes on in this one
-   * @param pace by how much the cluster may be looked at more rarely while nothing happens
+   * @param saved a snapshot to resume from
+   * @param pace the factor by which poll intervals may grow while the cluster is idle
    */
   constructor(simulator: LoggingSimulator, saved?: SavedCluster, pace = () => 1) {
     this.simulator = simulator;
@@ -56,7 +56,7 @@ export class Site implements AnyCluster {
     this.files = new MemoryFiles(saved?.recording);
     this.home = saved ? new FileTree(loadFolder(saved.home)) : laptopFiles(this.token);
     this.cluster = new BrowserCluster({ simulator, serving: (machine, server) => this.serving(machine, server), saved: saved?.machines });
-    // Observes from a computer of its own, which never fails.
+    // The observer runs outside the nodes, so faults never affect it.
     const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
     const { clock, random } = process;
     const ports: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
@@ -84,7 +84,10 @@ export class Site implements AnyCluster {
     return this.client;
   }
 
-  /** Whether the API server of a control plane can read and write. As with the load balancer of a real cluster, users only get such ones. */
+  /**
+   * Whether a node's API server is running and has etcd quorum. Like a real cluster's load balancer, the playground only routes users to
+   * such servers.
+   */
   private isUsable(machine: string): boolean {
     return this.servers.get(machine)?.process.kind === "running" && this.cluster.reachesMajority(machine);
   }
@@ -100,7 +103,7 @@ export class Site implements AnyCluster {
     if (this.saved) void breakAgain(this.faults.leases, this.saved, (problem) => this.simulator.note("page", problem));
   }
 
-  /** Notes what users write, as the page shows it. The cluster's own parts are left out. */
+  /** Registers an API server and reports users' write requests to the dashboard. Requests of the cluster's own components are left out. */
   private serving(machine: string, server: RunningServer): void {
     const { live } = this.observation;
     const handle: RunningServer["handle"] = async (call) => {

@@ -5,8 +5,8 @@ import type { LoggingSimulator } from "../nodes/logs.ts";
 const EVERY_MS = 10_000;
 
 /**
- * Notes every ten seconds what the store contains: its revision, and a checksum of all keys and values with their history. Two runs
- * of a scenario with the same seed have the same states.
+ * Records etcd's revision and a checksum of its keys, values and history every ten seconds. Two runs of a scenario with the same seed
+ * record the same states.
  */
 export function noteStates(simulator: LoggingSimulator, cluster: BrowserCluster): readonly string[] {
   const states: string[] = [];

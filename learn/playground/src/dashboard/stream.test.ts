@@ -9,10 +9,10 @@ const change = (at: number, state: "running" | "dead"): Frame => ({
   entries: { "machine/worker1": machine(state) },
   events: [{ type: "machine-changed", at, machine: "machine/worker1", state }],
 });
-/** Lets promises continue. */
+/** Flushes pending microtasks. */
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-test("a page that is slow gets fewer frames, but all that has happened", async () => {
+test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   const frames: Frame[] = [];
   const listeners = new Map<string, () => void>();
   const pauses: (() => void)[] = [];

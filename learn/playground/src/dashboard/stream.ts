@@ -2,16 +2,16 @@ import type { Observer } from "@flotilla/dashboard-server/core.ts";
 import { extendFrame, type Frame } from "@flotilla/recording";
 import type { PageSocket } from "./messages.ts";
 
-/** The page gets frames at most this often, however fast the cluster's time passes. Nobody could see more of them. */
+/** The minimum interval between frames in real time, at any simulation speed. More frames wouldn't be visible. */
 const FRAME_MS = 40;
 
 /**
- * Sends the changes of a cluster to the page, and waits until the page has read them. Meanwhile further changes are put together, so that
- * a slow page gets fewer frames, but all that has happened.
+ * Streams the cluster's changes to the dashboard, with backpressure. While a frame is unacknowledged, further changes are coalesced, so a
+ * slow dashboard gets fewer frames but misses nothing.
  * @param pause resolves after this much real time
  */
 export function streamTo(socket: PageSocket, observation: Pick<Observer, "subscribe">, pause: (ms: number) => Promise<void>): void {
-  /** What the page doesn't know yet. */
+  /** The changes that haven't been sent yet. */
   let news: Frame | undefined;
   let isBusy = false;
   let markRead = () => {};

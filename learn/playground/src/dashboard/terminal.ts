@@ -5,7 +5,7 @@ import { webPrograms } from "./control/node-shell.ts";
 import type { PageSocket } from "./messages.ts";
 import type { Site } from "./site.ts";
 
-/** Connects a terminal of the page with a shell. */
+/** Connects a dashboard terminal to a shell. */
 export function openTerminal(site: Site, socket: PageSocket, query: URLSearchParams): void {
   const { clock, simulator, http, home } = site;
   const show = (text: string) => socket.send(text);

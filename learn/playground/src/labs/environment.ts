@@ -23,7 +23,7 @@ import { labScripts } from "./scripts.ts";
 import { signerOf } from "./signing-key.ts";
 import type { Shelf } from "./storage.ts";
 
-/** The desk of a cluster in a browser's tab. */
+/** The lab environment of a cluster in a browser tab. */
 export class TabDesk implements Desk {
   readonly ports: DeskPorts;
   readonly language: Language;
@@ -66,7 +66,7 @@ export class TabDesk implements Desk {
     return labScripts(this.room.site, namespace, values);
   }
 
-  /** The pretended registry has the images of the labs. */
+  /** The simulated registry already has the labs' images. */
   async makeImages(): Promise<void> {}
 
   async namespaces(): Promise<Record<string, string>> {
@@ -97,7 +97,7 @@ export class TabDesk implements Desk {
     return this.room.mutex.runExclusive(work);
   }
 
-  /** What prepared a lab while the cluster was saved has ended with its tab. */
+  /** A process that was preparing a lab when the cluster was saved has exited with its tab. */
   isAlive(program: ProcessId | undefined): boolean {
     return program?.start_ticks === this.self.start_ticks;
   }
@@ -111,7 +111,7 @@ export class TabDesk implements Desk {
     if (this.room.watcher === this) this.room.watcher = undefined;
   }
 
-  /** In a busy browser, time passes more slowly in the cluster. So its times always mean something. */
+  /** In a busy browser, simulated time slows down, so load never distorts timings. */
   watchLoad(): { isBusy(): boolean; stop(): void } {
     return { isBusy: () => false, stop() {} };
   }

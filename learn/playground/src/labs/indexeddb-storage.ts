@@ -1,6 +1,6 @@
 import type { Keeper } from "./storage.ts";
 
-/** What this program uses of the browser's database (IndexedDB). The types of Node don't include it. */
+/** The subset of IndexedDB that is used here. Node's types don't include it. */
 interface Asked<T> {
   result: T;
   onsuccess: (() => void) | null;
@@ -30,8 +30,8 @@ const answerTo = <T>(asked: Asked<T>): Promise<T> =>
   });
 
 /**
- * Keeps texts in the browser. Each journal is a text of its own, so two tabs don't disturb each other. In a private window the browser
- * may refuse. The labs then work, and are forgotten with the tab.
+ * Persists strings in IndexedDB. Each journal has its own key, so two tabs don't conflict. If the browser denies storage, as it may in a
+ * private window, labs still work, but progress is lost with the tab.
  */
 export function browserKeeper(factory: DatabaseFactory): Keeper {
   const opening = factory.open(NAME, 1);

@@ -1,11 +1,11 @@
-// Plays solutions of labs in the browser's cluster, as `flotilla lab test` does in a real one: every step must be open before its
-// solution, and done after it.
+// Runs lab solutions in the playground's cluster, as `flotilla lab test` does in a real one: every step's check must fail before its
+// solution and pass after it.
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { LabCluster } from "../testing/lab-cluster.ts";
 import { labFiles } from "../testing/lab-files.ts";
 
-/** These need little processor time. `npm test -- --labs --in-browser` plays all. */
+/** These need little CPU time. `npm test -- --labs --in-browser` runs all labs. */
 const PLAYED = ["01", "02", "03", "06", "09", "10", "12", "13", "20", "30", "31"];
 
 let cluster: LabCluster;
@@ -20,7 +20,7 @@ for (const lab of PLAYED) {
   });
 }
 
-test("at least 24 labs work in a browser's tab, and the others name the command that brings up real machines", async () => {
+test("at least 24 labs work in a browser tab, and the others name the command that starts real nodes", async () => {
   const { desk } = cluster;
   assert.ok(cluster.labs([]).length >= 24);
   const other = desk.folders.find((folder) => desk.load(folder).lab.spec.needs.realMachines)!;

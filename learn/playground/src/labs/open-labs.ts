@@ -8,14 +8,14 @@ import { resumeLab, saveLab } from "./saved-lab.ts";
 import { type Keeper, Shelf } from "./storage.ts";
 
 export interface LabPorts {
-  /** Reads the labs when somebody opens them for the first time. */
+  /** Loads the lab files when the labs are first opened. */
   readonly files: () => Promise<LabFiles>;
   readonly keeper: Keeper;
   /** Returns 32 random bytes. */
   readonly randomKey: () => Uint8Array;
 }
 
-/** Lets the page follow the labs of a cluster in this tab. */
+/** Returns the handler of the dashboard's labs socket. */
 export function labsOf(site: Site, { files, keeper, randomKey }: LabPorts): (socket: PageSocket, query: URLSearchParams) => void {
   let opened: Promise<Classroom> | undefined;
   const open = async () => {
@@ -33,12 +33,12 @@ export function labsOf(site: Site, { files, keeper, randomKey }: LabPorts): (soc
   };
 }
 
-/** Connects the page with the tutor, as `flotilla lab follow` does on a real machine. */
+/** Connects the dashboard to the tutor, as `flotilla lab follow` does on a real host. */
 async function follow(opened: Promise<Classroom>, socket: PageSocket, language: "en" | "es"): Promise<void> {
   const tell = (news: ClassroomNews) => socket.send(JSON.stringify(news));
   const over = new AbortController();
   socket.on("close", () => over.abort());
-  let fulfil = (_wish: Wish) => {}; // the page knows no labs yet
+  let fulfil = (_wish: Wish) => {}; // the dashboard hasn't received any labs yet
   socket.on("text", (text) => fulfil(JSON.parse(text) as Wish));
   try {
     const follower = new Follower(new TabDesk(await opened, language), tell);

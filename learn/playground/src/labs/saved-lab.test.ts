@@ -23,7 +23,7 @@ async function until<T>({ simulator }: Opened, find: () => T | undefined): Promi
   throw new Error(`not after ${LIMIT_MS} ms: ${find}`);
 }
 
-/** Opens the labs as the page does, in a browser that has never seen them. */
+/** Opens the labs as the dashboard does, in a browser with empty storage. */
 function openLabs({ site }: Opened, byte: number) {
   let classroom: Classroom | undefined;
   let hear = (_text: string) => {};
@@ -41,7 +41,7 @@ function openLabs({ site }: Opened, byte: number) {
   labs(socket, new URLSearchParams());
   return {
     wish: (wish: Wish) => hear(JSON.stringify(wish)),
-    /** The lab that is going on, as soon as so many steps are done. */
+    /** The lab in progress, once this many steps are done. */
     after: (steps: number) => () =>
       classroom?.lab && !classroom.working && classroom.lab.steps.filter(({ result }) => result).length === steps
         ? classroom.lab
@@ -50,7 +50,7 @@ function openLabs({ site }: Opened, byte: number) {
   };
 }
 
-test("a lab that has begun is saved with its cluster, goes on in another browser, and can be ended there", async () => {
+test("a lab in progress is saved with its cluster, resumes in another browser, and can be finished there", async () => {
   const before = open();
   const { site } = before;
   await until(before, () => isReady(before));

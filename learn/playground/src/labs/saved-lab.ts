@@ -4,15 +4,15 @@ import type { Entry } from "@flotilla/labs";
 import type { SavedLab } from "../dashboard/saved.ts";
 import type { TabDesk } from "./environment.ts";
 
-/** Returns the lab that is going on, with everything that the learner has reached in it. */
+/** Returns the lab in progress with the learner's journal entries. */
 export function saveLab(desk: TabDesk): SavedLab | undefined {
   const current = desk.ongoing();
   return current && { current, entries: journalAt(desk, current.journal).read() };
 }
 
 /**
- * Lets a saved lab go on. It gets a journal of its own, since it may also go on in the tab where it was saved. This browser signs the
- * journal, because a teacher only accepts results that are signed with the learner's own key.
+ * Resumes a saved lab. It gets a new journal, since it may also continue in the tab where it was saved. This browser signs the journal,
+ * because a teacher only accepts results that are signed with the learner's own key.
  */
 export function resumeLab(desk: TabDesk, { current, entries }: SavedLab): void {
   const { archive, ports } = desk;

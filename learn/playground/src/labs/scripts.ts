@@ -11,7 +11,7 @@ const TERMINATED = 143;
 const TEXT_MAX = 100_000;
 const HOME = "/root";
 
-/** Runs the shell scripts of a lab on the learner's pretended computer, with a kubeconfig of their own. */
+/** Runs a lab's shell scripts on the simulated host, with a separate kubeconfig. */
 export function labScripts(site: Site, namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
   const { clock, simulator, http, home } = site;
   const system = laptop({

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { isSigned } from "@flotilla/lab-runner/core";
 import { signerOf } from "./signing-key.ts";
 
-test("what a browser has signed is accepted by a teacher's machine, unless it was changed", () => {
+test("a signature made in a browser passes the teacher's verification, unless the text was modified", () => {
   const { sign, public: key } = signerOf(Buffer.alloc(32, 7));
   const signature = sign("años 5");
   assert.deepEqual([isSigned("años 5", signature, key), isSigned("años 6", signature, key)], [true, false]);

@@ -4,10 +4,10 @@ import { sha512 } from "@noble/hashes/sha2.js";
 
 hashes.sha512 = sha512;
 
-/** What precedes a key of Ed25519 in its SubjectPublicKeyInfo (RFC 8410). */
+/** The DER prefix of an Ed25519 key's SubjectPublicKeyInfo (RFC 8410). */
 const HEAD = Buffer.from("302a300506032b6570032100", "hex");
 
-/** Signs as `flotilla lab` does on a real machine, so that `flotilla lab verify` checks the results of both. @param secret 32 random bytes */
+/** Signs as `flotilla lab` does on a real host, so that `flotilla lab verify` accepts the results of both. @param secret 32 random bytes */
 export function signerOf(secret: Uint8Array): Signer {
   return {
     public: Buffer.concat([HEAD, getPublicKey(secret)]).toString("base64"),

@@ -1,15 +1,15 @@
 import type { Archive } from "@flotilla/lab-runner/core";
 
-/** Keeps texts by their names for longer than the page is open. */
+/** A key-value store that outlives the tab. */
 export interface Keeper {
   readAll(): Promise<Map<string, string>>;
-  /** Writes a text unless there is one with this name. Returns the one that is there then. */
+  /** Writes the value unless the key exists. Returns the stored value. */
   first(name: string, text: string): Promise<string>;
   write(name: string, text: string): void;
   remove(name: string): void;
 }
 
-/** Forgets everything when the page is closed. */
+/** Persists nothing. */
 export const FORGETFUL: Keeper = {
   readAll: async () => new Map(),
   first: async (_name, text) => text,
@@ -20,9 +20,9 @@ export const FORGETFUL: Keeper = {
 const STUDENT = "student";
 const KEY = "key";
 
-/** The learner's journals, name and key. They are in memory, and a keeper gets every change. */
+/** The learner's journals, name and signing key. They are cached in memory and written through to persistent storage. */
 export class Shelf implements Archive {
-  /** The secret part of the key that signs journals, in base64. */
+  /** The private key that signs journals, in base64. */
   readonly key: string;
   private readonly texts: Map<string, string>;
   private readonly keeper: Keeper;
@@ -39,7 +39,7 @@ export class Shelf implements Archive {
     return new Shelf(await keeper.readAll(), keeper, key);
   }
 
-  /** Whether the learner has told a name. */
+  /** Whether the learner has entered a name. */
   get hasStudent(): boolean {
     return this.texts.has(STUDENT);
   }

@@ -1,4 +1,4 @@
 /** The domain of all Services and pods. */
 export const DOMAIN = "cluster.local";
-/** The address at which pods ask for names. */
+/** The cluster DNS address. */
 export const NAME_SERVER = "10.96.0.10";

@@ -1,7 +1,7 @@
 import { type Enter, runInline, type SimNetwork } from "@flotilla/etcd/virtual";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
-/** Says why something can't be reached, in the words of Linux. */
+/** A connection failure, with Linux's error message. */
 export class NetworkError extends Error {
   override name = "NetworkError";
 }
@@ -19,37 +19,37 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
-/** What listens on a port. It understands at least one protocol. */
+/** A server on a port. It implements at least one protocol. */
 export interface Server {
   http?(request: HttpRequest, client: string): HttpAnswer | Promise<HttpAnswer>;
-  /** A protocol whose messages are words, such as that of Redis. */
+  /** A protocol whose requests are argument lists, such as that of Redis. */
   words?(words: readonly string[], client: string): string | Promise<string>;
-  /** The address in the network of components at which the same server takes gRPC calls. */
+  /** The URL on the components' network at which this server accepts gRPC calls. */
   readonly grpc?: string;
 }
 
-/** Where a pod is. */
+/** A pod's IP address and node. */
 export interface Place {
   readonly address: string;
   readonly node: string;
-  /** Runs code of the pod's containers. If their machine is paused, the code runs later. */
+  /** Runs code in the pod's containers. While the node is paused, the code is deferred. */
   readonly enter: Enter;
 }
 
-/** Leads connections to Services. */
+/** Routes connections to Services. */
 export interface ServiceRoutes {
-  /** Returns "IP:PORT" of an endpoint, "none" if the Service has none, or undefined if this is no address of a Service. */
+  /** Returns an endpoint as "IP:PORT", "none" if the Service has no endpoints, or undefined if the address isn't a Service's. */
   endpointOf(client: Place, address: string, port: number): string | "none" | undefined;
   /** Whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
   allows(client: Place, endpoint: string): boolean;
 }
 
-/** The address by which faults cut the connections between the pods of two machines. */
+/** The URL that identifies a node's pod traffic in network partitions. */
 export const podsUrl = (node: string): string => `http://pods-${node}`;
 
-/** The network between pods. A connection passes the same cuts and delays as those of the cluster's components. */
+/** The pod network. Its connections are subject to the same partitions and latency as those of the cluster's components. */
 export class PodNetwork {
-  /** That of the cluster's components, which is below this one. */
+  /** The underlying network of the cluster's components. */
   readonly components: SimNetwork;
   private readonly services: ServiceRoutes;
   private readonly places = new Map<string, Place>();
@@ -69,7 +69,7 @@ export class PodNetwork {
     for (const key of this.servers.keys()) if (key.startsWith(`${address}:`)) this.servers.delete(key);
   }
 
-  /** Answers at a port until the returned function is called. @throws NetworkError if the port is in use */
+  /** Listens on a port until the returned function is called. @throws NetworkError if the port is in use */
   listen(place: Place, port: number, server: Server): () => void {
     const key = `${place.address}:${port}`;
     if (this.servers.has(key)) throw new NetworkError("Address already in use");
@@ -81,8 +81,8 @@ export class PodNetwork {
   }
 
   /**
-   * Connects to an address, and lets the server there do something. The result comes back the same way.
-   * @throws NetworkError if nobody answers, after the time-out at the latest
+   * Connects to an address and calls `use` with the server there. The result travels back over the same connection.
+   * @throws NetworkError if the connection is refused or times out
    */
   async reach<T>(client: Place, address: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> {
     const isOwn = address.startsWith("127.") || address === "localhost";
@@ -116,7 +116,7 @@ export class PodNetwork {
     return this.components.dial(podsUrl(client.node), url, events, client.enter);
   }
 
-  /** Nothing has this address, so no answer ever comes. */
+  /** No host has this address, so the connection fails after a delay. */
   private silence(): Promise<never> {
     return new Promise(
       (_, reject) => void this.components.simulator.after(UNREACHABLE_MS, () => reject(new NetworkError("No route to host"))),
@@ -124,5 +124,5 @@ export class PodNetwork {
   }
 }
 
-/** Linux gives up after this time if no machine answers for an address. */
+/** How long Linux takes to report an unreachable host. */
 const UNREACHABLE_MS = 3000;

@@ -16,11 +16,11 @@ export interface HandPorts {
   readonly clock: Clock;
   readonly cluster: BrowserCluster;
   readonly live: LiveTable;
-  /** Returns the UID of a pod that the page shows. */
+  /** Returns the UID of a pod that the dashboard shows. */
   readonly uidOf: (pod: Key<"pod">) => Promise<string | undefined>;
 }
 
-/** Kills, pauses, resumes or restarts a component, a machine or a pod. @param text as `flotilla kill` takes it @throws UsageError */
+/** Kills, pauses, resumes or restarts a component, a node or a pod. @param text a target of `flotilla kill` @throws UsageError */
 export async function act(ports: HandPorts, action: ActRequest_Action, text: string): Promise<ActReply> {
   const { clock, cluster, live } = ports;
   const atMs = clock.now();
@@ -53,7 +53,7 @@ export async function act(ports: HandPorts, action: ActRequest_Action, text: str
   return { components: components.map((one) => ({ ...one, leader: false })), message: `${NAMES[action].past} ${listed}`, atMs };
 }
 
-/** Returns what was done, for people. */
+/** Returns a human-readable result. */
 function actOnMachine(machine: PretendedMachine, action: ActRequest_Action): string {
   const { name } = machine.facts;
   if (action === ActRequest_Action.KILL) {
@@ -85,6 +85,6 @@ async function actOnPod({ cluster, live, uidOf }: HandPorts, action: ActRequest_
   return `killed ${killed.join(", ")} of ${name}`;
 }
 
-/** The error for what a browser can't do. It names the command that brings up a cluster which can. */
+/** The error for operations that the playground doesn't support. It names the command that starts a real cluster. */
 export const onlyAtHome = (what: string): UsageError =>
   new UsageError(`${what} needs a cluster with real nodes. On your own computer, this starts one: npm start`);

@@ -20,18 +20,18 @@ export interface MachineFacts {
   readonly address: string;
 }
 
-/** Smaller than those of a real member, because their files are in memory, too. They still rarely work on their own files. */
+/** Lower than a real member's limits, because the files are in memory too. Snapshots and WAL rotation are still rare. */
 const LIMITS = { snapshotCount: 2000, logEntries_max: 1000, segment_bytes_max: 1 << 20 };
-/** The whole control plane is in the memory of one tab, three times, so it keeps less of the past than a real one. */
+/** Three control plane nodes share one tab's memory, so they retain less history than real ones. */
 const KEPT = { history_max: 200, compaction_ms: 60_000, eventTtl_seconds: 900 };
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const WORKER = "node-role.kubernetes.io/worker";
 
-/** A machine, with everything that runs on it. */
+/** A simulated node and everything that runs on it. */
 export class PretendedMachine {
   readonly facts: MachineFacts;
   readonly parts: Part[] = [];
-  /** The addresses of its processes, by which the network knows them. */
+  /** The network addresses of its processes. */
   readonly urls: string[] = [];
   readonly runtime: SimulatedRuntime;
   /** The files of the kubelet, of pods' volumes and of hostPaths. */
@@ -80,31 +80,31 @@ export interface ClusterPorts {
   readonly simulator: Simulator;
   /** Called when an API server starts. */
   readonly serving: (machine: string, server: RunningServer) => void;
-  /** An earlier cluster that goes on in this one. */
+  /** A snapshot to resume from. */
   readonly saved?: SavedMachines | undefined;
 }
 
 /**
- * The other control planes start so much later than the first one, as when somebody sets up a cluster. The nodes are ready by then. All
- * at once would need half as much processor time again until then.
+ * The other control plane nodes start this much later than the first, as when a cluster is bootstrapped. The nodes are ready by then.
+ * Starting all at once would take 50% more CPU time up to that point.
  */
 const OTHERS_MS = 300;
-/** What was paused is paused again as soon as it runs, which is looked at so often. */
+/** How often a restored component is polled, so that it can be paused again as soon as it runs. */
 const PAUSE_AGAIN_MS = 5;
 
-/** A cluster of pretended machines. Everything of the control plane is real. */
+/** A cluster of simulated nodes that run the real control plane components. */
 export class BrowserCluster {
   readonly network: SimNetwork;
   readonly machines: readonly PretendedMachine[];
-  /** The members of the store, by machine. */
+  /** The etcd members, by node. */
   readonly members = new Map<string, SimMember>();
   /** The addresses of the API servers. */
   readonly servers: readonly string[];
-  /** The names of the schedulers and controller managers in elections, by `component-machine`. */
+  /** The leader election identities of the schedulers and controller managers, by `component-node`. */
   readonly candidates = new Map<string, string>();
   private readonly simulator: Simulator;
   readonly pods: PodNetwork;
-  /** Stands for kube-proxy and DNS on all machines. */
+  /** Replaces kube-proxy and DNS on all nodes. */
   private readonly services: Supervised;
   private readonly kubelets = new Map<string, KubeletPort>();
   private readonly saved: SavedMachines | undefined;
@@ -131,7 +131,7 @@ export class BrowserCluster {
     return this.machines.find(({ facts }) => facts.name === name);
   }
 
-  /** Whether a control plane reaches enough members of the store to read and write. */
+  /** Whether a control plane node can reach a quorum of etcd members. */
   reachesMajority(name: string): boolean {
     const { url: own } = this.members.get(name)!;
     const isReached = ({ url, running, isPaused }: SimMember) =>
@@ -165,7 +165,10 @@ export class BrowserCluster {
     if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(part));
   }
 
-  /** The first process after a cluster was saved has the old name. So it still has the lease, and nobody has to wait until that expires. */
+  /**
+   * The first process after a restore reuses the saved identity, so it still holds the lease and no candidate has to wait for that to
+   * expire.
+   */
   private candidate(component: string, machine: string): NameCandidate {
     const key = `${component}-${machine}`;
     let old = this.saved?.candidates[key];

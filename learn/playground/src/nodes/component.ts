@@ -1,13 +1,13 @@
 import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 import type { Machine as Supervised } from "../virtual/supervisor.ts";
 
-/** A component on one machine. */
+/** A component on one node. */
 export interface Part {
   readonly machine: string;
   readonly component: string;
   readonly state: "running" | "paused" | "exited";
   readonly starts: number;
-  /** Ends the process. The kubelet of its machine soon starts it again. */
+  /** Kills the process. It is restarted shortly afterward, as a kubelet would do. */
   kill(): void;
   pause(): void;
   resume(): void;
@@ -35,7 +35,7 @@ export function processPart(place: Place, process: Supervised): Part {
   };
 }
 
-/** How often somebody looks whether a member of the store has ended and must be started again. */
+/** How often the supervisor checks whether an etcd member has exited and must be restarted. */
 export const POLL_INTERVAL_MS = 700;
 /**
  * A killed member stays down at least this long, as a real one does until its kubelet notices. A leader that is back before the others

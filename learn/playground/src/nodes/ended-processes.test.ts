@@ -4,13 +4,13 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { openCluster } from "../dashboard/open.ts";
 
-/** By then, all timers and connections of a process that has ended are gone. */
+/** By then, all timers and connections of an exited process are gone. */
 const OVER_MS = 20_000;
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-test("processes that have ended leave nothing in memory", async () => {
+test("exited processes leak no memory", async () => {
   const { simulator, site } = openCluster({ scenario: {}, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
   const { cluster } = site;
   await simulator.run(5000, () => {});
@@ -19,7 +19,7 @@ test("processes that have ended leave nothing in memory", async () => {
     ended.set(`store on ${machine}`, new WeakRef(member.running!));
     ended.set(`API server on ${machine}`, new WeakRef(site.servers.get(machine)!.process));
   }
-  // One after the other, so that each has known some that ended before it.
+  // One at a time, so that each has been connected to processes that exited before it.
   for (const machine of cluster.machines)
     for (const part of machine.parts) {
       part.kill();

@@ -6,7 +6,7 @@ import { onlyAtHome } from "./actions.ts";
 import type { BrowserCluster } from "./cluster.ts";
 import { findTarget, partsOf } from "./targets.ts";
 
-/** Finds the targets of a fault. @throws UsageError if there are none, or if only a real machine can have the fault */
+/** Resolves the targets of a fault. @throws UsageError if there are none, or if the fault needs real nodes */
 export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
   if (kind?.$case === "process") return processFault(cluster, live, kind.value);
   if (kind?.$case === "network") return cut(cluster, kind.value);
@@ -61,7 +61,7 @@ const effectOf = (struck: ReadonlySet<string>, did: string): Effect => ({
   text: struck.size > 0 ? `${did} ${[...struck].join(", ")}` : `${did} nothing yet`,
 });
 
-/** Cuts the network between machines. */
+/** Partitions the network between nodes. */
 function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): InjectedFault {
   if (lossPermille < 1000 || podFlows.length > 0) throw onlyAtHome("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
@@ -82,7 +82,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
   };
 }
 
-/** A good disk needs about a millisecond for a sync. */
+/** A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor. */
 function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): InjectedFault {
   const disk = cluster.members.get(machine)?.disk;
   if (!disk) throw new UsageError(`${machine} has no etcd member`);

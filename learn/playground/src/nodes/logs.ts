@@ -14,7 +14,7 @@ export class LoggingSimulator extends Simulator {
     if (lines.length > 2 * LINES_MAX) lines.splice(0, LINES_MAX);
   }
 
-  /** Returns the last lines until a moment. */
+  /** Returns the last lines logged up to a given time. */
   linesOf(who: string, until = Number.POSITIVE_INFINITY): LogLine[] {
     return (this.lines.get(who) ?? []).filter(({ at }) => at <= until).slice(-LINES_MAX);
   }

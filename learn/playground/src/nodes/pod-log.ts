@@ -4,7 +4,7 @@ import type { BrowserCluster } from "./cluster.ts";
 
 const LINES_MAX = 500;
 
-/** Returns the last lines of a pod's newest container, or undefined if it hasn't begun yet. @param container "" means any */
+/** Returns the last log lines of a pod's newest container, or undefined if it hasn't started yet. @param container "" means any */
 export function podLines({ machines }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
   for (const { runtime, containers } of machines) {
     const all = runtime.containersOf((pod) => pod.namespace === namespace && pod.name === name);

@@ -3,7 +3,7 @@ import type { LiveTable } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
 import type { Part } from "./component.ts";
 
-/** Everything that runs, as `flotilla status` names it. A pretended process has the number of its start in place of a real one's. */
+/** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
 export const statusOf = ({ machine, component, state, starts }: Part, at: number) => ({
   ...{ machine, component, state },
   name: `${component}-${machine}`,
@@ -20,7 +20,7 @@ export function leaderOfStore({ members }: BrowserCluster): string | undefined {
   return leading.sort(([, a], [, b]) => b.node!.status().term - a.node!.status().term)[0]?.[0];
 }
 
-/** Finds what somebody means by `etcd@cp1`, `worker1` or `etcd-leader`. */
+/** Resolves a target such as `etcd@cp1`, `worker1` or `etcd-leader`. */
 export function findTarget(cluster: BrowserCluster, live: LiveTable, text: string): Target<Status> {
   const etcd = leaderOfStore(cluster);
   const scheduler = live.get("leader/kube-scheduler")?.machine;

@@ -67,7 +67,7 @@ export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): 
     pullImage: call((request, signal) => images.pullImage(request, signal)),
     removeImage: call((id) => images.removeImage(id)),
     watchContainers: (happened) => watchExits(process, runtime, (event) => deliver(() => happened(event))),
-    // There are no processes, cgroups or image files that the kubelet could look at.
+    // There are no processes, cgroups or image files for the kubelet to inspect.
     ownProcess: async () => undefined,
     mainProcess: async () => undefined,
     imageDirectory: async () => undefined,

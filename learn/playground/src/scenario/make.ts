@@ -5,17 +5,20 @@ import { entriesOf, type FaultEntry, type Key, type LiveTable, type Table } from
 import { minimal } from "./minimal.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** Whoever uses one of these names in managedFields is no user. */
+/** Field managers that belong to the cluster rather than to a user. */
 const SYSTEM = /^(kube-|node$|admin$|clusterrole)/;
 /** The names of namespaces that every cluster has, and of objects that every namespace has. */
 const FIRST = /^(default|kubernetes|kube-.*)$/;
-/** A link must not contain passwords, and nobody writes objects of the other kinds. For the last three, others are asked, who may be cut off. */
+/**
+ * Secrets must not end up in a link, and users don't create the other kinds. Listing the last three calls other components, which may be
+ * partitioned.
+ */
 const LEFT_OUT = new Set([
   ...["Secret", "Node", "Event", "Lease", "Endpoints", "EndpointSlice", "ControllerRevision"],
   ...["ComponentStatus", "NodeMetrics", "PodMetrics"],
 ]);
 
-/** Makes a scenario from what is there now: everything that users have made, and what is broken. */
+/** Builds a scenario from the cluster's current state: all user-created objects and all active faults. */
 export async function makeScenario(api: ApiServer, live: LiveTable, question: string | undefined): Promise<Scenario> {
   const kinds = listedKinds(await api.kinds()).filter(({ kind }) => !LEFT_OUT.has(kind));
   const found = await Promise.all(
@@ -36,11 +39,11 @@ function isUsers({ kind, metadata }: KubeObject): boolean {
   const { name = "", namespace, managedFields = [], ownerReferences = [], deletionTimestamp } = metadata;
   if (ownerReferences.length > 0 || deletionTimestamp) return false;
   if (managedFields.length > 0) return managedFields.some(({ manager = "", subresource }) => !subresource && !SYSTEM.test(manager));
-  // Nobody is known as the manager of an object that only has a name.
+  // An object that only has a name has no managedFields.
   return (kind === "Namespace" || namespace !== undefined) && !FIRST.test(name) && !namespace?.startsWith("kube-");
 }
 
-/** Returns the steps that break the same parts in a new cluster. */
+/** Returns the steps that reproduce the current faults in a new cluster. */
 function stepsTo(table: Table): string[] {
   const faults = [...entriesOf(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
   const broken = new Set([...entriesOf(table, "fault")].flatMap(([, { targets }]) => targets));

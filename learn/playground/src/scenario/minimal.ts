@@ -4,7 +4,7 @@ type Fields = Record<string, unknown>;
 
 const definitions = builtinDefinitions();
 
-/** What others than the user write into objects: annotations by their names, and fields of each kind by their paths. */
+/** What the cluster and kubectl write into objects: annotations by name, and spec fields by kind. */
 const ANNOTATIONS = /^(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/revision|pv\.kubernetes\.io\/.*)$/;
 const ASSIGNED: Readonly<Record<string, readonly string[]>> = {
   Service: ["clusterIPs", "healthCheckNodePort"],
@@ -12,10 +12,10 @@ const ASSIGNED: Readonly<Record<string, readonly string[]>> = {
   Pod: ["nodeName", "priority", "preemptionPolicy", "serviceAccount", "tolerations"],
   Namespace: ["finalizers"],
 };
-/** The volume with a pod's token. */
+/** The service account token volume. */
 const TOKEN = /^kube-api-access-/;
 
-/** Returns what somebody has to write to get the same object: without the cluster's own fields, and without defaults. */
+/** Returns the minimal manifest for an object, without server-assigned fields and defaults. */
 export function minimal(object: KubeObject): KubeObject {
   const { apiVersion, kind, status: _, metadata, ...rest } = cloneJson(object) as KubeObject & { status?: unknown };
   const { name, namespace, labels, annotations } = metadata;
@@ -49,7 +49,7 @@ function withoutAssigned(object: KubeObject): void {
     if (container) container["volumeMounts"] = others(container["volumeMounts"]);
 }
 
-/** Removes each field that comes back by itself. */
+/** Removes each field that defaulting would restore. */
 function withoutDefaults(object: KubeObject, defaults: (object: KubeObject) => void): void {
   const filled = () => {
     const whole = cloneJson(object);

@@ -1,4 +1,4 @@
-// Texts in little space: compressed, and in characters that links and HTML may contain.
+// Compresses text and encodes it so that it is safe in URLs and HTML.
 
 type Format = "gzip" | "deflate-raw";
 
@@ -7,7 +7,7 @@ export async function pack(text: string, format: Format): Promise<string> {
   return Buffer.from(await compress(text, format)).toString("base64url");
 }
 
-/** @throws TypeError if the text is damaged */
+/** @throws TypeError if the text is corrupt */
 export async function unpack(text: string, format: Format): Promise<string> {
   return decompress(Buffer.from(text, "base64url"), format);
 }
@@ -17,7 +17,7 @@ export async function compress(text: string, format: Format): Promise<Uint8Array
   return new Uint8Array(await new Response(packed).arrayBuffer());
 }
 
-/** @throws TypeError if the data is damaged */
+/** @throws TypeError if the data is corrupt */
 export async function decompress(data: Uint8Array<ArrayBuffer>, format: Format): Promise<string> {
   return new Response(new Blob([data]).stream().pipeThrough(new DecompressionStream(format))).text();
 }

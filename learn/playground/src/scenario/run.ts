@@ -10,11 +10,11 @@ const LOOK_MS = 100;
 export interface RunPorts {
   readonly clock: Clock;
   readonly live: LiveTable;
-  /** Answers the page's requests, which a scenario uses, too. */
+  /** The handlers of the dashboard's requests, which scenarios use too. */
   readonly answers: Readonly<Record<string, RouteHandler>>;
 }
 
-/** Lets a scenario happen: makes its objects as soon as all nodes are ready, and then takes its steps. @throws Error if one fails */
+/** Runs a scenario: creates its objects once all nodes are ready, then runs its steps. @throws Error if one fails */
 export async function runScenario({ clock, live, answers }: RunPorts, { objects = [], steps = [] }: Scenario): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {

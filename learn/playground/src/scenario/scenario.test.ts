@@ -28,7 +28,7 @@ test("a scenario with a Deployment, a fault and a question fits into a few hundr
   assert.deepEqual(await readScenario(text), scenario);
 });
 
-test("a scenario can be written in YAML, and mistakes in it are named", async () => {
+test("a scenario can be written in YAML, and errors in it are reported", async () => {
   assert.deepEqual(await readScenario("question: Who leads?\nsteps: [kill etcd-leader]"), {
     question: "Who leads?",
     steps: ["kill etcd-leader"],
@@ -40,7 +40,7 @@ test("a scenario can be written in YAML, and mistakes in it are named", async ()
   await assert.rejects(readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)), /link is truncated or corrupted/);
 });
 
-test("steps are the requests of the page", () => {
+test("steps map to the dashboard's requests", () => {
   assert.deepEqual(readStep("kill etcd-leader"), { after_ms: 0, path: "act", request: { action: "kill", target: "etcd-leader" } });
   assert.deepEqual(readStep("after 10s cut cp1 cp2 for 60s"), {
     after_ms: 10_000,

@@ -4,17 +4,17 @@ import { parse } from "yaml";
 import { pack, unpack } from "./packed.ts";
 import { readStep } from "./step.ts";
 
-/** What happens in a cluster that somebody opens by a link. It fits into the link. */
+/** Describes what happens in a cluster that is opened from a link. It is encoded in the link. */
 export interface Scenario {
-  /** What the reader is asked. */
+  /** A question that is shown to the user. */
   readonly question?: string;
-  /** With a seed, the same happens each time, to the last message between two machines. */
+  /** A seed makes the run deterministic, down to each message between nodes. */
   readonly seed?: number;
-  /** How fast time passes in the beginning: from 0.1 to 100 times as fast as real time. */
+  /** The initial simulation speed: 0.1 to 100 times real time. */
   readonly speed?: number;
-  /** Made as soon as all nodes are ready. */
+  /** Created once all nodes are ready. */
   readonly objects?: readonly KubeObject[];
-  /** What breaks afterwards, one after the other: "kill etcd-leader", "after 10s cut cp1 cp2 for 60s". */
+  /** Faults that are then injected in order: "kill etcd-leader", "after 10s cut cp1 cp2 for 60s". */
   readonly steps?: readonly string[];
 }
 
@@ -26,7 +26,7 @@ const CHECKS: Record<keyof Scenario, (value: unknown) => boolean> = {
   steps: (value) => Array.isArray(value) && value.every((one) => typeof one === "string"),
 };
 
-/** Reads a scenario as somebody writes it, in YAML, or as `writeScenario` packs it. @throws UsageError */
+/** Parses a scenario in YAML, or in the packed form from `writeScenario`. @throws UsageError */
 export async function readScenario(text: string): Promise<Scenario> {
   const isPacked = /^[\w-]+$/.test(text);
   let found: Scenario;

@@ -1,7 +1,7 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionRequest, FaultRequest } from "@flotilla/recording";
 
-/** Something that is done to the cluster: one of the page's requests. */
+/** An action on the cluster, expressed as a dashboard request. */
 export type Step = { readonly after_ms: number } & (
   | { readonly path: "act"; readonly request: ActionRequest }
   | { readonly path: "faults"; readonly request: FaultRequest }
@@ -9,14 +9,14 @@ export type Step = { readonly after_ms: number } & (
 
 const ACTIONS: readonly ActionRequest["action"][] = ["kill", "pause", "resume", "restart", "stop", "start"];
 const FAULTS: readonly FaultRequest["action"][] = ["cut", "down", "pause", "slow-disk"];
-/** A fault without an end lasts as long as any fault can. */
+/** A fault without a duration gets the maximum. */
 const FOREVER_S = 3600;
 const SLOW_DISK_MS = 500;
 
 const TIME = "(\\d+) ?s";
 const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$`);
 
-/** Reads a step such as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s". @throws UsageError */
+/** Parses a step such as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s". @throws UsageError */
 export function readStep(text: string): Step {
   const [, after, verb = "", targets = "", lasts] = STEP.exec(text.trim()) ?? [];
   const after_ms = Number(after ?? 0) * 1000;

@@ -1,4 +1,4 @@
-// The part of node:crypto that the components use in a browser. WebCrypto can't be used, because it only answers later.
+// The subset of node:crypto that the components use in a browser. WebCrypto can't be used because it is asynchronous.
 import { hmac } from "@noble/hashes/hmac.js";
 import { md5, sha1 } from "@noble/hashes/legacy.js";
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -34,7 +34,7 @@ export const createHash = (name: Name): Hash => new Hash(HASHES[name].create());
 export const createHmac = (name: Name, key: string | Uint8Array): Hash =>
   new Hash(hmac.create(HASHES[name], typeof key === "string" ? Buffer.from(key) : key));
 
-/** There is nobody in a browser's tab who could measure the time that this takes. */
+/** Not constant-time: there is no attacker inside the tab who could measure it. */
 export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean => Buffer.compare(one, other) === 0;
 
 /** The browser fills at most this many bytes at once. */

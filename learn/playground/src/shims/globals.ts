@@ -1,13 +1,12 @@
-// What the components expect of Node's global objects. The build puts these in place of the free names `Buffer`, `process` and
-// `setImmediate`.
+// The Node.js globals that the components need. The build injects these for `Buffer`, `process` and `setImmediate`.
 import { Buffer as Library } from "buffer/index.js";
 
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 const encoder = new TextEncoder();
 const toUrl = (text: string): string => text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
-/** Small buffers share pieces of memory of this size, as in Node. A piece for each would take several times as long. */
+/** Small buffers share pools of this size, as in Node. Allocating each separately would be several times slower. */
 const POOL_BYTES = 8192;
-/** Where numbers of eight bytes may begin. */
+/** The alignment of 64-bit numbers. */
 const ALIGNED_BYTES = 8;
 let pool = new ArrayBuffer(0);
 let used_bytes = 0;
@@ -15,8 +14,8 @@ let used_bytes = 0;
 const CHARS_MAX = 8192;
 
 /**
- * Node's Buffer. As there, it is a real subclass of Uint8Array, which makes new ones several times as fast as the library's. The library
- * converts texts and numbers.
+ * Node's Buffer. As in Node, it is a real subclass of Uint8Array, which makes allocation several times faster than the library's. The
+ * library does string and number conversions.
  */
 class Bytes extends Uint8Array {
   static readonly poolSize = POOL_BYTES;
@@ -95,7 +94,7 @@ for (const [name, method] of Object.entries(Object.getOwnPropertyDescriptors(Lib
 
 export { Bytes as Buffer };
 
-/** Called in the order in which they were asked for, each as a task of its own, as in Node. */
+/** Pending callbacks. They run in FIFO order, each as a separate task, as in Node. */
 const waiting: (() => void)[] = [];
 let bell: { postMessage(value: number): void } | undefined;
 

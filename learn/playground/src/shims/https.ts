@@ -1,4 +1,4 @@
-// Components make their connections to kubelets and webhooks when they start. In a browser these lead nowhere.
+// Components create agents for kubelets and webhooks at startup. In a browser, these are no-ops.
 export class Agent {
   destroy(): void {}
 }

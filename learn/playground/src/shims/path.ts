@@ -1,10 +1,10 @@
-// The part of node:path that the components use in a browser: the paths of the store's files on its pretended disk.
+// The subset of node:path that the components use in a browser, for etcd's files on its simulated disk.
 export const join = (...parts: string[]): string =>
   parts
     .filter((part) => part !== "")
     .join("/")
     .replace(/\/{2,}/g, "/");
-/** Removes "." and "..", as far as they have something to remove. */
+/** Resolves "." and ".." segments where possible. */
 export function normalize(path: string): string {
   const root = path.startsWith("/") ? "/" : "";
   const parts: string[] = [];

@@ -1,4 +1,4 @@
-// The stand-ins must give the same results as Node's own modules.
+// The shims must give the same results as Node's own modules.
 import assert from "node:assert/strict";
 import * as crypto from "node:crypto";
 import * as net from "node:net";
@@ -14,7 +14,7 @@ import { crc32 } from "./zlib.ts";
 const TEXTS = ["", "a", "Kubernetes", "ñ€😀", "\uFEFFx", "\0\x7f\x80\xff", "x".repeat(20_000)];
 const ENCODINGS = ["utf8", "latin1", "hex", "base64", "base64url", "ascii"] as const;
 
-test("texts become the same bytes, and bytes the same texts", () => {
+test("string encoding and decoding match Node's", () => {
   for (const text of TEXTS) {
     const [own, real] = [Bytes.from(text), Buffer.from(text)];
     assert.deepEqual([...own], [...real]);
@@ -26,7 +26,7 @@ test("texts become the same bytes, and bytes the same texts", () => {
   }
 });
 
-test("parts and copies behave as those of Node", () => {
+test("slices and copies behave as in Node", () => {
   const run = (Kind: any): unknown[] => {
     const bytes = Kind.alloc(16, "ab");
     const part = bytes.subarray(2, 8);
@@ -63,7 +63,7 @@ test("hashes and checksums are the same", () => {
   assert.deepEqual([timingSafeEqual(Buffer.of(1), Buffer.of(1)), timingSafeEqual(Buffer.of(1), Buffer.of(2))], [true, false]);
 });
 
-test("addresses and paths are read in the same way", () => {
+test("IP addresses and paths are parsed as in Node", () => {
   for (const text of ["10.0.0.1", "::1", "fd00::1", "10.0.0", "x", ""]) assert.equal(isIP(text), net.isIP(text));
   for (const parts of [
     ["/cp1", "wal"],

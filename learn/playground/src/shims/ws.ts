@@ -1,4 +1,4 @@
-// Stands for the library ws. Nobody connects to a component in a browser by a socket, so its servers never accept anything.
+// A shim for the ws library. Components in a browser get no socket connections, so its servers never accept any.
 export class WebSocketServer {
   on(): void {}
 

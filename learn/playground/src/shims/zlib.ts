@@ -1,4 +1,4 @@
-// The part of node:zlib that the store needs: the checksum of its records.
+// The subset of node:zlib that etcd needs: the CRC of its records.
 const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit++) value = value & 1 ? (value >>> 1) ^ 0xedb88320 : value >>> 1;

@@ -7,7 +7,7 @@ export interface LaptopPorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly connection: Connection;
-  /** Its files. All terminals have the same. */
+  /** The host's files, shared by all terminals. */
   readonly files: FileTree;
   readonly terminal?: KubectlPorts["terminal"];
   readonly forward?: KubectlPorts["forward"];
@@ -18,7 +18,7 @@ export interface LaptopPorts {
 const HOME = "/root";
 const NAME = "in-your-browser";
 
-/** The first files of the reader's own computer. @param token the administrator's */
+/** The initial files of the simulated host. @param token the admin's bearer token */
 export function laptopFiles(token: string): FileTree {
   const files = new FileTree();
   for (const folder of ["/tmp", HOME, `${HOME}/.kube`]) files.folder(folder);
@@ -34,7 +34,7 @@ export function laptopFiles(token: string): FileTree {
   return files;
 }
 
-/** The reader's own computer, as far as there is one in a web page: a shell with kubectl, whose files are in memory. */
+/** The simulated host: a shell with kubectl and an in-memory file system. */
 export function laptop({ clock, random, connection, files, terminal, forward, programs = [] }: LaptopPorts): System {
   const ownKubectl = kubectlProgram({ clock, random, connection, ...(terminal && { terminal }), ...(forward && { forward }) });
   const all = [ownKubectl, ...programs, ...PROGRAMS];
@@ -42,7 +42,7 @@ export function laptop({ clock, random, connection, files, terminal, forward, pr
   return { clock, random, hostname: "laptop", files, processes: new Processes(), program };
 }
 
-/** Starts a shell on the reader's computer. */
+/** Starts a shell on the simulated host. */
 export const loginOn = (system: System, streams: Streams): Process =>
   new Process({
     ...{ system, ...streams, words: ["sh"], folder: HOME },

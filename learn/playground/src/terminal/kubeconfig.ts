@@ -13,7 +13,7 @@ const contextIn = (config: Kubeconfig) => config.contexts.find(({ name }) => nam
 /** Returns the namespace in which the learner's kubectl works, or "". */
 export const namespaceOf = (files: FileTree): string => contextIn(read(files))?.namespace ?? "";
 
-/** Returns the learner's kubeconfig with another namespace. "" is the usual one. */
+/** Returns the learner's kubeconfig with another namespace. "" means the default namespace. */
 export function kubeconfigFor(files: FileTree, namespace: string): string {
   const config = read(files);
   const context = contextIn(config);

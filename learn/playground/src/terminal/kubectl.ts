@@ -5,15 +5,15 @@ import { FileError, Folder, Process, type Program } from "@flotilla/shell";
 export interface KubectlPorts {
   readonly clock: Clock;
   readonly random: Random;
-  /** Leads to the API server. */
+  /** The connection to the API server. */
   readonly connection: Connection;
-  /** Lets the user's keys arrive one by one. Undefined without a terminal. */
+  /** Switches the terminal to raw mode. Undefined without a terminal. */
   readonly terminal?: Environment["terminal"];
-  /** Lets other programs of the same computer reach pods. */
+  /** Implements port forwarding on the host. */
   readonly forward?: Environment["forward"];
 }
 
-/** Where kubectl finds its kubeconfig, unless the variable KUBECONFIG says something else. */
+/** The default kubeconfig path. The KUBECONFIG variable overrides it. */
 export const KUBECONFIG = "/root/.kube/config";
 
 /** kubectl as a program of the shell. */
@@ -49,7 +49,7 @@ const NO_EDITOR = `a web page has no editor. Write the object into a file, chang
   kubectl apply -f object.yaml
 The page's own editor for objects is under "Objects".`;
 
-/** Changes a text by the command that KUBE_EDITOR or EDITOR names, such as "sed -i s/a/b/". @throws Error if it fails */
+/** Edits text with the command in KUBE_EDITOR or EDITOR, such as "sed -i s/a/b/". @throws Error if it fails */
 async function edited(process: Process, text: string): Promise<string> {
   const { system, variables } = process;
   const editor = variables.get("KUBE_EDITOR") || variables.get("EDITOR");

@@ -17,7 +17,7 @@ export interface TerminalPorts extends Omit<LaptopPorts, "terminal"> {
   show(text: string): void;
 }
 
-/** Opens a terminal with a shell on the reader's computer. Returns a function that takes what is typed. */
+/** Opens a terminal with a shell on the simulated host. Returns the handler of keyboard input. */
 export function openShell({ show, programs = [], ...ports }: TerminalPorts): (text: string) => void {
   const print = (text: string) => show(text.replace(/\r?\n/g, "\r\n"));
   const shows = (name: string, text: string): Program => ({
@@ -32,7 +32,7 @@ export function openShell({ show, programs = [], ...ports }: TerminalPorts): (te
   const system = laptop({ ...ports, terminal, programs: [...programs, ...own] });
   const output = { write: print };
   const shell = shellOf(loginOn(system, { input: Input.of(""), output, errors: output }), "sh");
-  // There is nothing outside of this shell.
+  // There is no parent shell to return to, so `exit` only shows a new prompt.
   const left = () => interactive.begin();
   const interactive = new InteractiveShell({ shell, show, left, prompt: () => "$ " });
   print(WELCOME);

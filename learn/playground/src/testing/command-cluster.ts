@@ -4,21 +4,21 @@ import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
 import { StartedSite } from "./started-site.ts";
 
-/** So much of the cluster's time a command may take. */
+/** A command's timeout, in simulated time. */
 const LIMIT_MS = 5 * 60_000;
 
-/** A command for the reader's shell, and the namespace in which its kubectl works. */
+/** A shell command, and the namespace that its kubectl uses. */
 export interface GivenCommand {
   readonly command: string;
   readonly namespace: string;
 }
 export interface CommandOutput {
-  /** What it printed, also about errors. */
+  /** Combined stdout and stderr. */
   readonly output: string;
   readonly code: number;
 }
 
-/** The terminal of a cluster in a browser's tab, for one command after the other. */
+/** Runs shell commands one at a time against a playground cluster. */
 export class CommandCluster {
   private readonly started: StartedSite;
 

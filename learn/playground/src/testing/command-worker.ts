@@ -1,4 +1,4 @@
-// A Web Worker that is asked for a GivenCommand, and answers its CommandOutput, both as JSON. Each namespace is in a new cluster of its own.
+// A Web Worker that receives a GivenCommand and responds with its CommandOutput, both as JSON. Each namespace gets a new cluster.
 
 import { CommandCluster, type GivenCommand } from "./command-cluster.ts";
 import { answerWith } from "./respond-with.ts";

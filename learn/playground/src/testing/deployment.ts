@@ -1,4 +1,4 @@
-/** What the tests of the site make in the cluster: three pods. */
+/** The Deployment that the playground's tests create: three pods. */
 export const DEPLOYMENT = `apiVersion: apps/v1
 kind: Deployment
 metadata: { name: web }

@@ -4,12 +4,12 @@ import { TabDesk } from "../labs/environment.ts";
 import { FORGETFUL, Shelf } from "../labs/storage.ts";
 import { StartedSite } from "./started-site.ts";
 
-/** So much of the cluster's time a lab may take, with everything that it waits for. */
+/** A lab's total timeout, in simulated time. */
 const LIMIT_MS = 10 * 60_000;
 /** How long a step may take after its solution. */
 const STEP_LIMIT_MS = 90_000;
 
-/** A cluster as in a browser's tab, in which solutions of labs are played. */
+/** A playground cluster that runs lab solutions. */
 export class LabCluster {
   readonly desk: TabDesk;
   private readonly started: StartedSite;
@@ -25,14 +25,14 @@ export class LabCluster {
     return new LabCluster(started, new TabDesk(new Classroom(started.site, files, shelf), "en"));
   }
 
-  /** Returns the folders of the labs with these numbers, or of all that work without real machines. */
+  /** Returns the directories of the labs with these numbers, or of all labs that work without real nodes. */
   labs(numbers: readonly string[]): string[] {
     const { desk } = this;
     if (numbers.length === 0) return desk.folders.filter((folder) => !desk.load(folder).lab.spec.needs.realMachines);
     return numbers.map((number) => findFolder(desk.folders, number)!);
   }
 
-  /** Resolves to what is wrong with a lab, or to undefined. */
+  /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */
   async play(folder: string): Promise<string | undefined> {
     const { desk } = this;
     const options = { archive: desk.archive, limit_ms: STEP_LIMIT_MS, signal: new AbortController().signal };

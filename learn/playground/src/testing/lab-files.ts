@@ -4,7 +4,7 @@ import type { LabFiles } from "../labs/classroom.ts";
 
 const LABS = join(import.meta.dirname, "../../../../labs");
 
-/** Reads the texts of all labs. */
+/** Reads the files of all labs. */
 export const labFiles = (): LabFiles =>
   Object.fromEntries(
     readdirSync(LABS).flatMap((lab) =>

@@ -1,4 +1,4 @@
-// A Web Worker that plays the solutions of labs in a cluster of its own. It is asked for a lab's folder, and answers what is wrong with it.
+// A Web Worker that runs lab solutions in its own cluster. It receives a lab's directory, and responds with an error message or "".
 import type { LabFiles } from "../labs/classroom.ts";
 import { LabCluster } from "./lab-cluster.ts";
 import { answerWith } from "./respond-with.ts";

@@ -1,5 +1,5 @@
-// Usage: npm test -- --labs --in-browser [--chromium | --firefox] [LAB …]. Plays the solutions of labs in the cluster of a browser's tab: in a
-// real browser, or in this process, where the same cluster needs less processor time.
+// Usage: npm test -- --labs --in-browser [--chromium | --firefox] [LAB …]. Runs lab solutions in the playground's cluster: in a real
+// browser, or in this process, where it needs less CPU time.
 import { join } from "node:path";
 import { LabCluster } from "./lab-cluster.ts";
 import { labFiles } from "./lab-files.ts";

@@ -11,7 +11,7 @@ const TYPES: Record<string, string> = {
   ".svg": "image/svg+xml",
 };
 
-/** Serves a folder as a plain file server does, below a path. Returns its address. */
+/** Serves a directory as static files under a path prefix. Returns its URL. */
 export async function serveFolder(folder: string, below = "/"): Promise<{ address: string; close(): void }> {
   const server = createServer(({ url = "" }, response) => {
     const path = join(

@@ -5,7 +5,7 @@ import { LoggingSimulator } from "../nodes/logs.ts";
 const STARTED_MS = 12_000;
 const STEP_MS = 100;
 
-/** A cluster as in a browser's tab. Its time only passes while somebody waits for something, and then as fast as this machine can. */
+/** A playground cluster whose time only advances while the caller waits, and then as fast as possible. */
 export class StartedSite {
   readonly site: Site;
   private readonly simulator: LoggingSimulator;
@@ -23,7 +23,7 @@ export class StartedSite {
     return new StartedSite(simulator, site);
   }
 
-  /** Lets time pass until the promise is settled. Resolves to undefined if this takes longer than the limit. */
+  /** Advances time until the promise settles. Resolves to undefined on timeout. */
   async until<T>(promise: Promise<T>, limit_ms: number): Promise<T | undefined> {
     let isSettled = false;
     const settled = () => (isSettled = true);

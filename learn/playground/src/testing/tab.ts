@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 
 export type BrowserName = "chromium" | "firefox";
 
-/** A tab of a browser. Chromium and Firefox can both do this. */
+/** A browser tab, in Chromium or Firefox. */
 export interface Tab extends Pick<FirefoxTab, "open" | "prepare" | "evaluate" | "close"> {
   another(): Promise<Tab>;
 }

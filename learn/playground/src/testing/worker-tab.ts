@@ -15,7 +15,7 @@ window.ask = (question) => new Promise((resolve) => {
 </script>`;
 
 export interface WorkerTab {
-  /** Sends a text to the worker. Resolves to the text that it answers. */
+  /** Sends a message to the worker, and resolves to its response. */
   ask(question: string): Promise<string>;
   close(): Promise<void>;
 }

@@ -6,7 +6,7 @@ import type { Channels } from "@flotilla/streaming";
 
 type Message = (channel: number, data: Buffer) => void;
 
-/** The side of a WebSocket that has accepted it. Like the real one, it is paused at first. */
+/** The server side of a WebSocket. Like the real one, it starts paused. */
 class AcceptedChannels extends EventEmitter implements Channels {
   readonly protocol: string;
   readonly toClient = new Queue<Uint8Array>();
@@ -33,7 +33,7 @@ class AcceptedChannels extends EventEmitter implements Channels {
     this.listener = listener;
   }
 
-  /** The client takes everything at once. */
+  /** The client never applies backpressure. */
   onDrain(): void {}
 
   onClose(listener: () => void): void {
@@ -62,7 +62,7 @@ class AcceptedChannels extends EventEmitter implements Channels {
   }
 }
 
-/** A connection that asks to become a WebSocket with channels. Components see it as a socket. */
+/** A fake socket for a request to upgrade to a WebSocket with channels. */
 export class PretendedSocket extends EventEmitter {
   private readonly protocols: readonly string[];
   private readonly accepted: (channel: Channel) => void;
@@ -81,7 +81,7 @@ export class PretendedSocket extends EventEmitter {
     return channels;
   }
 
-  /** Takes an HTTP response, with which the server refuses. */
+  /** Receives the HTTP response with which the server rejects the upgrade. */
   end(response: string): void {
     const status = Number(/^HTTP\/1\.1 (\d+)/.exec(response)?.[1]);
     this.refused(failure(status, Buffer.from(response.slice(response.indexOf("\r\n\r\n") + 4))));

@@ -1,11 +1,11 @@
-// The two halves of an HTTP exchange between components in one process. They have those members of Node's classes that components use.
+// A fake HTTP request and response for components in one process. They implement the members of Node's classes that components use.
 import { EventEmitter } from "node:events";
 import { Queue } from "@flotilla/base";
 import type { HttpRequest, HttpResponse } from "@flotilla/client/rest/http-transport.ts";
 
 type Headers = Record<string, string | string[] | undefined>;
 
-/** Stands for an IncomingMessage of Node's server. */
+/** A fake of Node's IncomingMessage. */
 export class PretendedRequest extends EventEmitter {
   readonly url: string;
   readonly method: string;
@@ -25,7 +25,7 @@ export class PretendedRequest extends EventEmitter {
     this.body = body;
   }
 
-  /** Sends the body as soon as somebody reads it. */
+  /** Sends the body once there is a listener. */
   send(): void {
     const deliver = () => {
       if (this.body) this.emit("data", Buffer.from(this.body));
@@ -39,12 +39,12 @@ export class PretendedRequest extends EventEmitter {
   destroy(): void {}
 }
 
-/** Stands for a ServerResponse of Node. */
+/** A fake of Node's ServerResponse. */
 export class PretendedResponse extends EventEmitter {
   statusCode = 200;
   headersSent = false;
   destroyed = false;
-  /** The reader takes everything at once. */
+  /** The reader never applies backpressure. */
   readonly writableLength = 0;
   private readonly headers: Headers = {};
   private readonly answer: (response: HttpResponse) => void;

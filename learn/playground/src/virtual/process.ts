@@ -16,17 +16,17 @@ export interface ProcessPorts {
   readonly simulator: Simulator;
   readonly network: SimNetwork;
   readonly name: string;
-  /** The process's address, by which connections to it and from it can be cut. */
+  /** The process's network address, which identifies it in partitions. */
   readonly url: string;
-  /** Called once when the process has ended. */
+  /** Called once when the process has exited. */
   readonly ended: () => void;
 }
 
 const NOTHING = routerOf([]);
 
 /**
- * One run of a real component. Its code is entered only by `enter`: for each timer, message and connection event. So a process
- * that has ended never does anything again, and a paused one does everything later, as after SIGSTOP and SIGCONT.
+ * One run of a real component. Every timer, message and connection event goes through `enter`. So an exited process never runs again, and a
+ * paused one defers all work, as between SIGSTOP and SIGCONT.
  */
 export class SimProcess {
   readonly random: Random;
@@ -56,7 +56,7 @@ export class SimProcess {
       events.ended(cause);
     };
     const connection = network.dial(url, target, { ...events, ended }, this.enter);
-    // A promise chain that was under way when the process was killed may still get here. Nobody would close its connection later.
+    // A promise chain that was in flight when the process was killed may still get here. Its connection would leak.
     if (this.kind === "ended") connection.close();
     else this.connections.add(connection);
     return connection;
@@ -68,12 +68,12 @@ export class SimProcess {
     network.listen({ url, clients: routerOf(services), peers: NOTHING, receive: () => true, enter: this.enter });
   }
 
-  /** Opens a connection to another process for something else than gRPC. @param broken called if it meets a cut */
+  /** Opens a non-gRPC connection to another process. @param broken called if a partition breaks it */
   wireTo(other: SimProcess, broken: () => void): Wire {
     return this.ports.network.wire(this.ports.url, other.ports.url, broken, this.enter, other.enter);
   }
 
-  /** Aborts when others notice that this process has ended. */
+  /** Aborts when peers notice that this process has exited. */
   get ended(): AbortSignal {
     return this.ending.signal;
   }
@@ -90,7 +90,7 @@ export class SimProcess {
     this.gate.resume();
   }
 
-  /** Ends the process at once. If its whole machine fails (`silently`), nobody is told that its connections are gone. */
+  /** Kills the process. If its whole node fails (`silently`), its connections stay half-open. */
   end(why: string, silently = false): void {
     if (this.kind === "ended") return;
     const { simulator, network, name, url, ended } = this.ports;
@@ -108,8 +108,8 @@ export class SimProcess {
 }
 
 /**
- * Writes what a component logs into the trace, except its debugging messages. The stacks of errors are left out, because they also
- * contain the lines of the test, so that equal runs would seem to differ.
+ * Writes a component's log to the trace, without debug messages. Error stacks are omitted because they include the test's frames, which
+ * would make identical runs differ.
  */
 export function traceLogger(note: (line: string) => void): Logger {
   const write = (message: string, { stack: _, ...keys }: Record<string, unknown> = {}) =>

@@ -4,10 +4,10 @@ import { SimProcess } from "./process.ts";
 /** Starts a component in a new process. */
 export type Program = (process: SimProcess) => void;
 
-/** How long a supervisor waits before it starts a process again. */
+/** The range of delays before a process is restarted. */
 const RESTART_MS = [200, 3000] as const;
 
-/** Runs one component and starts it again when it has ended, as a kubelet does with a static pod. */
+/** Runs one component and restarts it when it exits, as a kubelet does with a static pod. */
 export class Machine {
   readonly name: string;
   readonly url: string;
@@ -15,9 +15,9 @@ export class Machine {
   private readonly network: SimNetwork;
   private readonly program: Program;
   private process: SimProcess | undefined;
-  /** Whether the computer on which the component runs is switched on. */
+  /** Whether the component's node is powered on. */
   private isOn = true;
-  /** How often the component has started. */
+  /** How many times the component has started. */
   starts = 0;
 
   constructor(simulator: Simulator, network: SimNetwork, name: string, program: Program) {
@@ -46,7 +46,7 @@ export class Machine {
     this.program(this.process);
   }
 
-  /** Ends the component together with its computer, so nobody is told that its connections are gone. */
+  /** Powers off the component's node, which leaves its connections half-open. */
   switchOff(): void {
     this.isOn = false;
     this.process?.end("the node is off", true);

@@ -3,7 +3,7 @@ import type { Process, Program } from "../process.ts";
 import { globOf } from "../script/expand.ts";
 import { optionsOf, UsageError } from "./options.ts";
 
-/** Does something with each name. Errors are printed, and the rest goes on. */
+/** Calls `work` for each operand. File errors are printed, and the remaining operands are still processed. */
 async function each(process: Process, names: readonly string[], work: (name: string, path: string) => void): Promise<number> {
   let code = 0;
   for (const name of names) {

@@ -9,10 +9,10 @@ import { tar } from "./tar.ts";
 import { test } from "./test.ts";
 import { TEXT_PROGRAMS } from "./text.ts";
 
-/** -c runs a script. The others mean nothing here: there is no profile for a login shell, and a terminal is always interactive. */
+/** -c runs a script. The others are no-ops: there is no login profile, and a terminal is always interactive. */
 const OWN_OPTIONS = "cils";
 
-/** Runs `sh FILE`, `sh -c SCRIPT` or the script in its input. */
+/** Runs `sh FILE`, `sh -c SCRIPT` or the script on stdin. */
 const sh: Program = {
   names: ["sh", "bash", "ash"],
   async run(process) {
@@ -31,5 +31,5 @@ const sh: Program = {
 export const shellOf = (process: Process, name: string, args: readonly string[] = []): Shell =>
   new Shell(process, { name, args }, parseScript);
 
-/** The programs that every machine and every container with a shell has. A new one is a constant in one of these files. */
+/** The utilities of every node and every container with a shell. To add one, define it in one of these files. */
 export const PROGRAMS: readonly Program[] = [sh, ...TEXT_PROGRAMS, sed, tar, test, ...FILE_PROGRAMS, ...SYSTEM_PROGRAMS];

@@ -1,6 +1,6 @@
 import type { Process } from "../process.ts";
 
-/** The message ends the program. */
+/** The program prints the message and exits with an error. */
 export class UsageError extends Error {
   override name = "UsageError";
 }
@@ -13,7 +13,7 @@ export interface Options {
   readonly rest: readonly string[];
 }
 
-/** Reads options such as -n 5. @param known their letters. A ":" follows those that need a value @throws UsageError */
+/** Parses options such as -n 5. @param known a getopt string, in which ":" follows each option that takes a value @throws UsageError */
 export function optionsOf({ args }: Pick<Process, "args">, known: string): Options {
   const given = new Map<string, string>();
   const values: [letter: string, value: string][] = [];

@@ -9,8 +9,8 @@ const CLASSES: Record<string, string> = {
 };
 
 /**
- * Converts a regular expression of grep and sed to one of JavaScript.
- * @param extended whether ( ) { } + ? | have a meaning without a backslash, as with -E
+ * Converts a POSIX regular expression to a JavaScript one.
+ * @param extended whether ( ) { } + ? | are special without a backslash, as with -E
  */
 export function patternOf(text: string, extended: boolean, flags = ""): RegExp {
   const source = text.replace(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\[\s\S]|[(){}+?|]/g, (token) => {

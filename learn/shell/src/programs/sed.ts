@@ -16,7 +16,7 @@ interface Edit {
   readonly prints?: boolean;
 }
 
-/** Reads a script such as "s/a/b/; /^#/d". @throws UsageError */
+/** Parses a script such as "s/a/b/; /^#/d". @throws UsageError */
 function editsOf(script: string, extended: boolean): Edit[] {
   const edits: Edit[] = [];
   let rest = script;
@@ -99,7 +99,7 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
   return output;
 }
 
-/** Edits lines. It knows s, d, p and q. */
+/** Supports the commands s, d, p and q. */
 export const sed: Program = {
   names: ["sed"],
   async run(process) {

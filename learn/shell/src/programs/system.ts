@@ -10,7 +10,7 @@ function durationOf(text: string): number {
   return Number(number) * UNITS[unit]!;
 }
 
-/** Timers can't wait any longer. */
+/** The maximum timer delay. */
 const LONG_MS = 2 ** 31 - 1;
 
 const sleep: Program = {
@@ -23,7 +23,7 @@ const sleep: Program = {
   },
 };
 
-/** Runs another program in a process of its own. */
+/** Creates a child process. Prints an error and returns undefined if the program doesn't exist. */
 function start(process: Process, words: readonly string[]): Process | undefined {
   const { system, variables, folder, input, output, errors } = process;
   if (system.program(words[0] ?? "")) return new Process({ system, variables, folder, input, output, errors, words });

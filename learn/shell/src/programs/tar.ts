@@ -3,10 +3,10 @@ import { File, FileError, Folder } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { optionsOf, UsageError } from "./options.ts";
 
-/** Files have no owners here, and always their usual rights. */
+/** These flags are no-ops, because files have no owners and fixed permissions. */
 const WITHOUT_MEANING = /^--no-same-(owner|permissions)$/;
 
-/** Packs and unpacks archives, which `kubectl cp` needs. Like all texts here, an archive is kept as UTF-8. */
+/** Creates and extracts archives, for `kubectl cp`. Like all file contents here, an archive is stored as UTF-8. */
 export const tar: Program = {
   names: ["tar"],
   async run(process) {

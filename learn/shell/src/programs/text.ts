@@ -3,7 +3,7 @@ import type { Process, Program } from "../process.ts";
 import { optionsOf, UsageError } from "./options.ts";
 import { patternOf } from "./pattern.ts";
 
-/** Returns the text of all files, or of the input if there are none. @throws FileError */
+/** Returns the concatenated files, or stdin if there are none. @throws FileError */
 async function textOf(process: Process, names: readonly string[]): Promise<string> {
   let text = "";
   for (const name of names.length === 0 ? ["-"] : names)
@@ -14,7 +14,7 @@ async function textOf(process: Process, names: readonly string[]): Promise<strin
 const linesOf = (text: string): string[] => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
 const joined = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
-/** A program that changes the lines of its input or of files. */
+/** Defines a program that transforms the lines of stdin or of files. */
 const filter = (name: string, known: string, change: (lines: string[], options: ReadonlyMap<string, string>) => string[]): Program => ({
   names: [name],
   async run(process) {
@@ -86,7 +86,7 @@ const head: Program = {
       process.output.write(joined(linesOf(await textOf(process, rest)).slice(0, count)));
       return 0;
     }
-    // It doesn't wait for the end, so that it also ends a program that goes on for ever.
+    // Don't wait for EOF, so that an endless writer is terminated too.
     for (let at = 0; at < count; at++) {
       const line = await process.unlessEnded(process.input.line());
       if (line === undefined) break;
@@ -96,7 +96,7 @@ const head: Program = {
   },
 };
 
-/** How often `tail -f` looks for more. */
+/** The poll interval of `tail -f`. */
 const FOLLOW_MS = 500;
 
 const tail: Program = {
@@ -119,7 +119,7 @@ const tail: Program = {
   },
 };
 
-/** Returns a file, or all files in a folder. */
+/** Returns a file's path, or the paths of all files below a directory. */
 function filesBelow(process: Process, name: string): string[] {
   const found = process.system.files.find(process.path(name));
   return found instanceof Folder ? [...found.entries.keys()].sort().flatMap((each) => filesBelow(process, `${name}/${each}`)) : [name];

@@ -15,7 +15,7 @@ function signalOf(text: string): string {
   return Object.entries(SIGNALS).find(([, number]) => String(number) === name)?.[0] ?? name;
 }
 
-/** The commands that change the shell itself, so that they can't be programs. */
+/** The commands that change the shell's own state, and so can't be separate programs. */
 export const BUILTINS: Readonly<Record<string, Builtin>> = {
   ":": () => 0,
   exit: (session, [code]) => {

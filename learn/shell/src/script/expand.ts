@@ -4,7 +4,7 @@ import type { Option } from "./options.ts";
 import { compute } from "./sum.ts";
 import { type Part, type Script, ScriptError, type Word } from "./syntax.ts";
 
-/** What words may refer to. */
+/** The shell state that expansions can use. */
 export interface Values {
   /** Returns the value of a variable, or of a parameter such as "1", "#" or "?". */
   get(name: string): string | undefined;
@@ -18,23 +18,23 @@ export interface Values {
   readonly options: ReadonlySet<Option>;
 }
 
-/** A piece of a word that has been replaced by its value. "break" begins a new word. */
+/** A piece of an expanded word. "break" starts a new field. */
 type Piece = { readonly text: string; readonly quoted: boolean; readonly splits: boolean } | "break";
 
-/** Returns the words that a command gets: variables are replaced, and patterns such as *.yaml by the files that match. */
+/** Expands words to a command's arguments, with field splitting and globbing. */
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {
   const result: string[] = [];
   for (const word of words) for (const field of fieldsOf(await piecesOf(word, values))) result.push(...filesFor(field, values));
   return result;
 }
 
-/** Returns a word as one text, as for the value of a variable or the name of a file. */
+/** Expands a word to a single string, as for an assignment or a redirection target. */
 export async function expandOne(word: Word, values: Values): Promise<string> {
   const pieces = await piecesOf(word, values);
   return pieces.map((piece) => (piece === "break" ? " " : piece.text)).join("");
 }
 
-/** Returns a word as a pattern, as for `case`. */
+/** Expands a word to a pattern, as for `case`. */
 export async function expandPattern(word: Word, values: Values): Promise<string> {
   const pieces = await piecesOf(word, values);
   return pieces.map((piece) => (piece === "break" ? " " : piece.quoted ? escaped(piece.text) : piece.text)).join("");
@@ -81,7 +81,7 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   return piecesOf(other, values);
 }
 
-/** Removes the shortest or longest beginning or end that matches a pattern. */
+/** Removes the shortest or longest prefix or suffix that matches a pattern. */
 function trimmed(text: string, pattern: string, operator: string): string {
   const matches = globOf(pattern);
   const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);

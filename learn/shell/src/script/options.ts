@@ -9,9 +9,9 @@ export const OPTIONS = Object.keys(LETTERS) as Option[];
 export const lettersOf = (options: ReadonlySet<Option>): string => [...options].map((option) => LETTERS[option]).join("");
 
 /**
- * Reads options such as "-eu" and "+o pipefail", with which arguments begin, and turns them on or off.
+ * Parses leading options such as "-eu" and "+o pipefail", and sets or unsets them.
  * @param more letters of other options, which are returned as `others`
- * @returns `rest`: the arguments behind them, or undefined if nothing is there, not even "--"
+ * @returns `rest`: the remaining arguments, or undefined if nothing follows, not even "--"
  * @throws ScriptError
  */
 export function takeOptions(options: Set<Option>, args: readonly string[], more = ""): { others: string; rest?: readonly string[] } {

@@ -1,7 +1,7 @@
 import { type Command, type Part, type Pipeline, type Redirect, type Script, ScriptError, type Statement, type Word } from "./syntax.ts";
 import { WordReader } from "./words.ts";
 
-/** Reads a script of the POSIX shell. @throws ScriptError */
+/** Parses a POSIX shell script. @throws ScriptError */
 export const parseScript = (text: string): Script => commands(new WordReader(text, commands), "");
 
 function commands(reader: WordReader, end: string): Script {
@@ -33,7 +33,7 @@ class Parser {
     this.reader = reader;
   }
 
-  /** Reads commands until something that ends them, such as "done" or a closing bracket. */
+  /** Parses commands up to a terminator such as "done" or a closing parenthesis. */
   script(): Script {
     const statements: Statement[] = [];
     for (;;) {
@@ -81,7 +81,7 @@ class Parser {
     this.waiting = [];
   }
 
-  /** Whether this word stands here and isn't a part of a longer one. */
+  /** Whether the next token is exactly this word. */
   private isAt(word: string): boolean {
     const { text, at } = this.reader;
     return text.startsWith(word, at) && !/[^\s;&|<>()]/.test(text[at + word.length] ?? " ");

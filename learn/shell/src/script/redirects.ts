@@ -23,7 +23,7 @@ function outputTo({ process, files, folder }: Session & Values, name: string, is
   const path = absolute(name, folder);
   const [, standard] = /^\/dev\/std(out|err)$/.exec(path) ?? [];
   if (standard) return outputs[standard === "out" ? 1 : 2]!;
-  // The output of the container's first process is its log.
+  // The stdout of a container's main process is its log.
   const [, number, stream] = /^\/proc\/(\d+)\/fd\/([12])$/.exec(path) ?? [];
   const other = number === undefined ? undefined : process.system.processes.get(Number(number));
   if (other) return stream === "1" ? other.output : other.errors;

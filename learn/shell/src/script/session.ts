@@ -14,7 +14,7 @@ export class Exit extends Error {
   }
 }
 
-/** Thrown when somebody has pressed Ctrl-C. */
+/** Thrown when the user presses Ctrl-C. */
 export class Interrupted extends Error {
   override name = "Interrupted";
 }
@@ -32,14 +32,14 @@ export class Jump extends Error {
   }
 }
 
-/** What the shell's own commands can change of it. */
+/** The shell state that builtins can change. */
 export interface Session {
   readonly process: Process;
   readonly name: string;
   readonly options: Set<Option>;
   readonly exported: Set<string>;
   readonly variables: Map<string, string>;
-  /** What runs in the background, by the numbers of the processes. */
+  /** Background jobs, by PID. */
   readonly jobs: Map<number, Promise<number>>;
   readonly traps: Traps;
   readonly status: number;

@@ -10,7 +10,7 @@ import { Exit, Interrupted, Jump, parameterOf, type Session } from "./session.ts
 import { type Command, type Pipeline, type Script, ScriptError, type Statement } from "./syntax.ts";
 import { Traps } from "./traps.ts";
 
-/** The processor time that a round of a loop takes. Without it, an endless loop would stop the whole page. */
+/** The simulated time that one loop iteration takes. Without it, an infinite loop would freeze the playground. */
 const ROUND_MS = 1;
 
 interface Options {
@@ -34,7 +34,7 @@ export class Shell implements Session, Values {
   private outputStatus = 0;
   private readonly children = new Set<Process>();
   private readonly parse: (text: string) => Script;
-  /** Those of the command that runs now. */
+  /** The streams of the current command. */
   private streams: Streams;
   private isInterrupted = false;
 
@@ -57,7 +57,7 @@ export class Shell implements Session, Values {
     return this.process.folder;
   }
 
-  /** Runs a script until its end or `exit`. Returns the exit code. @throws Ended */
+  /** Runs a script until its end or `exit`. Returns the exit code. @throws TerminatedError */
   async main(text: string): Promise<number> {
     let code: number;
     try {
@@ -73,7 +73,7 @@ export class Shell implements Session, Values {
     return code;
   }
 
-  /** Runs a script that has just been read. Errors in it are printed. */
+  /** Parses and runs a script. Syntax errors are printed. */
   async runText(text: string, streams: Streams): Promise<number> {
     try {
       return await this.run(this.parse(text), streams);
@@ -84,7 +84,7 @@ export class Shell implements Session, Values {
     }
   }
 
-  /** Runs a line that somebody has typed. It can be interrupted. @throws Exit */
+  /** Runs an interactive command line, which can be interrupted. @throws ExitError */
   async runLine(text: string, streams: Streams): Promise<void> {
     this.isInterrupted = false;
     await this.runText(text, streams).catch((error) => {
@@ -93,7 +93,7 @@ export class Shell implements Session, Values {
     });
   }
 
-  /** Ends the line that runs, as Ctrl-C does. */
+  /** Interrupts the current command line, as Ctrl-C does. */
   interrupt(): void {
     this.isInterrupted = true;
     for (const child of this.children) child.send("INT");
@@ -115,7 +115,7 @@ export class Shell implements Session, Values {
     return text;
   }
 
-  /** @param isTested whether the result is only looked at, so that `set -e` doesn't apply */
+  /** @param isTested whether the exit code is used as a condition, so that `set -e` doesn't apply */
   async run(script: Script, streams: Streams, isTested = false): Promise<number> {
     for (const statement of script) {
       if (statement.background) this.start(statement, streams);
@@ -172,7 +172,7 @@ export class Shell implements Session, Values {
     return (this.options.has("pipefail") && codes.findLast((code) => code !== 0)) || codes.at(-1)!;
   }
 
-  /** Runs something in a copy of this shell, so that its variables stay as they are. @param stop ends the copy as a broken pipe does */
+  /** Runs `work` in a subshell. @param stop sends SIGPIPE to the subshell */
   private async fork(
     streams: Streams,
     work: (shell: Shell, streams: Streams) => Promise<number>,
@@ -200,7 +200,7 @@ export class Shell implements Session, Values {
     });
   }
 
-  /** Runs a child, which ends with this shell. */
+  /** Runs a child process, which is killed if this shell is. */
   private async follow(child: Process, isForeground: boolean, work: () => number | Promise<number>): Promise<number> {
     const { signal } = this.process;
     const stop = () => child.end((signal.reason as Ended).code);
@@ -316,7 +316,7 @@ export class Shell implements Session, Values {
     }
   }
 
-  /** @param isLast whether the program takes the place of this shell, as with `exec` */
+  /** @param isLast whether the program replaces this shell, as with `exec` */
   async runProgram(words: readonly string[], streams: Streams, more = new Map<string, string>(), isLast = false): Promise<number> {
     const { system, folder } = this.process;
     const name = words[0]!;

@@ -1,6 +1,6 @@
 import { ScriptError } from "./syntax.ts";
 
-/** Operators from the weakest to the strongest. */
+/** Operators, from lowest to highest precedence. */
 const LEVELS: readonly (readonly string[])[] = [["||"], ["&&"], ["==", "!="], ["<=", ">=", "<", ">"], ["+", "-"], ["*", "/", "%"]];
 
 const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
@@ -19,7 +19,7 @@ const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
   "%": (a, b) => a % b,
 };
 
-/** Computes the text of $((…)). @param value returns what a variable contains @throws ScriptError */
+/** Evaluates an arithmetic expansion, $((…)). @param value returns a variable's value @throws ScriptError */
 export function compute(text: string, value: (name: string) => string | undefined): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\|\||&&|[=!<>]=|\S/g) ?? [];
   let at = 0;

@@ -1,4 +1,4 @@
-/** A part of a word. What stands in quotes is neither split into several words nor read as a pattern for files. */
+/** A part of a word. Quoted parts are exempt from field splitting and globbing. */
 export type Part = { readonly quoted: boolean } & (
   | { readonly kind: "text"; readonly text: string }
   /** ${name}, or ${name:-other}, where `operator` is ":-" */
@@ -9,9 +9,9 @@ export type Part = { readonly quoted: boolean } & (
 export type Word = readonly Part[];
 
 export interface Redirect {
-  /** 0 is the input, 1 the output, 2 the errors. */
+  /** The file descriptor: 0 is stdin, 1 stdout, 2 stderr. */
   readonly from: number;
-  /** "<<" has the text itself as its target, and "&" the number of another stream. */
+  /** The target of "<<" is the here-document itself, and that of "&" another file descriptor. */
   readonly kind: "<" | ">" | ">>" | "<<" | "&";
   readonly target: Word;
 }
@@ -29,19 +29,19 @@ export type Command = { readonly redirects: readonly Redirect[] } & (
 /** Commands with pipes between them. */
 export interface Pipeline {
   readonly commands: readonly Command[];
-  /** Whether a "!" stands before it. */
+  /** Whether it is preceded by "!". */
   readonly negated: boolean;
 }
 
 /** Pipelines with && and || between them. */
 export interface Statement {
   readonly parts: readonly { readonly after: "" | "&&" | "||"; readonly pipeline: Pipeline }[];
-  /** Whether the next statement doesn't wait for this one. */
+  /** Whether it ends with "&". */
   readonly background: boolean;
 }
 export type Script = readonly Statement[];
 
-/** The script isn't complete or makes no sense. */
+/** A syntax or expansion error. */
 export class ScriptError extends Error {
   override name = "ScriptError";
   /** Whether more lines could complete it. */

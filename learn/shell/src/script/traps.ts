@@ -3,7 +3,7 @@ import type { Process, Signal } from "../process.ts";
 /** The commands that a script runs when a signal arrives, or at its end ("EXIT"). */
 export class Traps {
   readonly commands = new Map<string, string>();
-  /** Commands whose signals have arrived. The shell runs them between two others. */
+  /** The handlers of signals that have arrived. The shell runs them between statements. */
   readonly pending: string[] = [];
   private readonly process: Process;
   private notice = () => {};
@@ -26,7 +26,7 @@ export class Traps {
       });
   }
 
-  /** Waits for something in the background. A signal with a trap ends the waiting. */
+  /** Waits for a background job. A trapped signal interrupts the wait. */
   async waitFor(work: Promise<number>): Promise<number> {
     const signalled = new Promise<number>((resolve) => {
       this.notice = () => resolve(128);

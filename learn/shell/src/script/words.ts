@@ -8,7 +8,7 @@ const UNQUOTED_END = /[\s;&|<>()]/;
 export class WordReader {
   readonly text: string;
   at = 0;
-  /** Reads commands until a closing bracket or a back quote. */
+  /** Parses commands up to a closing parenthesis or backquote. */
   private readonly commands: (reader: WordReader, end: string) => Script;
 
   constructor(text: string, commands: WordReader["commands"]) {
@@ -39,7 +39,7 @@ export class WordReader {
     return parts.length === 0 ? undefined : parts;
   }
 
-  /** Reads until a character that ends this text. */
+  /** Reads up to a character for which `ends` is true. */
   private parts(ends: (char: string) => boolean): Part[] {
     const parts: Part[] = [];
     for (let char = this.text[this.at]; char !== undefined && !ends(char); char = this.text[this.at]) {
@@ -114,7 +114,7 @@ export class WordReader {
     return { kind: "variable", quoted, name, operator, other };
   }
 
-  /** Reads what stands in $((…)). */
+  /** Reads the expression in $((…)). */
   private sum(): Word {
     const parts: Part[] = [];
     for (let open = 0; open > 0 || !this.looksAt("))"); ) {
@@ -134,7 +134,7 @@ export class WordReader {
   }
 }
 
-/** Puts texts that follow each other into one part. */
+/** Merges adjacent text parts. */
 function joined(parts: readonly Part[]): Part[] {
   const result: Part[] = [];
   for (const part of parts) {

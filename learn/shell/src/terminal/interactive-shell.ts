@@ -12,11 +12,11 @@ export interface InteractiveOptions {
   readonly shell: Shell;
   prompt(): string;
   show(text: string): void;
-  /** Called when the user leaves the shell. */
+  /** Called when the user exits the shell. */
   left(code: number): void;
 }
 
-/** A shell into which somebody types. */
+/** A shell with a prompt and a line editor. */
 export class InteractiveShell {
   private readonly options: InteractiveOptions;
   private readonly editor: LineEditor;
@@ -38,7 +38,7 @@ export class InteractiveShell {
     for (const key of keysOf(text)) this.take(key);
   }
 
-  /** Lets the command that runs get each key as it is. Returns a function that ends this. */
+  /** Switches the foreground command's input to raw mode. Returns a function that restores it. */
   takeKeys(): () => void {
     return this.foreground?.takeKeys() ?? (() => {});
   }
@@ -85,7 +85,7 @@ export class InteractiveShell {
       this.foreground = undefined;
     }
     this.begin();
-    // What nobody has read is for the next command, as when several lines are pasted.
+    // Unread input goes to the next command, as when several lines are pasted.
     this.type(foreground.rest());
   }
 }

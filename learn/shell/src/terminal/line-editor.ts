@@ -1,7 +1,7 @@
 const HISTORY_MAX = 200;
 const CLEAR_LINE = "\r\x1b[K";
 
-/** Lets somebody type a line in a terminal: arrows, Backspace and the lines that were typed before work as in a shell. */
+/** A readline-style line editor with cursor movement, Backspace and history. */
 export class LineEditor {
   private readonly show: (text: string) => void;
   private readonly history: string[] = [];

@@ -1,8 +1,8 @@
 import { Queue } from "@flotilla/base";
 
 /**
- * What a program reads from a terminal: whole lines, which are shown as they are typed. A program can also take each key itself. As long
- * as no program reads, nothing is shown: the text belongs to the next command, and would stand in the output of this one.
+ * The terminal's line discipline: programs read whole lines, which are echoed as they are typed, or single keys in raw mode. Nothing is
+ * echoed until a program reads, because type-ahead belongs to the next command and would be mixed into this one's output.
  */
 export class LineInput implements AsyncIterator<string> {
   private readonly texts = new Queue<string>();
@@ -11,7 +11,7 @@ export class LineInput implements AsyncIterator<string> {
   private readonly interrupt: () => void;
   private line = "";
   private isRaw = false;
-  /** What has been typed before a program reads. Undefined as soon as one does. */
+  /** Type-ahead that hasn't been echoed yet. Undefined once a program reads. */
   private unshown: string | undefined = "";
 
   constructor(show: (text: string) => void, interrupt: () => void) {
@@ -26,7 +26,7 @@ export class LineInput implements AsyncIterator<string> {
     return this.texts.next();
   }
 
-  /** From now on each key arrives as it is. Returns a function that ends this. */
+  /** Switches to raw mode. Returns a function that switches back. */
   takeKeys(): () => void {
     this.isRaw = true;
     return () => {
@@ -62,7 +62,7 @@ export class LineInput implements AsyncIterator<string> {
     else this.unshown += text;
   }
 
-  /** Returns what nobody has read. */
+  /** Returns the unread input. */
   rest(): string {
     return this.texts.rest().join("") + this.line;
   }

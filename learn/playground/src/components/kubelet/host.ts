@@ -75,7 +75,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
       if (!disk.find(path)) disk.folder(path);
       return { path, mustCheck: false };
     },
-    // The kubelet refuses pods with their own users before it asks, because the runtime doesn't report that feature.
+    // The kubelet rejects pods with user namespaces before it calls this, because the runtime doesn't report that feature.
     userNamespace: () => undefined,
     async streamLog(path, options, deps, signal) {
       const state = [...runtime.containers.values()].findLast(({ logPath }) => logPath === path)?.state;

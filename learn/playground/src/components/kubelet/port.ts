@@ -2,12 +2,12 @@ import type { CommandClient } from "@flotilla/streaming";
 import type { PretendedResponse } from "../../virtual/http.ts";
 import type { SimProcess } from "../../virtual/process.ts";
 
-/** What listens on port 10250 of a node. */
+/** The kubelet's server on port 10250 of a node. */
 export interface KubeletPort {
   readonly process: SimProcess;
-  /** Answers GET requests. */
+  /** Handles GET requests. */
   request(path: string, response: PretendedResponse): void;
-  /** Runs a program in a container, or attaches to its first one. */
+  /** Handles exec and attach. */
   command(path: string, client: CommandClient): void;
 }
 

@@ -22,7 +22,7 @@ import type { KubeletPort } from "./port.ts";
 const GET = ["GET"];
 const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
 
-/** What the API server asks a kubelet: logs, programs in containers, and how much they use. */
+/** Serves the kubelet endpoints that the API server calls: logs, exec, attach and the stats summary. */
 export function kubeletPort(
   process: SimProcess,
   { components: parts }: Kubelet,
@@ -44,7 +44,7 @@ export function kubeletPort(
     response.on("close", () => gone.abort());
     try {
       const { route, ...found } = read(url, routes);
-      // These pages only use members that the pretended classes have.
+      // These handlers only use members that the fakes implement.
       const asked = { ...found, signal: gone.signal } as unknown as HandlerRequest;
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       await route.handler!(asked, response as any);
@@ -74,7 +74,7 @@ export function kubeletPort(
   };
 }
 
-/** What the system itself needs on a machine. */
+/** The resource usage of a node without pods. */
 const SYSTEM = { cores: 0.05, memory_bytes: 300 << 20 };
 const NANO = 1e9;
 

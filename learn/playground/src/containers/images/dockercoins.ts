@@ -1,11 +1,12 @@
-// The example application DockerCoins: worker asks rng for random bytes and hasher for their hash, and counts in Redis. webui shows it.
+// The DockerCoins sample application: worker gets random bytes from rng and their hash from hasher, and counts in Redis. webui shows the
+// counts.
 import { createHash } from "node:crypto";
 import { NetworkError } from "../../network/pod-network.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { REDIS } from "./redis.ts";
 import { untilStopped } from "./servers.ts";
 
-/** Pretended effort, so that there is something to watch. */
+/** Simulated work, so that there is something to observe. */
 const EFFORT_MS = 100;
 const PAUSE_MS = 50;
 const REPORT_MS = 1000;

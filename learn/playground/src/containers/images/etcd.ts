@@ -1,4 +1,4 @@
-// A store of one member in a pod. It is the real store, and etcdctl the real client of Flotilla.
+// A single-member etcd in a pod, running Flotilla's real etcd and etcdctl.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { runEtcdctl } from "@flotilla/cli/etcdctl/program.ts";
 import { httpApi } from "@flotilla/etcd/http";
@@ -11,14 +11,14 @@ import type { ContainerProgram, Image } from "../image.ts";
 import { untilStopped } from "./servers.ts";
 
 const CLIENTS = 2379;
-/** Those of the real program, so that it rarely works on its own files. */
+/** The real binary's limits, so that snapshots and WAL rotation are rare. */
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 8 << 20 };
 const LOOK_MS = 20;
 
 const flagsOf = ({ args }: Process): Record<string, string> =>
   Object.fromEntries(args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]));
 
-/** Answers /health and the like. */
+/** Serves /health and the other HTTP endpoints. */
 function web(member: SimMember): (request: HttpRequest) => Promise<HttpAnswer> {
   const after = (work: () => void, ms: number) => member.clock!.setTimeout(work, ms);
   return ({ path, method }) =>
@@ -31,7 +31,7 @@ function web(member: SimMember): (request: HttpRequest) => Promise<HttpAnswer> {
         for await (const part of body) parts.push(part);
         resolve({ status, body: Buffer.concat(parts).toString() });
       });
-      // It only uses the members of these classes.
+      // The handler only uses members that these fakes implement.
       answer(new PretendedRequest({ path, method, headers: {} }) as unknown as IncomingMessage, response as unknown as ServerResponse);
     });
 }
@@ -69,7 +69,7 @@ const server: ContainerProgram = {
   },
 };
 
-/** Returns the files of a member that ran before, by the paths that this one has for them. */
+/** Returns the data directory of a previous member, with its paths moved below `prefix`. */
 function dataIn(folder: Folder, prefix: string): Record<string, string> {
   const found: Record<string, string> = {};
   for (const [name, entry] of folder.entries) {
@@ -79,7 +79,7 @@ function dataIn(folder: Folder, prefix: string): Record<string, string> {
   return found;
 }
 
-/** Runs etcdctl in a process. @param args if they aren't those of the process */
+/** Runs etcdctl in a process. @param args defaults to the process's arguments */
 export function etcdctl(process: Process, dial: Dial, args = process.args): Promise<number> {
   const { input, output, errors, signal, system } = process;
   const ports: Parameters<typeof runEtcdctl>[0] = {

@@ -53,7 +53,7 @@ export const HTTP_ECHO: Image = {
 
 const UNITS: Record<string, number> = { "": 1, K: 1 << 10, M: 1 << 20, G: 1 << 30 };
 
-/** Needs as much memory and as many processors as it is told. */
+/** Uses as much memory and CPU as its flags specify. */
 const stress: ContainerProgram = {
   names: ["stress"],
   async run(process, inside) {

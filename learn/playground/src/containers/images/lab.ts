@@ -1,7 +1,7 @@
 import type { Image } from "../image.ts";
 import { ETCD } from "./etcd.ts";
 
-/** A web server that answers with its version and the pod's name. When it has to end, it goes on answering for DRAIN seconds. */
+/** A web server that responds with its version and the pod's name. After SIGTERM, it keeps serving for DRAIN seconds. */
 const WEB = `#!/bin/sh
 echo "$VERSION $HOSTNAME" > /www/index.html
 trap 'sleep "\${DRAIN:-0}"; exit 0' TERM
@@ -9,7 +9,7 @@ httpd -f -p 80 -h /www &
 wait
 `;
 
-/** The labs' web server, whose versions only differ in what they answer. */
+/** The labs' web server. Its versions differ only in their response. */
 export const LAB_WEB: readonly Image[] = ["v1", "v2"].map((version) => ({
   names: ["lab/web"],
   tags: new RegExp(`^${version}$`),
@@ -20,5 +20,5 @@ export const LAB_WEB: readonly Image[] = ["v1", "v2"].map((version) => ({
   folders: ["/www", "/data"],
 }));
 
-/** What labs with a store of their own use. */
+/** The image for labs that run their own etcd. */
 export const LAB_STORE: Image = { ...ETCD, names: ["lab/store"], tags: /^v1$/ };

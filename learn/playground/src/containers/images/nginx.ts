@@ -11,7 +11,7 @@ const PROBLEM = (status: number, why: string): HttpAnswer => ({
   body: `<html>\n<head><title>${status} ${why}</title></head>\n<body>\n<center><h1>${status} ${why}</h1></center>\n<hr><center>nginx</center>\n</body>\n</html>\n`,
 });
 
-/** How long a worker needs until it serves. */
+/** The startup time of a worker process. */
 const START_MS = 100;
 
 const nginx: ContainerProgram = {

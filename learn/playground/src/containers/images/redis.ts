@@ -79,7 +79,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   LRANGE: (data, key, from = "0", to = "-1") => listOf(data, key).slice(Number(from), to === "-1" ? undefined : Number(to) + 1),
 };
 
-/** Formats an answer as redis-cli does in a terminal. A list with one text is a single value. */
+/** Formats a reply as redis-cli does in a terminal. Unless `isList` is set, a one-element array is a bulk string. */
 function shown(answer: Answer, isList: boolean): string {
   if (answer === null) return "(nil)";
   if (typeof answer === "number") return `(integer) ${answer}`;

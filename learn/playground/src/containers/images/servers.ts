@@ -1,6 +1,6 @@
 import type { Process } from "@flotilla/shell";
 
-/** Lets a server end soon after SIGTERM, as most of them do. Resolves then. */
+/** Resolves with exit code 0 shortly after SIGTERM, SIGINT or SIGQUIT, like a server that shuts down gracefully. */
 export function untilStopped(process: Process, last = () => {}): Promise<number> {
   return process.unlessEnded(
     new Promise((resolve) => {

@@ -1,6 +1,6 @@
 import type { Image } from "../image.ts";
 
-/** Images without a server. Their shell ends at once, unless somebody keeps its input open. */
+/** Images without a server. Their shell exits immediately unless stdin is kept open. */
 const shell = (names: readonly string[], size_mb: number, tags: RegExp): Image => ({ names, size_mb, tags, args: ["sh"] });
 
 export const SHELLS: readonly Image[] = [

@@ -2,7 +2,7 @@ import { File, Folder, optionsOf, UsageError } from "@flotilla/shell";
 import type { ContainerProgram } from "../image.ts";
 import { curl, nc, nslookup, wget } from "./web-clients.ts";
 
-/** The web server of busybox: httpd -f -p PORT -h FOLDER. */
+/** BusyBox's httpd: httpd -f -p PORT -h DIR. */
 const httpd: ContainerProgram = {
   names: ["httpd"],
   run(process, inside) {
@@ -35,5 +35,5 @@ const hostname: ContainerProgram = {
   },
 };
 
-/** What every image with a shell has besides the programs of the shell itself. */
+/** The network utilities that every image with a shell has. */
 export const CONTAINER_PROGRAMS: readonly ContainerProgram[] = [wget, curl, nslookup, nc, httpd, hostname];

@@ -28,9 +28,9 @@ function targetOf(text: string): Target {
 /** Thrown when a request has taken too long. */
 class TimeOut extends NetworkError {}
 
-/** Waits for an answer, but not longer than the user wants. @throws NetworkError */
+/** Waits for a response, with an optional timeout. @throws NetworkError */
 async function within(process: Process, seconds: string | undefined, answer: Promise<HttpAnswer>): Promise<HttpAnswer> {
-  answer.catch(() => {}); // it may come after the time-out
+  answer.catch(() => {}); // it may be rejected after the timeout
   if (seconds === undefined) return process.unlessEnded(answer);
   try {
     const { clock } = process.system;
@@ -40,7 +40,7 @@ async function within(process: Process, seconds: string | undefined, answer: Pro
   }
 }
 
-/** The wget of busybox. */
+/** BusyBox's wget. */
 export const wget: ContainerProgram = {
   names: ["wget"],
   async run(process, inside) {
@@ -154,7 +154,7 @@ export const curl: ContainerProgram = {
   },
 };
 
-/** The nslookup of busybox. */
+/** BusyBox's nslookup. */
 export const nslookup: ContainerProgram = {
   names: ["nslookup"],
   run(process, inside) {
@@ -173,7 +173,7 @@ export const nslookup: ContainerProgram = {
   },
 };
 
-/** Only tells whether somebody listens: `nc -z HOST PORT`. */
+/** Only supports checking whether a port is open: `nc -z HOST PORT`. */
 export const nc: ContainerProgram = {
   names: ["nc"],
   async run(process, inside: Inside) {

@@ -9,7 +9,7 @@ import { urlOfService } from "./service-url.ts";
 
 const LED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 
-/** The control backend of the simulated cluster. What needs real nodes is refused with a hint. */
+/** The control backend of the simulated cluster. Operations that need real nodes are rejected with a hint. */
 export function controlBackend(site: Site): ControlBackend {
   const { clock, cluster, faults, observation, simulator } = site;
   const { live, recording } = observation;
@@ -59,7 +59,7 @@ export function controlBackend(site: Site): ControlBackend {
   };
 }
 
-/** Identifies who leads a component: the machine and a part that differs each time, such as "cp1_7". */
+/** Identifies a component's leader by its node and a suffix that changes with each term, such as "cp1_7". */
 async function leaderOf(site: Site, component: string): Promise<string | undefined> {
   if (component !== "etcd") return leaseHolder(site.clock, site.apiClient(), component);
   const machine = leaderOfStore(site.cluster);

@@ -8,7 +8,7 @@ import { controlBackend } from "./backend.ts";
 const URL = "http://flotillad";
 const channels = new WeakMap<Site, Channel>();
 
-/** Connects with what stands for flotillad in this cluster. */
+/** Returns a channel to the control server that replaces flotillad in this cluster. */
 export function controlOf(site: Site): Channel {
   const known = channels.get(site);
   if (known) return known;

@@ -18,7 +18,7 @@ import type { Site } from "../site.ts";
 import { insideMachine } from "./node-shell.ts";
 import { lookPorts, sessionOf } from "./session.ts";
 
-/** Commands of flotilla that work with real machines, files or other programs. */
+/** Commands that need real nodes, files or external binaries. */
 const AT_HOME = ["up", "down", "image", "open", "kubeconfig", "timeline", "lab"];
 
 const NOTHING = { stopped: async () => "this tab", started: async () => {} };
@@ -29,7 +29,7 @@ const dialStore =
   (target, _tls, events) =>
     cluster.network.dial("http://laptop", target, events, runInline);
 
-/** The command line of flotilla as a program of the shell. Its commands are the same as on a real machine. */
+/** The flotilla CLI as a shell program. It runs the same commands as on a real host. */
 export const flotillaProgram = (site: Site): Program => ({
   names: ["flotilla", "./flotilla"],
   async run(process) {

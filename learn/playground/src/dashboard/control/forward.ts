@@ -4,11 +4,11 @@ import { NetworkError, type Server } from "../../network/pod-network.ts";
 import type { Site } from "../site.ts";
 import { OUTSIDE } from "./service-url.ts";
 
-/** Linux gives ports from here on to programs that take any. */
+/** Linux's ephemeral port range. */
 const FREE_FROM = 32_768;
 const FREE_TO = 61_000;
 
-/** Lets programs of the reader's computer reach ports of pods at "localhost", as `kubectl port-forward` needs. */
+/** Forwards localhost ports of the simulated host to pods, for `kubectl port-forward`. */
 export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environment["forward"]> {
   return ({ spec, status }, { local, remote, used, lost }) => {
     // The kubelet connects from inside of the pod.

@@ -8,7 +8,7 @@ import { OUTSIDE } from "./service-url.ts";
 
 const DATA = "/var/lib/etcd";
 
-/** Returns a machine with a shell and a network. */
+/** Models a node or the host as a container with a shell and a network. */
 const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place: Place, volumes = new Map<string, Mount>()): Container =>
   new Container({
     ...{ clock, random: simulator.random, hostname, folder: "/", files: {}, network: cluster.pods, place, volumes },
@@ -20,8 +20,8 @@ const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place:
   });
 
 /**
- * Returns what `flotilla ssh` enters: a machine and, on a control plane, the files of the store as they are now.
- * @throws UsageError if it doesn't run
+ * Returns the environment of `flotilla ssh`: a node that, on the control plane, has a copy of etcd's current data directory.
+ * @throws UsageError if the node isn't running
  */
 export function insideMachine(site: Site, name: string): Container {
   const machine = site.cluster.machine(name);
@@ -36,7 +36,7 @@ export function insideMachine(site: Site, name: string): Container {
   );
 }
 
-/** Programs by which the reader's computer asks servers in the cluster. */
+/** The HTTP clients of the simulated host. */
 export function webPrograms(site: Site): Program[] {
   const outside = machineAt(site, "laptop", OUTSIDE);
   return ["curl", "wget"].map((name) => ({

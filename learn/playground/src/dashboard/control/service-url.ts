@@ -6,10 +6,10 @@ import { NetworkError, type Place, type Server } from "../../network/pod-network
 import type { Site } from "../site.ts";
 
 const TIMEOUT_MS = 2000;
-/** Somebody who is on none of the machines. */
+/** A client outside the cluster. */
 export const OUTSIDE: Place = { address: "172.30.0.1", node: "outside", enter: runInline };
 
-/** Returns an address under which somebody outside of the cluster reaches a Service. @throws UsageError if there is none */
+/** Returns a URL at which a Service is reachable from outside the cluster. @throws UsageError if there is none */
 export async function urlOfService(site: Site, namespace: string, name: string): Promise<string> {
   const { spec } = await site.apiClient().get(Services, name, { namespace });
   const port = spec?.ports?.find(({ nodePort }) => nodePort)?.nodePort;
@@ -18,7 +18,7 @@ export async function urlOfService(site: Site, namespace: string, name: string):
   return `http://${node.facts.address}:${port}/`;
 }
 
-/** Asks a program in a pod from outside of the cluster. @throws Error if it doesn't answer with 200 */
+/** Sends a GET request from outside the cluster. @throws Error unless the status is 200 */
 export const visit = ({ clock, cluster }: Site, url: string): Promise<string> =>
   withTimeout(clock, TIMEOUT_MS, async (signal) => {
     const { hostname, port, pathname, search } = new URL(url);

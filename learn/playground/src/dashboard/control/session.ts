@@ -5,14 +5,14 @@ import { namespaceOf } from "../../terminal/kubeconfig.ts";
 import type { Site } from "../site.ts";
 import { controlOf } from "./connect.ts";
 
-/** What commands of `flotilla` get to work with. */
+/** The session that `flotilla` commands run with. */
 export const sessionOf = (site: Site, output: "text" | "json" = "text"): CommandSession => ({
   settings: { name: "flotilla", output, stateDir: "" },
   control: new Control(controlOf(site)),
   resolveNamespace: async (given) => given ?? (namespaceOf(site.home) || "default"),
 });
 
-/** What explanations are made from. */
+/** The dependencies of `flotilla why`. */
 export const lookPorts = (site: Site): ExplainDeps => ({
   clock: site.clock,
   api: site.apiClient(),
