@@ -33,10 +33,9 @@ export function helpOf(path: string, { summary, usage, examples = [], flags, sub
 export const globalOptions = (): string => `These flags can be given to any command:\n\n${flagsText(GLOBAL_FLAGS)}`;
 
 const flagsText = (flags: Flags): string =>
-  Object.keys(flags)
-    .sort()
-    .map((name) => {
-      const { short, shown, help } = flags[name]!;
+  Object.entries(flags)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, { short, shown, help }]) => {
       return `    ${short ? `-${short}, ` : ""}--${name}=${shown}:\n\t${help}\n`;
     })
     .join("\n");

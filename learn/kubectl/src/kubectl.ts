@@ -77,8 +77,7 @@ function findCommand(args: readonly string[]): { command: Command | undefined; p
 
 /** Returns the index of the first token that is neither a flag nor the value of a global flag. */
 function firstArgument(tokens: readonly string[]): number {
-  for (let at = 0; at < tokens.length; at++) {
-    const token = tokens[at]!;
+  for (let at = 0, token = tokens[0]; token !== undefined; token = tokens[++at]) {
     if (token === "--") return -1;
     if (!token.startsWith("-")) return at;
     const flag = Object.entries({ ...GLOBAL_FLAGS, help: HELP }).find(
@@ -90,12 +89,11 @@ function firstArgument(tokens: readonly string[]): number {
 }
 
 function noCommand(args: readonly string[], env: Environment): void {
-  const at = firstArgument(args);
-  if (at < 0) {
+  const name = args[firstArgument(args)];
+  if (name === undefined) {
     parse({ ...GLOBAL_FLAGS, help: HELP }, args, "kubectl");
     return env.print(overview(SECTIONS));
   }
-  const name = args[at]!;
   if (name === "options") return env.print(globalOptions());
   const similar = suggestions(
     name,

@@ -38,7 +38,7 @@ async function begin({ scenario: text, saved: packed, labs }: Begin): Promise<(m
   });
   if (saved?.lab) scope.postMessage({ kind: "scenario", isInLab: true });
   if (scenario.question) scope.postMessage({ kind: "scenario", question: scenario.question });
-  const seed = crypto.getRandomValues(new Uint32Array(1))[0]!;
+  const seed = new DataView(crypto.getRandomValues(new Uint8Array(4)).buffer).getUint32(0);
   const first = saved?.speed ?? scenario.speed ?? 1;
   let tempo: Tempo | undefined;
   const opened = openCluster({ scenario, saved, seed, now_ms: Date.now(), speed: () => tempo?.speed ?? first });

@@ -109,6 +109,6 @@ async function pruneOne(
 
 /** kubectl writes this warning with the library that it uses for logs. */
 function logHeader({ env: { clock } }: PruneCall): string {
-  const [, month, day, time] = /-(\d\d)-(\d\d)T([\d:.]+)/.exec(new Date(clock.now()).toISOString())!;
-  return `W${month}${day} ${time}000       1`;
+  const now = new Date(clock.now()).toISOString();
+  return `W${now.slice(5, 7)}${now.slice(8, 10)} ${now.slice(11, -1)}000       1`;
 }

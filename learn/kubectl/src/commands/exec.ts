@@ -25,9 +25,10 @@ export const exec = command({
     if (dash < 0 && args.length > 1)
       throw usageError(path, "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead");
     const program = dash < 0 ? [] : args.slice(dash);
-    if (args.length === 0 || dash === 0) throw new CommandError("pod, type/name or --filename must be specified");
+    const [name] = args;
+    if (name === undefined || dash === 0) throw new CommandError("pod, type/name or --filename must be specified");
     if (program.length === 0) throw new CommandError("you must specify at least one command for the container");
-    const found = await namedObject(call, args[0]!);
+    const found = await namedObject(call, name);
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")

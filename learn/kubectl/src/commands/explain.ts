@@ -27,12 +27,15 @@ export const explain = command({
     recursive: bool("Only the names of the fields, but of all of them."),
   },
   async run({ args, flags, kinds, server, print }) {
-    if (args.length === 0) throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
+    const [resource] = args;
+    if (resource === undefined) throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
     if (args.length > 1) throw new CommandError("We accept only this format: explain RESOURCE\n");
-    const { kind, path } = await find(kinds, args[0]!).catch((error) => {
+    const { kind, path } = await find(kinds, resource).catch((error) => {
       throw error instanceof CommandError ? new PlainError(error.message) : error;
     });
-    const [version, group = ""] = (flags["api-version"] || [kind.group, kind.version].filter(Boolean).join("/")).split("/").reverse();
+    const apiVersion = flags["api-version"] || [kind.group, kind.version].filter(Boolean).join("/");
+    const version = afterLast(apiVersion, "/");
+    const group = apiVersion.split("/").at(-2) ?? "";
     const document = await server.ask<Document>(`/openapi/v3/${group === "" ? "api" : `apis/${group}`}/${version}`).catch((error) => {
       const what = `${group === "" ? version : `${group}/${version}`}, Resource=${kind.resource}`;
       throw isNotFound(error) ? new CommandError(`couldn't find resource for ${JSON.stringify(what)}`) : error;
@@ -45,7 +48,7 @@ export const explain = command({
     if (!schema) throw new CommandError(`GVK ${gvk} not found in OpenAPI schema`);
     const missing = () => new CommandError(`field ${JSON.stringify(path.at(-1))} does not exist`);
     if (flags.output === "plaintext-openapiv2") {
-      const names = { recursive: flags.recursive, kind: kind.kind, version: group === "" ? version! : `${group}/${version}` };
+      const names = { recursive: flags.recursive, kind: kind.kind, version: group === "" ? version : `${group}/${version}` };
       const text = explainedAsBefore(schema, path, document, names);
       if (text === undefined) throw missing();
       return print(text);

@@ -63,14 +63,15 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   if (args.length === 1 && flags.selector !== "") throw usageError(path, "only a selector (-l) or a POD name is allowed");
   check(call);
   if (args.length === 2 && given("container")) throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
-  if (flags.selector !== "") {
+  const [name] = args;
+  if (flags.selector !== "" || name === undefined) {
     const wanted = await select(kinds, readArguments(["pods"]), { namespace, selector: flags.selector });
     const { found, errors } = await readAll(server, wanted);
     throwAll(errors);
     if (found.length === 0) call.complain(`No resources found in ${namespace} namespace.\n`);
     return found.map(({ object }) => object as Pod);
   }
-  const object = await namedObject(call, args[0]!).catch((error) => Promise.reject(inNamespace(error, namespace)));
+  const object = await namedObject(call, name).catch((error) => Promise.reject(inNamespace(error, namespace)));
   const pods = await podsOf(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
   if (hasAtLeast(pods, 2)) call.complain(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
@@ -126,9 +127,9 @@ async function printLines(chunks: AsyncIterable<Uint8Array>, print: (line: strin
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of chunks) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-    rest = lines.pop()!;
-    for (const line of lines) print(`${line}\n`);
+    const text = rest + decoder.decode(chunk, { stream: true });
+    rest = afterLast(text, "\n");
+    for (const line of text.split("\n").slice(0, -1)) print(`${line}\n`);
   }
   if (rest !== "") print(rest);
 }

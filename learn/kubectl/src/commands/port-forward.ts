@@ -27,19 +27,24 @@ export const portForward = command({
     const phase = pod.status?.phase;
     if (phase !== "Running") throw new CommandError(`unable to forward port because pod is not running. Current status=${phase}`);
     if (!env.forward) throw new CommandError("this kubectl can't open ports on your computer");
-    await forward(call, pod, ports);
+    await forward(call, env.forward.bind(env), pod, ports);
   },
 });
 
 /** Forwards ports until the user ends this. @throws CommandError if the pod is gone */
-async function forward({ env, print, complain }: Call, pod: Pod, ports: readonly PortPair[]): Promise<void> {
+async function forward(
+  { env, print, complain }: Call,
+  listen: NonNullable<Call["env"]["forward"]>,
+  pod: Pod,
+  ports: readonly PortPair[],
+): Promise<void> {
   const open: Forwarding[] = [];
   const over = new Promise<void>((resolve, reject) => {
     const lost = () => reject(new CommandError("lost connection to pod"));
     for (const { local, remote } of ports) {
       try {
         const used = () => print(`Handling connection for ${forwarding.port}\n`);
-        const forwarding = env.forward!(pod, { local, remote, used, lost });
+        const forwarding = listen(pod, { local, remote, used, lost });
         open.push(forwarding);
         for (const address of ["127.0.0.1", "[::1]"]) print(`Forwarding from ${address}:${forwarding.port} -> ${remote}\n`);
       } catch (error) {

@@ -71,7 +71,7 @@ async function replaceOne(call: ReplaceCall, found: Found): Promise<KubeObject> 
   const { server, flags } = call;
   const subresource = flags.subresource || undefined;
   const { metadata } = found.object;
-  const resourceVersion = metadata.resourceVersion ?? (await readOne(server, found, { subresource })).metadata.resourceVersion!;
+  const resourceVersion = metadata.resourceVersion ?? (await readOne(server, found, { subresource })).metadata.resourceVersion;
   const body = { ...found.object, metadata: { ...metadata, resourceVersion } };
   return server.ask(pathOf(found, subresource), { method: "PUT", body, query: writeQuery(call) });
 }

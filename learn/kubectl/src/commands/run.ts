@@ -54,13 +54,15 @@ export const run = command({
   async run(call) {
     const { flags } = call;
     const attach = call.given("attach") ? flags.attach : flags.stdin;
+    const [name] = call.args;
+    if (name === undefined || call.dash === 0) throw usageError(call.path, "NAME is required for run");
     check(call, attach);
     const report = await resultPrinter(call, "given");
-    const pod = await send(call, "pods", overridden(podOf(call), flags.overrides));
-    if (flags.expose) report(await send(call, "services", serviceFor(call)), "created");
+    const pod = await send(call, "pods", overridden(podOf(call, name), flags.overrides));
+    if (flags.expose) report(await send(call, "services", serviceFor(call, name)), "created");
     if (!attach) return report(pod, "created");
     try {
-      await follow(call, pod as Pod);
+      await follow(call, pod as Stored<Pod>);
     } finally {
       if (flags.rm) await remove(call);
     }
@@ -68,8 +70,7 @@ export const run = command({
 });
 
 /** @throws CommandError if flags don't fit together */
-function check({ args, dash, flags, path }: RunCall, attach: boolean): void {
-  if (args.length === 0 || dash === 0) throw usageError(path, "NAME is required for run");
+function check({ flags, path }: RunCall, attach: boolean): void {
   if (!IMAGE.test(flags.image)) throw new CommandError(`Invalid image name ${JSON.stringify(flags.image)}: invalid reference format`);
   if (flags.tty && !flags.stdin) throw usageError(path, "-i/--stdin is required for containers with -t/--tty=true");
   if (flags.expose && flags.port === "") throw usageError(path, "--port must be set when exposing a service");
@@ -81,9 +82,9 @@ function check({ args, dash, flags, path }: RunCall, attach: boolean): void {
     throw usageError(path, `invalid image pull policy: ${flags["image-pull-policy"]}`);
 }
 
-function podOf({ args, flags }: RunCall): KubeObject {
-  const [name, ...words] = args;
-  const labels = flags.labels === "" ? { run: name! } : labelsOf(flags.labels);
+function podOf({ args, flags }: RunCall, name: string): KubeObject {
+  const words = args.slice(1);
+  const labels = flags.labels === "" ? { run: name } : labelsOf(flags.labels);
   const annotations = Object.fromEntries(flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]));
   const container = {
     ...{ name, image: flags.image },
@@ -96,7 +97,7 @@ function podOf({ args, flags }: RunCall): KubeObject {
     ...(flags.stdin ? { stdin: true, ...(flags["leave-stdin-open"] ? {} : { stdinOnce: true }) } : {}),
     ...(flags.tty ? { tty: true } : {}),
   };
-  const metadata = { name: name!, labels, ...(flags.annotations.length > 0 ? { annotations } : {}) };
+  const metadata = { name, labels, ...(flags.annotations.length > 0 ? { annotations } : {}) };
   const spec = { containers: [container], restartPolicy: flags.restart, dnsPolicy: "ClusterFirst" };
   return { kind: "Pod", apiVersion: "v1", metadata, spec, status: {} };
 }
@@ -108,11 +109,11 @@ function variable(text: string): { name: string; value: string } {
   return { name, value: text.slice(equals + 1) };
 }
 
-function serviceFor({ args, flags }: RunCall): KubeObject {
+function serviceFor({ flags }: RunCall, name: string): KubeObject {
   const port = Number(flags.port);
-  const selector = flags.labels === "" ? { run: args[0]! } : labelsOf(flags.labels);
+  const selector = flags.labels === "" ? { run: name } : labelsOf(flags.labels);
   const spec = { ports: [{ protocol: "TCP", port, targetPort: port }], selector };
-  return { kind: "Service", apiVersion: "v1", metadata: { name: args[0]! }, spec, status: { loadBalancer: {} } };
+  return { kind: "Service", apiVersion: "v1", metadata: { name }, spec, status: { loadBalancer: {} } };
 }
 
 async function send(call: RunCall, resource: string, object: KubeObject): Promise<KubeObject> {
@@ -132,9 +133,9 @@ const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wa
 });
 
 /** Shows the container's output until it has ended. @throws PlainError with its exit code */
-async function follow(call: RunCall, { metadata }: Pod): Promise<void> {
+async function follow(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
-  const wanted = await wantedOf(call, metadata.name!);
+  const wanted = await wantedOf(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
   const phaseOf = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
   const started = await until(call, wanted, flags["pod-running-timeout"], (object) => {
@@ -145,7 +146,7 @@ async function follow(call: RunCall, { metadata }: Pod): Promise<void> {
   if (started !== "Running") for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body) env.print(chunk);
   else {
     if (!flags.quiet && flags.stdin) call.complain("If you don't see a command prompt, try pressing enter.\n");
-    const query = { container: metadata.name!, tty: flags.tty || undefined };
+    const query = { container: metadata.name, tty: flags.tty || undefined };
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;

@@ -61,22 +61,22 @@ const node = command({
     const { args, flags } = call;
     check(call, "node [NAME | -l label]");
     const query = { labelSelector: flags.selector };
-    const metrics = await read<NodeMetrics>(call, `${API}/nodes`, args[0], query);
+    const metrics = await read<Stored<NodeMetrics>>(call, `${API}/nodes`, args[0], query);
     if (metrics.length === 0) throw new CommandError("metrics not available yet");
-    const nodes = await read<Node>(call, "/api/v1/nodes", args[0], query);
+    const nodes = await read<Stored<Node>>(call, "/api/v1/nodes", args[0], query);
     const rows = sorted(
-      metrics.map(({ metadata, usage }) => ({ names: [metadata.name!], usage })),
+      metrics.map(({ metadata, usage }) => ({ names: [metadata.name], usage })),
       flags["sort-by"],
     ).map(({ names, usage }) => {
       const status = nodes.find(({ metadata }) => metadata.name === names[0])?.status;
       const available = (flags["show-capacity"] ? status?.capacity : status?.allocatable) ?? {};
       const share = (resource: string) =>
         `${Math.floor((quantityMilliValue(usage[resource]) / quantityMilliValue(available[resource])) * 100)}%`;
-      return [names[0]!, cpu(usage), share("cpu"), memory(usage), share("memory")];
+      return [...names, cpu(usage), share("cpu"), memory(usage), share("memory")];
     });
     const measured = new Set(metrics.map(({ metadata }) => metadata.name));
     const missing = nodes.filter(({ metadata }) => !measured.has(metadata.name));
-    const unknown = missing.map(({ metadata }) => [metadata.name!, ...Array<string>(4).fill("<unknown>")]);
+    const unknown = missing.map(({ metadata }) => [metadata.name, ...Array<string>(4).fill("<unknown>")]);
     printRows(call, ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"], [...rows, ...unknown]);
   },
 });
@@ -102,13 +102,13 @@ const pod = command({
     const everywhere = flags["all-namespaces"];
     const within = everywhere ? "" : `/namespaces/${namespace}`;
     const query = { labelSelector: flags.selector, fieldSelector: flags["field-selector"] };
-    const metrics = await read<PodMetrics>(call, `${API}${within}/pods`, args[0], query);
+    const metrics = await read<Stored<PodMetrics>>(call, `${API}${within}/pods`, args[0], query);
     if (metrics.length === 0) {
-      checkAge(await read<Pod>(call, `/api/v1${within}/pods`, undefined, query), call.env.clock.now());
+      checkAge(await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query), call.env.clock.now());
       return complain(everywhere ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
     }
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
-      const names = [...(everywhere ? [metadata.namespace!] : []), metadata.name!];
+      const names = [...(everywhere ? [metadata.namespace!] : []), metadata.name];
       if (flags.containers) return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
       return [{ names, usage: sumOf(containers.map(({ usage }) => usage)) }];
     });
@@ -126,10 +126,10 @@ const pod = command({
 const sumOf = (lists: readonly ResourceList[]): ResourceList => lists.reduce(addResourceLists, {});
 
 /** @throws CommandError if there are pods, so that something must be wrong or is still to come */
-function checkAge(pods: readonly Pod[], now_ms: number): void {
+function checkAge(pods: readonly Stored<Pod>[], now_ms: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {
-    const age_ms = now_ms - Date.parse(metadata.creationTimestamp!);
+    const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
     if (age_ms > YOUNG_MS)
       throw new CommandError(`Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(age_ms / 1000)}s`);
   }

@@ -41,9 +41,9 @@ function times(out: Description, { status }: Job): void {
   if (startTime && completionTime) out.line(0, "Duration:", humanDuration(Date.parse(completionTime) - Date.parse(startTime)));
 }
 
-function indexes(text: string | undefined): string {
-  const end = (text ?? "").indexOf(",", INDEXES_LENGTH_MAX);
-  return orNone(end < 0 ? text : `${text!.slice(0, end + 1)}...`);
+function indexes(text = ""): string {
+  const end = text.indexOf(",", INDEXES_LENGTH_MAX);
+  return orNone(end < 0 ? text : `${text.slice(0, end + 1)}...`);
 }
 
 export const cronJob = describer<CronJob>({

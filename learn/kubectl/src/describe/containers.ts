@@ -138,7 +138,7 @@ function environment(out: Description, container: Container, pod: Pod | undefine
 function fieldOf(pod: Pod | undefined, path: string): string {
   if (!pod) return "";
   const [, map, key] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path) ?? [];
-  if (map !== undefined) return pod.metadata[map as "labels"]?.[key!] ?? "";
+  if (key !== undefined) return pod.metadata[map as "labels"]?.[key] ?? "";
   const FIELDS: Record<string, string | undefined> = {
     "metadata.name": pod.metadata.name,
     "metadata.namespace": pod.metadata.namespace,

@@ -16,7 +16,9 @@ const slicesOf = (read: Reader, namespace: string | undefined, service: string |
 function endpointsText(slices: readonly EndpointSlice[], portName: string): string {
   if (slices.length === 0) return "<none>";
   const found = slices.flatMap(({ ports, endpoints }) => {
-    const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).map(({ addresses }) => addresses[0]!);
+    const ready = (endpoints ?? [])
+      .filter(({ conditions }) => conditions?.ready !== false)
+      .flatMap(({ addresses }) => addresses.slice(0, 1));
     if (!ports?.length) return ready;
     const wanted = ports.filter(({ name = "" }) => name === portName);
     return wanted.flatMap(({ port }) => ready.map((address) => (address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`)));
@@ -139,10 +141,10 @@ export const ingress = describer<Ingress>({
     out.line(0, "Rules:");
     out.line(1, "Host", "Path", "Backends");
     out.line(1, "----", "----", "--------");
-    const rules = (spec?.rules ?? []).filter(({ http }) => http);
+    const rules = (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [{ host, http }] : []));
     for (const { host, http } of rules) {
       out.line(1, host || "*", "");
-      for (const { path = "", backend } of http!.paths) out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
+      for (const { path = "", backend } of http.paths) out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
     }
     if (rules.length === 0) out.line(1, "*", "*", fallback);
     out.annotations("Annotations", metadata.annotations);

@@ -14,7 +14,7 @@ import { type Description, longTime, orNone } from "./description.ts";
 
 const ROLE = "node-role.kubernetes.io/";
 
-export const node = describer<Node>({
+export const node = describer<Stored<Node>>({
   kind: "Node",
   async describe({ metadata, spec, status }, out, read) {
     out.line(0, "Name:", metadata.name);
@@ -32,7 +32,7 @@ export const node = describer<Node>({
       taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}${effect ? `:${effect}` : ""}`),
     );
     out.line(0, "Unschedulable:", spec?.unschedulable ?? false);
-    await lease(out, read, metadata.name!);
+    await lease(out, read, metadata.name);
     conditions(out, status?.conditions ?? []);
     out.line(0, "Addresses:");
     for (const { type, address } of status?.addresses ?? []) out.line(1, `${type}:`, address);

@@ -45,7 +45,8 @@ export function compactRules(rules: readonly PolicyRule[]): (Simple & { resource
   });
   const same = Map.groupBy(simple, ({ group, resource, url, names, verbs }) => JSON.stringify([group, resource, names, url, url && verbs]));
   return [...same.values()]
-    .map((all) => ({ ...all[0]!, verbs: [...new Set(all.flatMap(({ verbs }) => verbs))] }))
+    .filter((all) => isNonEmpty(all))
+    .map((all) => ({ ...all[0], verbs: [...new Set(all.flatMap(({ verbs }) => verbs))] }))
     .sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1))
     .map((rule) => ({ ...rule, resource: shownResource(rule) }));
 }

@@ -65,9 +65,9 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
       out.line(1, "Kind:", spec.dataSource.kind);
       out.line(1, "Name:", spec.dataSource.name);
     }
-    const pods = await read.list<Pod>(`/api/v1/namespaces/${metadata.namespace}/pods`);
+    const pods = await read.list<Stored<Pod>>(`/api/v1/namespaces/${metadata.namespace}/pods`);
     const users = pods.filter((pod) => pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === metadata.name));
-    out.values("Used By", users.map((pod) => pod.metadata.name!).sort());
+    out.values("Used By", users.map((pod) => pod.metadata.name).sort());
     if (!status?.conditions?.length) return;
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "LastProbeTime", "LastTransitionTime", "Reason", "Message");

@@ -58,9 +58,10 @@ export function describeVolumes(out: Description, volumes: readonly Volume[] = [
 
 export function describeSource(out: Description, sources: Omit<Volume, "name"> | NonNullable<PersistentVolume["spec"]>): void {
   const [kind, source] = Object.entries(sources).find(([name]) => name === "projected" || SOURCES[name]) ?? [];
-  if (kind === undefined) return out.line(1, "<unknown>");
   if (kind === "projected") return projected(out, source);
-  const [type, ...rows] = SOURCES[kind]!(source);
+  const rowsOf = kind && SOURCES[kind];
+  if (!rowsOf) return out.line(1, "<unknown>");
+  const [type, ...rows] = rowsOf(source);
   out.line(2, "Type:", type);
   for (const [title, value] of rows) out.line(2, `${title}:`, goText(value));
   if (kind !== "csi") return;

@@ -85,10 +85,9 @@ export function explainedAsBefore(
 function fieldList(schema: Schema, document: Document, recursive: boolean, indent: number, seen: ReadonlySet<Schema>): string {
   const next = inside(schema, document);
   if (next) return seen.has(next) ? "" : fieldList(next, document, recursive, indent, next.properties ? new Set([...seen, next]) : seen);
-  const names = Object.keys(schema.properties ?? {}).sort();
-  return names
-    .map((name) => {
-      const field = schema.properties![name]!;
+  return Object.entries(schema.properties ?? {})
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, field]) => {
       const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>`;
       if (recursive) return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
       const required = schema.required?.includes(name) ? " -required-" : "";

@@ -30,7 +30,7 @@ export function explained(schema: Schema, path: readonly string[], document: Doc
   if (name === undefined) {
     const fields = fieldList(schema, document, recursive, 1, new Set());
     const text = indented(wrapped(descriptions(target, document) || "<empty>", WIDTH - 2), 4);
-    const docs = target.externalDocs ? `\nEXTERNAL DOCS:\n${docsOf(target, 4)}` : "";
+    const docs = target.externalDocs ? `\nEXTERNAL DOCS:\n${docsOf(target.externalDocs, 4)}` : "";
     return `DESCRIPTION:\n${text}\n${docs}${fields === "" ? "" : `FIELDS:\n${fields}`}`;
   }
   const field = target.properties?.[name];
@@ -60,22 +60,21 @@ function fieldList(schema: Schema, document: Document, recursive: boolean, level
   const known = schema.$ref ? new Set([...seen, schema.$ref]) : seen;
   const target = resolved(schema, document);
   let text = "";
-  for (const name of Object.keys(target.properties ?? {}).sort()) {
-    text += fieldText(target, name, document, recursive, 2 * level);
-    if (recursive) text += fieldList(target.properties![name]!, document, true, level + 1, known);
+  for (const [name, field] of Object.entries(target.properties ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    text += fieldText(target, name, field, document, recursive, 2 * level);
+    if (recursive) text += fieldList(field, document, true, level + 1, known);
   }
   for (const part of [...(target.allOf ?? []), target.items, valuesOf(target)])
     if (part) text += fieldList(part, document, recursive, level, known);
   return text;
 }
 
-function fieldText(schema: Schema, name: string, document: Document, isShort: boolean, indent: number): string {
-  const field = schema.properties![name]!;
+function fieldText(schema: Schema, name: string, field: Schema, document: Document, isShort: boolean, indent: number): string {
   const required = schema.required?.includes(name) ? " -required-" : "";
   const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>${required}${valuesText(field, indent)}\n`;
   if (isShort) return head;
   const text = indented(wrapped(field.description || "<no description>", WIDTH - indent), indent + 2);
-  const docs = field.externalDocs ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field, indent + 4)}` : "";
+  const docs = field.externalDocs ? `\n${" ".repeat(indent + 2)}EXTERNAL DOCS:\n${docsOf(field.externalDocs, indent + 4)}` : "";
   return `${head}${text}\n${docs}\n`;
 }
 
@@ -85,8 +84,7 @@ function valuesText({ enum: values }: Schema, indent: number): string {
   return `\n${" ".repeat(indent)}enum: ${shown.join(", ")}${values.length > VALUES_MAX ? ", ...." : ""}`;
 }
 
-function docsOf({ externalDocs }: Schema, indent: number): string {
-  const { description, url } = externalDocs!;
+function docsOf({ description, url }: NonNullable<Schema["externalDocs"]>, indent: number): string {
   const text = description ? `${indented(wrapped(description, WIDTH + 2 - indent), indent)}\n` : "";
   return text + (url ? `${" ".repeat(indent)}URL: ${url}\n` : "");
 }

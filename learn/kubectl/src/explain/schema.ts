@@ -39,7 +39,7 @@ export function typeOf(schema: Schema, document: Document): string {
   const values = valuesOf(schema);
   if (schema.items) return `[]${typeOf(schema.items, document)}`;
   if (values) return `map[string]${typeOf(values, document)}`;
-  if (schema.allOf?.length === 1 && !schema.properties) return typeOf(schema.allOf[0]!, document);
+  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties) return typeOf(schema.allOf[0], document);
   if (schema.$ref) {
     const { type, $ref } = resolved(schema, document);
     return $ref === undefined && type && type !== "object" ? type : afterLast(schema.$ref, "/").split(".").at(-1) || "Object";

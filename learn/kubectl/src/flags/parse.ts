@@ -20,8 +20,7 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
   const given = new Set<string>();
   const warnings: string[] = [];
   const args: string[] = [];
-  const set = (name: string, value: string) => {
-    const flag = flags[name]!;
+  const set = (name: string, flag: Flag, value: string) => {
     try {
       values[name] = flag.parse(value, given.has(name) ? values[name] : undefined);
     } catch (error) {
@@ -33,17 +32,16 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
     given.add(name);
     if (flag.deprecated !== undefined) warnings.push(`Flag --${name} has been deprecated, ${flag.deprecated}\n`);
   };
-  for (let at = 0; at < tokens.length; at++) {
-    const token = tokens[at]!;
+  for (let at = 0, token = tokens[0]; token !== undefined; token = tokens[++at]) {
     if (token === "--") return { values, given, args: [...args, ...tokens.slice(at + 1)], dash: args.length, warnings };
     if (!token.startsWith("-") || token === "-") {
       args.push(token);
       continue;
     }
     const read = token.startsWith("--") ? longFlag : shortFlags;
-    for (const { name, value } of read(flags, token, tokens[at + 1])) {
+    for (const { name, flag, value } of read(flags, token, tokens[at + 1])) {
       if (value.taken) at++;
-      set(name, value.text);
+      set(name, flag, value.text);
     }
   }
   return { values, given, args, dash: -1, warnings };
@@ -51,15 +49,17 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
 
 interface Setting {
   name: string;
+  flag: Flag;
   /** `taken` says that the value was the next token. */
   value: { text: string; taken: boolean };
 }
 
 function longFlag(flags: Flags, token: string, next: string | undefined): Setting[] {
-  const [, name = "", text] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(token)!;
+  const name = beforeFirst(token.slice(2), "=");
+  const text = token.includes("=") ? token.slice(token.indexOf("=") + 1) : undefined;
   const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
   if (!flag) throw new CommandError(`unknown flag: --${name}`);
-  return [{ name, value: valueFor(flag, text, next, `--${name}`) }];
+  return [{ name, flag, value: valueFor(flag, text, next, `--${name}`) }];
 }
 
 /** Several short flags can share a dash, such as -it. The rest of the token is the value of the first one that needs a value. */
@@ -70,7 +70,7 @@ function shortFlags(flags: Flags, token: string, next: string | undefined): Sett
     const [name, flag] = Object.entries(flags).find(([, each]) => each.short === short) ?? [];
     if (name === undefined || flag === undefined) throw new CommandError(`unknown shorthand flag: '${short}' in -${rest}`);
     const text = rest[1] === "=" ? rest.slice(2) : flag.bare === undefined && rest.length > 1 ? rest.slice(1) : undefined;
-    settings.push({ name, value: valueFor(flag, text, next, `'${short}' in -${rest}`) });
+    settings.push({ name, flag, value: valueFor(flag, text, next, `'${short}' in -${rest}`) });
     rest = text === undefined ? rest.slice(1) : "";
   }
   return settings;

@@ -17,6 +17,6 @@ export async function printObjects(call: GetCall, wanted: readonly Wanted[]): Pr
   if (read.found.length === 0 && flags["ignore-not-found"]) return throwAll(errors);
   const objects = read.found.map(({ object }) => object);
   const items = flags["sort-by"] && objects.length > 0 ? sortObjects(objects, flags["sort-by"], (object) => object) : objects;
-  call.print(print(single ? objects[0]! : { apiVersion: "v1", items, kind: "List", metadata: { resourceVersion: "" } }));
+  call.print(print(single && objects[0] ? objects[0] : { apiVersion: "v1", items, kind: "List", metadata: { resourceVersion: "" } }));
   throwAll(errors);
 }

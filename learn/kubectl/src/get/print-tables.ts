@@ -24,7 +24,7 @@ export async function printTables(call: GetCall, wanted: readonly Wanted[]): Pro
   const severalKinds = new Set(tables.map(({ kind }) => kind)).size > 1;
   const blocks: string[] = [];
   for (const same of groups(tables)) {
-    const printer = tablePrinter(call, same[0]!.kind, severalKinds);
+    const printer = tablePrinter(call, same[0].kind, severalKinds);
     const rows = same.map(({ table }) => printer.print(sorted(table, sortBy))).join("");
     if (rows !== "") blocks.push(new TabWriter(TABLE).align(rows));
   }
@@ -57,8 +57,8 @@ export function tablePrinter({ flags }: GetCall, kind: Kind, withKind: boolean):
 }
 
 /** Neighbouring tables of the same kind share their headers and widths. */
-function groups(tables: readonly KindTable[]): KindTable[][] {
-  const result: KindTable[][] = [];
+function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
+  const result: NonEmpty<KindTable>[] = [];
   for (const each of tables) {
     const last = result.at(-1);
     if (last?.[0]?.kind === each.kind) last.push(each);

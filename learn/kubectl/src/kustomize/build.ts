@@ -70,9 +70,9 @@ class Target {
       throw new CommandError(
         `must build at directory: not a valid directory: evalsymlink failure on '${folder}' : lstat ${folder}: no such file or directory`,
       );
-    if (found.length === 0)
+    if (!isNonEmpty(found))
       throw new CommandError(`unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${folder}'`);
-    const kustomization = readKustomization(found[0]!.text, found[0]!.path);
+    const kustomization = readKustomization(found[0].text, found[0].path);
     for (const warning of outdated(kustomization)) env.complain(warning);
     return kustomization;
   }
@@ -133,10 +133,10 @@ class Target {
 
   private async patch(resources: readonly Resource[], patch: Patch): Promise<Resource[]> {
     const { path, patch: text } = patch;
-    if (!path && !text) throw new CommandError("must specify one of patch and path in\n{}\n");
     if (path && text) throw new CommandError(`patch and path can't be set at the same time\npatch: ${text}\npath: ${path}\n`);
-    const source = path ? `[path: ${JSON.stringify(path)}]` : `[patch: ${JSON.stringify(text!.trim())}]`;
-    return patched(resources, path ? await this.text(path) : text!, patch, source);
+    if (path) return patched(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
+    if (text) return patched(resources, text, patch, `[patch: ${JSON.stringify(text.trim())}]`);
+    throw new CommandError("must specify one of patch and path in\n{}\n");
   }
 
   /** Replacements can also stand in a file of their own. */

@@ -115,5 +115,5 @@ export function hashOf({ object }: Resource): string {
   const content = { kind, name: "", data: data ?? "", ...(binaryData && { binaryData }), ...(kind === "Secret" && { type }) };
   const bytes = sha256(new TextEncoder().encode(compactJson(content)));
   const hex = [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-  return hex.slice(0, HASH_LENGTH).replace(/[013ae]/g, (digit) => LETTERS[digit]!);
+  return hex.slice(0, HASH_LENGTH).replace(/./g, (digit) => LETTERS[digit] ?? digit);
 }

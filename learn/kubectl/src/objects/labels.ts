@@ -55,8 +55,11 @@ export async function changeMetadata(
   const report = await resultPrinter(call);
   await forEach(targets, async (found) => {
     const before = found.object.metadata[place] ?? {};
-    const taken = Object.entries(pairs.set).filter(([key, value]) => before[key] !== undefined && before[key] !== value);
-    if (taken.length > 0 && !flags.overwrite) throw refuse(taken.map(([key]) => [key, before[key]!]));
+    const taken = Object.entries(pairs.set).flatMap(([key, value]): [string, string][] => {
+      const current = before[key];
+      return current === undefined || current === value ? [] : [[key, current]];
+    });
+    if (taken.length > 0 && !flags.overwrite) throw refuse(taken);
     if (flags.list) return list(call, found, targets.single, place);
     const object = changed(found.object, place, pairs);
     const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;

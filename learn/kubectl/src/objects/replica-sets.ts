@@ -18,9 +18,9 @@ export async function replicaSetsOf(
   { metadata, spec }: Deployment,
 ): Promise<ReplicaSets> {
   const labelSelector = selectorText(spec?.selector);
-  const sets = await read.list<ReplicaSet>(`/apis/apps/v1/namespaces/${metadata.namespace}/replicasets`, { labelSelector });
+  const sets = await read.list<Stored<ReplicaSet>>(`/apis/apps/v1/namespaces/${metadata.namespace}/replicasets`, { labelSelector });
   const own = sets.filter((set) => set.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
-  const byAge = own.toSorted((a, b) => (a.metadata.creationTimestamp! < b.metadata.creationTimestamp! ? -1 : 1));
+  const byAge = own.toSorted((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
   const newest = byAge.find((set) => sameTemplate(set.spec?.template, spec?.template));
   return { old: own.filter((set) => set !== newest), newest };
 }

@@ -59,12 +59,12 @@ export async function select(kinds: Kinds, named: Named, options: SelectOptions)
     if (oneType && new Set(found.map(({ kind }) => kind)).size > 1) throw new CommandError("you may only specify a single resource type");
     return found.map(({ kind, name }) => one(kind, name));
   }
+  if (!isNonEmpty(types)) throw new CommandError(MISSING_RESOURCE);
   if (names.length > 0) {
     if (types.length > 1) throw new CommandError("you must specify only one resource");
-    const kind = await kinds.named(types[0]!);
+    const kind = await kinds.named(types[0]);
     return names.map((name) => one(kind, name));
   }
-  if (types.length === 0) throw new CommandError(MISSING_RESOURCE);
   await inOrder(types, (type) => kinds.named(type));
   throw new CommandError("resource(s) were provided, but no name was specified");
 }

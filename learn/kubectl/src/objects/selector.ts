@@ -17,7 +17,7 @@ export function selectorOf(text: string): LabelSelector {
     return { key, operator: name, ...(values.length > 0 ? { values: [...values] } : {}) };
   });
   return {
-    ...(equal.length > 0 ? { matchLabels: Object.fromEntries(equal.map(({ key, values }) => [key, values[0]!])) } : {}),
+    ...(equal.length > 0 ? { matchLabels: Object.fromEntries(equal.map(({ key, values }) => [key, values.join()])) } : {}),
     ...(expressions.length > 0 ? { matchExpressions: expressions } : {}),
   };
 }

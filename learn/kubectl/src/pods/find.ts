@@ -17,8 +17,8 @@ const POLL_MS = 200;
 export async function namedObject({ server, kinds, namespace }: FindCall, name: string): Promise<Found> {
   const wanted = await select(kinds, readArguments([name.includes("/") ? name : `pods/${name}`]), { namespace });
   const { found, errors } = await readAll(server, wanted);
-  if (errors.length > 0) throw errors[0];
-  return found[0]!;
+  if (!isNonEmpty(found)) throw errors[0];
+  return found[0];
 }
 
 /**

@@ -28,8 +28,9 @@ export function portsOfService(wanted: readonly string[], { metadata, spec }: Se
   return wanted.map((text) => {
     const [local, remote] = split(text);
     const named = declared.find(({ name }) => name === remote);
-    if (!isNumber(remote) && !named) throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
-    const port = checked(isNumber(remote) ? Number(remote) : named!.port, remote, declared);
+    const number = isNumber(remote) ? Number(remote) : named?.port;
+    if (number === undefined) throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
+    const port = checked(number, remote, declared);
     const found = declared.find((one) => one.port === port);
     if (!found) throw new CommandError(`Service ${metadata.name} does not have a service port ${port}`);
     const { targetPort } = found;

@@ -43,8 +43,8 @@ const SHORT: Record<string, string> = { "\n": "\\n", "\t": "\\t" };
 function text(value: string, level: number): string {
   const written = (line: string) => [...line].map((char) => (char === "\t" ? char : escaped(char))).join("");
   if (!value.includes("\n")) return `"${written(value)}"`;
-  const lines = value.split("\n");
-  const last = lines.pop()!;
+  const lines = value.split("\n").slice(0, -1);
+  const last = afterLast(value, "\n");
   const begin = (line: string) => indentation(level) + (/^\s/.test(line) ? "\\" : " ");
   const all = [
     ...lines.map((line) => `${begin(line)}${written(line)}\\n\\\n`),

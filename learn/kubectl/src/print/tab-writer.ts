@@ -42,7 +42,7 @@ export class TabWriter {
 
   private block(lines: readonly string[][], from: number, to: number, widths: readonly number[], out: string[]): void {
     const column = widths.length;
-    const hasCell = (at: number) => at < to && column < lines[at]!.length - 1;
+    const hasCell = (at: number) => at < to && lines[at]?.[column + 1] !== undefined;
     for (let at = from; at < to; ) {
       if (!hasCell(at)) {
         out.push(lineOf(lines[at++]!, widths));

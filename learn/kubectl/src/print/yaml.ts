@@ -170,8 +170,9 @@ const isDigit = (char: string | undefined): boolean => char !== undefined && /\d
 /** Sorts "a2" before "a10", and letters after everything else. */
 export function compareKeys(a: string, b: string): number {
   const [left, right] = [[...a], [...b]];
-  for (let i = 0; i < left.length && i < right.length; i++) {
-    const [l, r] = [left[i]!, right[i]!];
+  for (const [i, l] of left.entries()) {
+    const r = right[i];
+    if (r === undefined) break;
     if (l === r) continue;
     if (isLetter(l) && isLetter(r)) return l < r ? -1 : 1;
     if (isLetter(l) || isLetter(r)) return isLetter(r) ? -1 : 1;

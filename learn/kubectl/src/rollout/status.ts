@@ -28,7 +28,8 @@ function ofDeployment({ metadata, spec, status }: Deployment, revision: number):
     throw new CommandError(`deployment ${name} exceeded its progress deadline`);
   const { updatedReplicas: updated = 0, replicas = 0, availableReplicas: available = 0 } = status ?? {};
   const finish = `Waiting for deployment ${name} rollout to finish`;
-  if (updated < spec.replicas!) return waiting(`${finish}: ${updated} out of ${spec.replicas} new replicas have been updated...\n`);
+  if (spec.replicas !== undefined && updated < spec.replicas)
+    return waiting(`${finish}: ${updated} out of ${spec.replicas} new replicas have been updated...\n`);
   if (replicas > updated) return waiting(`${finish}: ${replicas - updated} old replicas are pending termination...\n`);
   if (available < updated) return waiting(`${finish}: ${available} of ${updated} updated replicas are available...\n`);
   return done(`deployment ${name} successfully rolled out\n`);
@@ -55,7 +56,7 @@ function ofStatefulSet({ metadata, spec, status }: StatefulSet): RolloutStatus {
   const observed = status?.observedGeneration ?? 0;
   if (observed === 0 || (metadata.generation ?? 0) > observed) return waiting("Waiting for statefulset spec update to be observed...\n");
   const { readyReplicas: ready = 0, updatedReplicas: updated = 0, currentReplicas: current = 0 } = status ?? {};
-  const wanted = spec.replicas!;
+  const wanted = spec.replicas ?? 1; // the API's default
   if (ready < wanted) return waiting(`Waiting for ${wanted - ready} pods to be ready...\n`);
   const rolling = spec?.updateStrategy?.rollingUpdate;
   if (rolling) {

@@ -40,9 +40,9 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of chunks) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-    rest = lines.pop()!;
-    for (const line of lines) if (line !== "") yield line;
+    const text = rest + decoder.decode(chunk, { stream: true });
+    rest = afterLast(text, "\n");
+    for (const line of text.split("\n").slice(0, -1)) if (line !== "") yield line;
   }
   if (rest !== "") yield rest;
 }

@@ -39,14 +39,14 @@ function conditionTest(text: string): Test {
 function pathTest(text: string): Test {
   // A single = separates the value. Filters contain ==.
   const parts = text.split(/(?<!=)=(?!=)/);
-  if (parts.length > 2)
+  if (!isNonEmpty(parts) || parts.length > 2)
     throw new CommandError(
       "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'",
     );
   const wanted = parts[1]?.replace(/^['"]+|['"]+$/g, "").trim();
   if (wanted === "")
     throw new CommandError("jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3");
-  const path = parseTemplate(relaxedPath(parts[0]!));
+  const path = parseTemplate(relaxedPath(parts[0]));
   return (object) => {
     const results = findAll(path, object);
     const [values = []] = results;

@@ -20,10 +20,10 @@ const nodeUser = (node: string) => `system:node:${node}`;
 export const tokensOf = (nodes: readonly string[]): string =>
   [
     ...Object.entries(USERS),
-    ...ACCOUNTS.map((account) => [accountUser(account), ACCOUNT_GROUPS]),
-    ...nodes.map((node) => [nodeUser(node), "system:nodes"]),
+    ...ACCOUNTS.map((account) => [accountUser(account), ACCOUNT_GROUPS] as const),
+    ...nodes.map((node) => [nodeUser(node), "system:nodes"] as const),
   ]
-    .map(([name, groups]) => `${tokenOf(name!)},${name},${name},"${groups}"`)
+    .map(([name, groups]) => `${tokenOf(name)},${name},${name},"${groups}"`)
     .join("\n");
 
 export const tokenOf = (user: string) => user.replaceAll(":", "-");

@@ -46,6 +46,7 @@ export interface RunningServer {
 /** The API server without TLS: it serves gRPC, and its callers have tokens. */
 export function apiServer(options: ApiServerOptions): Program {
   const config = configOf(options);
+  const { kubelets } = options;
   return (process) => {
     const { clock, random, log } = process;
     const core = createCore(
@@ -55,7 +56,7 @@ export function apiServer(options: ApiServerOptions): Program {
         log,
         zPages: new ZPages(clock, "kube-apiserver", {}),
         dial: process.dial,
-        ...(options.kubelets && { kubelets: (store, config) => new PretendedKubelets(process, options.kubelets!, store, config) }),
+        ...(kubelets && { kubelets: (store, config) => new PretendedKubelets(process, kubelets, store, config) }),
         certificates: { current: config.tls.texts, onRenewed() {} },
       },
       config,

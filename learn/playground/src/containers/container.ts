@@ -118,14 +118,16 @@ export class Container {
     const known = PROGRAMS.find(({ names }) => names.includes(plain));
     const script = this.system?.files.find(absolute(name));
     if (known || !(script instanceof File) || !name.startsWith("/")) return known;
-    const shell = PROGRAMS.find(({ names }) => names.includes("sh"))!;
-    return {
-      names: [name],
-      run(process) {
-        process.words = ["sh", ...process.words];
-        return shell.run(process);
-      },
-    };
+    const shell = PROGRAMS.find(({ names }) => names.includes("sh"));
+    return (
+      shell && {
+        names: [name],
+        run(process) {
+          process.words = ["sh", ...process.words];
+          return shell.run(process);
+        },
+      }
+    );
   }
 
   private makeFiles(): FileTree {
@@ -141,16 +143,16 @@ export class Container {
   }
 
   private makeInside(): Inside {
-    const resolve = (name: string): readonly string[] => {
+    const resolve = (name: string): Readonly<NonEmpty<string>> => {
       if (name === "localhost" || name === "[::1]") return ["127.0.0.1"];
       if (/^\d+(\.\d+){3}$/.test(name)) return [name];
       const found = this.options.lookUp(name);
-      if (found.length === 0) throw new NetworkError(`bad address '${name}'`);
+      if (!isNonEmpty(found)) throw new NetworkError(`bad address '${name}'`);
       return found;
     };
     const reach = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> => {
       const { network, place } = this.options;
-      return network.reach(place, resolve(host)[0]!, port, use);
+      return network.reach(place, resolve(host)[0], port, use);
     };
     return {
       resolve,
@@ -173,7 +175,7 @@ export class Container {
       components: this.options.network.components,
       dial: (target, _tls, events) => {
         const { hostname, port } = new URL(target);
-        return this.options.network.dial(this.options.place, resolve(hostname)[0]!, Number(port), events);
+        return this.options.network.dial(this.options.place, resolve(hostname)[0], Number(port), events);
       },
       needs: (process, memory_bytes) => {
         this.memory.set(process, memory_bytes);

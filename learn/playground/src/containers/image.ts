@@ -10,7 +10,7 @@ export interface Inside {
   /** Listens on a port until the process exits. @throws NetworkError if the port is in use */
   listen(process: Process, port: number, server: Server): void;
   /** Resolves a host name. @throws NetworkError if it has no addresses */
-  resolve(name: string): readonly string[];
+  resolve(name: string): Readonly<NonEmpty<string>>;
   /** @throws NetworkError */
   http(host: string, port: number, request: Partial<HttpRequest>): Promise<HttpAnswer>;
   /** @throws NetworkError if nothing listens on the port */

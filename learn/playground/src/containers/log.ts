@@ -66,9 +66,9 @@ export class ContainerLog implements LogSource {
     return {
       write: (text) => {
         for (const listener of this.listeners) listener.write(stream, text);
-        const lines = (this.begun[stream] + text).split("\n");
-        this.begun[stream] = lines.pop()!;
-        for (const line of lines) this.add(stream, "F", line);
+        const buffered = this.begun[stream] + text;
+        this.begun[stream] = afterLast(buffered, "\n");
+        for (const line of buffered.split("\n").slice(0, -1)) this.add(stream, "F", line);
       },
     };
   }

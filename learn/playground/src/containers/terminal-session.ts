@@ -16,11 +16,11 @@ export interface TerminalSession {
  */
 export function inTerminal(container: Container, { words, show, typed, started }: TerminalSession): Promise<number> {
   const output: Output = { write: (text) => show(text.replace(/\r?\n/g, "\r\n")) };
-  if (words.length === 1 && SHELLS.test(words[0]!))
+  if (hasLength(words, 1) && SHELLS.test(words[0]))
     return container.open(words, { input: Input.of(""), output, errors: output }, (process) => {
       started(process);
       return new Promise((left) => {
-        const shell = shellOf(process, words[0]!);
+        const shell = shellOf(process, words[0]);
         const interactive = new InteractiveShell({ shell, show, left, prompt: () => `${process.folder} # ` });
         interactive.begin();
         typed((text) => interactive.type(text));

@@ -18,8 +18,9 @@ export function answersOf(site: Site, speed: () => number): Record<string, Route
   const { live, recording } = observation;
   const machineOf = (text: string) => {
     const target = findTarget(cluster, live, text);
-    if (target.kind !== "machine") throw onlyAtHome("Stopping a single component");
-    return cluster.machine(target.name)!;
+    const node = target.kind === "machine" && cluster.machine(target.name);
+    if (!node) throw onlyAtHome("Stopping a single component");
+    return node;
   };
   const api = apiServerOver(site.http, site.token);
   const nothing = async () => [];
@@ -60,13 +61,15 @@ export function answersOf(site: Site, speed: () => number): Record<string, Route
 
 /** @throws NotFoundError */
 function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[] {
-  const [type, machine, component] = (query.get("key") ?? "").split("/");
+  const key = query.get("key") ?? "";
+  const [type, machine, component] = key.split("/");
+  if (machine === undefined || component === undefined) throw new NotFoundError(`there is no log for "${key}"`);
   if (type !== "process") {
-    const lines = podLines(cluster, machine!, component!, query.get("container") ?? "");
+    const lines = podLines(cluster, machine, component, query.get("container") ?? "");
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
   // etcd members log under the names of their nodes.
-  const who = component === "etcd" ? machine! : `${component}-${machine}`;
+  const who = component === "etcd" ? machine : `${component}-${machine}`;
   return simulator.linesOf(who, Number(query.get("until") ?? Number.POSITIVE_INFINITY));
 }

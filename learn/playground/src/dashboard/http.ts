@@ -28,7 +28,7 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
         const response = new PretendedResponse(resolve);
         request.signal?.addEventListener("abort", () => {
           response.destroy();
-          reject(request.signal!.reason);
+          reject(request.signal?.reason);
         });
         one.process.enter(() => {
           // The handler only uses members that these fakes implement.

@@ -13,7 +13,7 @@ export async function saveSite(site: Site, speed: number): Promise<SavedCluster>
     ...{ at, speed },
     machines: saveMachines(cluster),
     home: saveFolder(home.root),
-    faults: active.map(({ fault, owner, expiresMs }) => ({ fault: fault!, owner, left_ms: expiresMs - at })),
+    faults: active.flatMap(({ fault, owner, expiresMs }) => (fault ? [{ fault, owner, left_ms: expiresMs - at }] : [])),
     recording: files.save(),
     ...(lab && { lab }),
     entries: observation.live.full(at).entries,

@@ -63,7 +63,10 @@ export class Site implements AnyCluster {
     this.clock = clock;
     const { servers, members } = this.cluster;
     const planes = [...members.keys()];
-    this.client = connectFromOutside(process, { user: USER, servers }, (index) => this.isUsable(planes[index]!));
+    this.client = connectFromOutside(process, { user: USER, servers }, (index) => {
+      const node = planes[index];
+      return node !== undefined && this.isUsable(node);
+    });
     this.observation = new Observer({ ...ports, files: this.files.of, pace }, RECORDING_BYTES_MAX);
     const { live } = this.observation;
     this.faults = {
@@ -123,7 +126,7 @@ export class Site implements AnyCluster {
           live.report({
             ...{ type: "request", at, id: call.auditId, machine, verb, code, durationMs: at - begun },
             user: call.user.name,
-            client: call.userAgent.split(/[/ ]/)[0]!,
+            client: call.userAgent.replace(/[/ ].*/s, ""),
             resource: subresource ? `${resource}/${subresource}` : resource,
             ...(namespace && { namespace }),
             ...(name && { name }),

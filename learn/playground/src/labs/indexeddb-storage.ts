@@ -48,7 +48,7 @@ export function browserKeeper(factory: DatabaseFactory): Keeper {
     readAll: () =>
       inStore(new Map<string, string>(), async (store) => {
         const [names, texts] = await Promise.all([answerTo(store.getAllKeys()), answerTo(store.getAll())]);
-        return new Map(names.map((name, i) => [name, texts[i]!]));
+        return new Map(zip(names, texts));
       }),
     first: (name, text) =>
       inStore(text, async (store) => {

@@ -89,7 +89,7 @@ export class PodNetwork {
     const wanted = isOwn ? client.address : address;
     const endpoint = this.services.endpointOf(client, wanted, port) ?? `${wanted}:${port}`;
     const found = this.servers.get(endpoint);
-    const place = found?.place ?? this.places.get(endpoint.split(":")[0]!);
+    const place = found?.place ?? this.places.get(beforeFirst(endpoint, ":"));
     if (endpoint !== "none" && (!place || !this.services.allows(client, endpoint))) return this.silence();
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));

@@ -38,8 +38,8 @@ export async function act(ports: HandPorts, action: ActRequest_Action, text: str
     return { components: [], message: actOnMachine(cluster.machine(target.name)!, action), atMs };
   }
   const { components } = target;
-  const parts = components.map(
-    ({ machine, component }) => partsOf(cluster).find((one) => one.machine === machine && one.component === component)!,
+  const parts = components.flatMap(({ machine, component }) =>
+    partsOf(cluster).filter((one) => one.machine === machine && one.component === component),
   );
   const dead = components.find(({ state }) => state === "exited");
   if (dead) throw new UsageError(`${dead.name} is not running; retry`);

@@ -133,7 +133,8 @@ export class BrowserCluster {
 
   /** Whether a control plane node can reach a quorum of etcd members. */
   reachesMajority(name: string): boolean {
-    const { url: own } = this.members.get(name)!;
+    const own = this.members.get(name)?.url;
+    if (own === undefined) return false;
     const isReached = ({ url, running, isPaused }: SimMember) =>
       running && !isPaused && (url === own || !(this.network.isCut(own, url) || this.network.isCut(url, own)));
     return [...this.members.values()].filter(isReached).length > this.members.size / 2;
@@ -153,15 +154,15 @@ export class BrowserCluster {
   }
 
   private switchOn(part: Part): void {
-    const isFirst = part.component === "kubelet" || part.machine === this.machines[0]!.facts.name;
+    const isFirst = part.component === "kubelet" || part.machine === this.machines[0]?.facts.name;
     if (part.component === "etcd") return; // it starts by itself
     if (isFirst) part.switchOn();
-    else this.simulator.after(OTHERS_MS, () => this.machine(part.machine)!.state !== "dead" && part.switchOn());
+    else this.simulator.after(OTHERS_MS, () => this.machine(part.machine)?.state !== "dead" && part.switchOn());
   }
 
   private pauseAgain(part: Part): void {
     part.pause();
-    const isOver = part.state === "paused" || this.machine(part.machine)!.state === "dead";
+    const isOver = part.state === "paused" || this.machine(part.machine)?.state === "dead";
     if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(part));
   }
 
@@ -250,4 +251,4 @@ const named = (prefix: string, role: MachineFacts["role"], count: number, octet:
   Array.from({ length: count }, (_, at) => ({ name: `${prefix}${at + 1}`, role, address: `172.30.0.${octet + at}` }));
 
 /** Different components prefer different servers. */
-const rotated = <T>(list: readonly T[], by: number): T[] => list.map((_, at) => list[(at + by) % list.length]!);
+const rotated = <T>(list: readonly T[], by: number): T[] => [...list.slice(by % list.length), ...list.slice(0, by % list.length)];

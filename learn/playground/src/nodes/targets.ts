@@ -16,8 +16,10 @@ export type Status = ReturnType<typeof statusOf>;
 export const partsOf = ({ machines }: BrowserCluster): Part[] => machines.flatMap(({ parts }) => parts);
 
 export function leaderOfStore({ members }: BrowserCluster): string | undefined {
-  const leading = [...members].filter(([, { node, isPaused }]) => !isPaused && node?.status().role === "leader");
-  return leading.sort(([, a], [, b]) => b.node!.status().term - a.node!.status().term)[0]?.[0];
+  const leading = [...members].flatMap(([name, { node, isPaused }]) =>
+    !isPaused && node?.status().role === "leader" ? [{ name, term: node.status().term }] : [],
+  );
+  return leading.sort((a, b) => b.term - a.term)[0]?.name;
 }
 
 /** Resolves a target such as `etcd@cp1`, `worker1` or `etcd-leader`. */

@@ -23,9 +23,13 @@ export async function makeScenario(api: ApiServer, live: LiveTable, question: st
   const kinds = listedKinds(await api.kinds()).filter(({ kind }) => !LEFT_OUT.has(kind));
   const found = await Promise.all(
     kinds.map(async ({ type, kind }) => {
-      const { apiVersion, items } = await api.get<KubeObject & { items: KubeObject[] }>(typeNamed(type), {}, { resourceVersion: "0" });
+      const { apiVersion, items } = await api.get<KubeObject & { apiVersion: string; items: KubeObject[] }>(
+        typeNamed(type),
+        {},
+        { resourceVersion: "0" },
+      );
       return items.flatMap((item) => {
-        const object = { ...item, apiVersion: apiVersion!, kind };
+        const object = { ...item, apiVersion, kind };
         return isUsers(object) ? minimal(object) : [];
       });
     }),
@@ -52,7 +56,7 @@ function stepsTo(table: Table): string[] {
   const paused = machines.filter(([, { state }]) => state === "paused");
   const still = new Set(paused.map(([key]) => nameOf(key)));
   const processes = [...entriesOf(table, "process")].filter(
-    ([key, { state }]) => state === "paused" && !broken.has(key) && !still.has(key.split("/")[1]!),
+    ([key, { state }]) => state === "paused" && !broken.has(key) && !still.has(beforeFirst(key.slice("process/".length), "/")),
   );
   return [...faults, ...off, ...[...paused, ...processes].map(([key]) => `pause ${nameOf(key)}`)];
 }
@@ -67,5 +71,5 @@ function stepOf({ action, targets, flows }: FaultEntry): string | undefined {
 /** "cp1", "etcd@cp1" */
 function nameOf(key: Key): string {
   const [type, machine, component] = key.split("/");
-  return type === "process" ? `${component}@${machine}` : machine!;
+  return type === "process" ? `${component}@${machine}` : afterLast(key, "/");
 }

@@ -55,9 +55,11 @@ class AcceptedChannels extends EventEmitter implements Channels {
   }
 
   private deliver(): void {
-    while (!this.isPaused && this.waiting.length > 0) {
-      const message = this.waiting.shift()!;
-      this.listener(message[0]!, Buffer.from(message.subarray(1)));
+    while (!this.isPaused) {
+      const message = this.waiting.shift();
+      if (!message) return;
+      const [channel] = message;
+      if (channel !== undefined) this.listener(channel, Buffer.from(message.subarray(1)));
     }
   }
 }

@@ -116,8 +116,7 @@ const find: Program = {
     const flag = process.args.findIndex((arg) => arg.startsWith("-"));
     const names = flag < 0 ? process.args : process.args.slice(0, flag);
     const tests = new Map<string, string>();
-    for (let at = flag; at >= 0 && at < process.args.length; at += 2) {
-      const test = process.args[at]!;
+    for (let at = flag, test = process.args[at]; test !== undefined; at += 2, test = process.args[at]) {
       if (test !== "-type" && test !== "-name") throw new UsageError(`unrecognized: ${test}`);
       tests.set(test, process.args[at + 1] ?? "");
     }
@@ -125,7 +124,7 @@ const find: Program = {
     const walk = (shown: string, entry: File | Folder) => {
       const isFolder = entry instanceof Folder;
       const isType = (tests.get("-type") ?? (isFolder ? "d" : "f")) === (isFolder ? "d" : "f");
-      if (isType && name.test(shown.split("/").at(-1)!)) process.output.write(`${shown}\n`);
+      if (isType && name.test(afterLast(shown, "/"))) process.output.write(`${shown}\n`);
       if (isFolder) for (const [name, inner] of entry.entries) walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
     };
     return each(process, names.length === 0 ? ["."] : names, (name, path) => {

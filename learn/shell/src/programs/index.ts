@@ -16,7 +16,7 @@ const OWN_OPTIONS = "cils";
 const sh: Program = {
   names: ["sh", "bash", "ash"],
   async run(process) {
-    const name = process.words[0]!;
+    const [name = "sh"] = process.words;
     const options = new Set<Option>();
     const { others, rest = [] } = takeOptions(options, process.args, OWN_OPTIONS);
     const [first, ...more] = rest;

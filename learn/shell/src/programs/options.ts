@@ -19,15 +19,14 @@ export function optionsOf({ args }: Pick<Process, "args">, known: string): Optio
   const values: [letter: string, value: string][] = [];
   const all = (letter: string) => values.filter(([of]) => of === letter).map(([, value]) => value);
   const rest: string[] = [];
-  for (let at = 0; at < args.length; at++) {
-    const arg = args[at]!;
+  for (let at = 0, arg = args[0]; arg !== undefined; arg = args[++at]) {
     if (arg === "--") return { given, all, rest: [...rest, ...args.slice(at + 1)] };
     if (!/^-./.test(arg)) {
       rest.push(arg);
       continue;
     }
     for (let letters = arg.slice(1); letters !== ""; ) {
-      const letter = letters[0]!;
+      const letter = letters.charAt(0);
       const place = known.indexOf(letter);
       if (place < 0 || letter === ":") throw new UsageError(`unrecognized option: ${letter}`);
       letters = letters.slice(1);

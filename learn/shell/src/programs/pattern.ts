@@ -21,7 +21,7 @@ export function patternOf(text: string, extended: boolean, flags = ""): RegExp {
         .replace(/\\(?![\]\\tns])/g, "\\\\");
     if (extended) return token;
     if (token.length === 1) return `\\${token}`;
-    return /[(){}+?|]/.test(token[1]!) ? token[1]! : token;
+    return /[(){}+?|]/.test(token.charAt(1)) ? token.charAt(1) : token;
   });
   return new RegExp(source, flags);
 }

@@ -5,15 +5,18 @@ import { patternOf } from "./pattern.ts";
 /** A line's number, the last line ("$"), or all lines that match. */
 type Address = number | "$" | RegExp;
 
-interface Edit {
+type Edit = {
   readonly from: Address | undefined;
   readonly to: Address | undefined;
   /** Whether it applies to all other lines. */
   readonly isInverted: boolean;
-  readonly kind: "s" | "d" | "p" | "q";
-  readonly pattern?: RegExp;
-  readonly replacement?: string;
-  readonly prints?: boolean;
+} & ({ readonly kind: "d" | "p" | "q" } | Substitution);
+
+interface Substitution {
+  readonly kind: "s";
+  readonly pattern: RegExp;
+  readonly replacement: string;
+  readonly prints: boolean;
 }
 
 /** Parses a script such as "s/a/b/; /^#/d". @throws UsageError */
@@ -37,19 +40,19 @@ function editsOf(script: string, extended: boolean): Edit[] {
     const to = take(/^,/) ? address() : undefined;
     const isInverted = take(/^\s*!/) !== undefined;
     const [, kind] = take(/^\s*([sdpq])/) ?? [];
-    if (!kind) throw new UsageError(`unsupported command ${rest[0]}`);
-    const edit = { from, to, isInverted, kind: kind as Edit["kind"] };
+    if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q") throw new UsageError(`unsupported command ${rest[0]}`);
+    const edit = { from, to, isInverted };
     if (kind !== "s") {
-      edits.push(edit);
+      edits.push({ ...edit, kind });
       continue;
     }
-    const mark = rest[0]!.replace(/\W/g, "\\$&");
+    const mark = rest.charAt(0).replace(/\W/g, "\\$&");
     const part = `((?:\\\\[\\s\\S]|[^\\\\${mark}])*)${mark}`;
     const [, pattern, replacement, flags] = take(new RegExp(`^${mark}${part}${part}([gpI]*)`)) ?? [];
-    if (pattern === undefined) throw new UsageError("unmatched '/'");
-    const options = `${flags!.includes("g") ? "g" : ""}${flags!.includes("I") ? "i" : ""}`;
+    if (pattern === undefined || replacement === undefined || flags === undefined) throw new UsageError("unmatched '/'");
+    const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${script.includes("\\/") ? "/" : rest[0]}`, "/");
-    edits.push({ ...edit, pattern: patternOf(plain, extended, options), replacement: replacement!, prints: flags!.includes("p") });
+    edits.push({ ...edit, kind, pattern: patternOf(plain, extended, options), replacement, prints: flags.includes("p") });
   }
   return edits;
 }
@@ -57,12 +60,12 @@ function editsOf(script: string, extended: boolean): Edit[] {
 const isAt = (address: Address, line: string, number: number, isLast: boolean): boolean =>
   address === "$" ? isLast : address instanceof RegExp ? address.test(line) : address === number;
 
-const replaced = (line: string, { pattern, replacement }: Edit): string =>
-  line.replace(pattern!, (...found: unknown[]) =>
-    replacement!.replace(/\\([\s\S])|&/g, (all, char?: string) => {
-      if (all === "&") return String(found[0]);
-      if (/\d/.test(char!)) return String(found[Number(char)] ?? "");
-      return char === "n" ? "\n" : char!;
+const replaced = (line: string, { pattern, replacement }: Substitution): string =>
+  line.replace(pattern, (...found: unknown[]) =>
+    replacement.replace(/\\([\s\S])|&/g, (_, char?: string) => {
+      if (char === undefined) return String(found[0]);
+      if (/\d/.test(char)) return String(found[Number(char)] ?? "");
+      return char === "n" ? "\n" : char;
     }),
   );
 
@@ -89,7 +92,7 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
       if (kind === "q") isLast = true;
       if (kind === "p") output += `${line}\n`;
       if (kind !== "s") continue;
-      const isFound = line.search(edit.pattern!) >= 0;
+      const isFound = line.search(edit.pattern) >= 0;
       line = replaced(line, edit);
       if (isFound && edit.prints) output += `${line}\n`;
     }

@@ -6,8 +6,9 @@ const UNITS: Record<string, number> = { "": 1000, s: 1000, m: 60_000, h: 3_600_0
 function durationOf(text: string): number {
   const [, number, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
   if (text === "infinity" || text === "inf") return Number.POSITIVE_INFINITY;
-  if (number === undefined) throw new UsageError(`invalid number '${text}'`);
-  return Number(number) * UNITS[unit]!;
+  const unit_ms = UNITS[unit];
+  if (number === undefined || unit_ms === undefined) throw new UsageError(`invalid number '${text}'`);
+  return Number(number) * unit_ms;
 }
 
 /** The maximum timer delay. */
@@ -63,7 +64,7 @@ const env: Program = {
     }
     const first = args.findIndex((arg) => !arg.includes("="));
     const changed = new Map(variables);
-    for (const arg of first < 0 ? args : args.slice(0, first)) changed.set(arg.split("=")[0]!, arg.slice(arg.indexOf("=") + 1));
+    for (const arg of first < 0 ? args : args.slice(0, first)) changed.set(beforeFirst(arg, "="), arg.slice(arg.indexOf("=") + 1));
     if (first < 0) {
       for (const [name, value] of changed) output.write(`${name}=${value}\n`);
       return 0;
@@ -138,8 +139,9 @@ const ps: Program = {
 const kill: Program = {
   names: ["kill"],
   run({ args, system, errors }) {
-    const isNamed = /^-\w/.test(args[0] ?? "");
-    const name = isNamed ? args[0]!.slice(1).replace(/^SIG/, "") : "TERM";
+    const [first = ""] = args;
+    const isNamed = /^-\w/.test(first);
+    const name = isNamed ? first.slice(1).replace(/^SIG/, "") : "TERM";
     const signal = Object.entries(SIGNALS).find(([each, number]) => each === name || String(number) === name)?.[0] as Signal | undefined;
     if (signal === undefined && name !== "0") throw new UsageError(`bad signal name '${name}'`);
     let code = 0;
@@ -185,8 +187,9 @@ const which: Program = {
 const names: Program = {
   names: ["basename", "dirname"],
   run({ words, args: [path = "", suffix = ""], output }) {
-    const parts = path.replace(/\/+$/, "").split("/");
-    const last = parts.pop()!;
+    const trimmed = path.replace(/\/+$/, "");
+    const parts = trimmed.split("/").slice(0, -1);
+    const last = afterLast(trimmed, "/");
     const folder = parts.join("/") || (path.startsWith("/") ? "/" : ".");
     output.write(`${words[0] === "dirname" ? folder : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`);
     return 0;

@@ -59,13 +59,14 @@ export const test: Program = {
         return result;
       }
       const compare = COMPARE[words[1] ?? ""];
+      const [first = "", second = "", third = ""] = words;
       if (compare) {
-        const [a, , b = ""] = words.splice(0, 3);
-        return compare(a!, b);
+        words.splice(0, 3);
+        return compare(first, third);
       }
       if (/^-\w$/.test(words[0] ?? "") && words.length > 1) {
-        const [operator, value] = words.splice(0, 2);
-        return check(process, operator!, value!);
+        words.splice(0, 2);
+        return check(process, first, second);
       }
       return (words.shift() ?? "") !== "";
     };

@@ -40,7 +40,7 @@ const cat: Program = {
 };
 
 const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", "\\": "\\", e: "\x1b", a: "\x07", "0": "\0" };
-const unescaped = (text: string): string => text.replace(/\\([ntre\\a0])/g, (_, letter: string) => ESCAPES[letter]!);
+const unescaped = (text: string): string => text.replace(/\\([ntre\\a0])/g, (all, letter: string) => ESCAPES[letter] ?? all);
 
 const echo: Program = {
   names: ["echo"],
@@ -213,7 +213,12 @@ const sort = filter("sort", "runk:t:", (lines, options) => {
   const isNumeric = options.has("n") || /n/.test(options.get("k") ?? "");
   const number = (line: string) => Number.parseFloat(key(line)) || 0;
   const sorted = lines.sort((a, b) => (isNumeric ? number(a) - number(b) : compare(key(a), key(b))) || compare(a, b));
-  const result = options.has("u") ? sorted.filter((line, at) => at === 0 || key(line) !== key(sorted[at - 1]!)) : sorted;
+  const result = options.has("u")
+    ? sorted.filter((line, at) => {
+        const previous = sorted[at - 1];
+        return previous === undefined || key(line) !== key(previous);
+      })
+    : sorted;
   return options.has("r") ? result.reverse() : result;
 });
 
@@ -286,7 +291,8 @@ const seq: Program = {
   run({ args, output }) {
     const numbers = args.map(Number);
     const [first, step, last] = numbers.length === 3 ? numbers : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : [1, 1, numbers[0]];
-    for (let at = first!; step > 0 ? at <= last! : at >= last!; at += step) output.write(`${at}\n`);
+    if (first === undefined || last === undefined) return 0;
+    for (let at = first; step > 0 ? at <= last : at >= last; at += step) output.write(`${at}\n`);
     return 0;
   },
 };

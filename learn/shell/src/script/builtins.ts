@@ -49,7 +49,7 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
     return 0;
   },
   local(session, args) {
-    for (const arg of args) session.set(arg.split("=")[0]!, arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : "");
+    for (const arg of args) session.set(beforeFirst(arg, "="), arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : "");
     return 0;
   },
   unset({ variables, exported }, args) {

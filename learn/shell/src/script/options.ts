@@ -17,8 +17,9 @@ export const lettersOf = (options: ReadonlySet<Option>): string => [...options].
 export function takeOptions(options: Set<Option>, args: readonly string[], more = ""): { others: string; rest?: readonly string[] } {
   let others = "";
   let at = 0;
-  while (/^[-+]./.test(args[at] ?? "") && args[at] !== "--") {
-    const [sign = "", ...letters] = args[at++]!;
+  for (let arg = args[at]; arg !== undefined && /^[-+]./.test(arg) && arg !== "--"; arg = args[at]) {
+    at++;
+    const [sign = "", ...letters] = arg;
     for (const letter of letters) {
       if (more.includes(letter)) {
         others += letter;

@@ -146,7 +146,7 @@ class Parser {
     const definition = reader.match(FUNCTION);
     if (definition) {
       this.newLines();
-      return { kind: "function", name: /\w+/.exec(definition)![0], body: this.command(), redirects };
+      return { kind: "function", name: beforeFirst(definition, "(").trimEnd(), body: this.command(), redirects };
     }
     if (!reader.take("(")) return undefined;
     const body = this.script();
@@ -234,7 +234,8 @@ class Parser {
     const { reader } = this;
     const found = reader.match(REDIRECT);
     if (found === undefined) return false;
-    const [, number, mark = ""] = /^(\d*)(.*)$/.exec(found)!;
+    const mark = found.replace(/^\d+/, "");
+    const number = found.slice(0, -mark.length);
     this.blank();
     const target = reader.word();
     if (!target) throw this.unexpected();

@@ -5,10 +5,13 @@ import { expandOne, type Values } from "./expand.ts";
 import type { Session } from "./session.ts";
 import type { Redirect } from "./syntax.ts";
 
+/** Output streams by file descriptor. */
+type Outputs = Record<number, Output> & Record<1 | 2, Output>;
+
 /** Returns the streams of a command with redirects such as "> file" and "2>&1". @throws FileError */
 export async function redirected(redirects: readonly Redirect[], streams: Streams, shell: Session & Values): Promise<Streams> {
   let input = streams.input;
-  const outputs: Record<number, Output> = { 1: streams.output, 2: streams.errors };
+  const outputs: Outputs = { 1: streams.output, 2: streams.errors };
   for (const { from, kind, target } of redirects) {
     const text = await expandOne(target, shell);
     if (kind === "<<") input = Input.of(text);
@@ -16,13 +19,13 @@ export async function redirected(redirects: readonly Redirect[], streams: Stream
     else if (kind === "<") input = text === "/dev/null" ? Input.of("") : Input.of(shell.files.read(absolute(text, shell.folder)));
     else outputs[from] = outputTo(shell, text, kind === ">>", outputs);
   }
-  return { input, output: outputs[1]!, errors: outputs[2]! };
+  return { input, output: outputs[1], errors: outputs[2] };
 }
 
-function outputTo({ process, files, folder }: Session & Values, name: string, isAdded: boolean, outputs: Record<number, Output>): Output {
+function outputTo({ process, files, folder }: Session & Values, name: string, isAdded: boolean, outputs: Outputs): Output {
   const path = absolute(name, folder);
   const [, standard] = /^\/dev\/std(out|err)$/.exec(path) ?? [];
-  if (standard) return outputs[standard === "out" ? 1 : 2]!;
+  if (standard) return outputs[standard === "out" ? 1 : 2];
   // The stdout of a container's main process is its log.
   const [, number, stream] = /^\/proc\/(\d+)\/fd\/([12])$/.exec(path) ?? [];
   const other = number === undefined ? undefined : process.system.processes.get(Number(number));

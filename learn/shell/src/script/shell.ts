@@ -121,9 +121,9 @@ export class Shell implements Session, Values {
       if (statement.background) this.start(statement, streams);
       else await this.runStatement(statement, streams, isTested);
       if (this.isInterrupted) throw new Interrupted();
-      while (this.traps.pending.length > 0) {
+      for (let trap = this.traps.pending.shift(); trap !== undefined; trap = this.traps.pending.shift()) {
         const { status } = this;
-        await this.runText(this.traps.pending.shift()!, streams);
+        await this.runText(trap, streams);
         this.status = status;
       }
     }
@@ -148,7 +148,7 @@ export class Shell implements Session, Values {
   }
 
   private async runPipeline({ commands }: Pipeline, streams: Streams, isTested: boolean): Promise<number> {
-    if (commands.length === 1) return this.runCommand(commands[0]!, streams, isTested);
+    if (hasLength(commands, 1)) return this.runCommand(commands[0], streams, isTested);
     let { input } = streams;
     let stopWriter = () => {};
     const results: Promise<number>[] = [];
@@ -325,7 +325,11 @@ export class Shell implements Session, Values {
       streams.errors.write(`${this.name}: ${name}: not found\n`);
       return 127;
     }
-    const variables = new Map([...this.exported].flatMap((each) => (this.variables.has(each) ? [[each, this.variables.get(each)!]] : [])));
+    const variables = new Map<string, string>();
+    for (const variable of this.exported) {
+      const value = this.variables.get(variable);
+      if (value !== undefined) variables.set(variable, value);
+    }
     for (const [variable, value] of more) variables.set(variable, value);
     if (isLast) {
       Object.assign(this.process, { ...streamsOf(streams), words, variables });

@@ -42,8 +42,8 @@ export function compute(text: string, value: (name: string) => string | undefine
     const operators = LEVELS[depth];
     if (!operators) return single();
     let left = level(depth + 1);
-    while (operators.includes(tokens[at] ?? "")) {
-      const operator = tokens[at++]!;
+    for (let operator = tokens[at]; operator !== undefined && operators.includes(operator); operator = tokens[at]) {
+      at++;
       const right = level(depth + 1);
       if (right === 0 && (operator === "/" || operator === "%")) throw new ScriptError("divide by zero");
       left = Number(OPERATIONS[operator]!(left, right));

@@ -48,7 +48,7 @@ export class WordReader {
       else if (this.take("\\")) {
         if (!this.take("\n")) parts.push({ kind: "text", quoted: true, text: this.text[this.at++] ?? "" });
       } else if (char === "$" || char === "`") parts.push(this.expansion(false));
-      else parts.push({ kind: "text", quoted: false, text: this.text[this.at++]! });
+      else parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
     }
     return joined(parts);
   }
@@ -75,7 +75,7 @@ export class WordReader {
         return joined(parts);
       }
       if (char === "\\" && /[$`"\\\n]/.test(this.text[this.at + 1] ?? "") && (end !== undefined || this.text[this.at + 1] !== '"')) {
-        if (this.text[this.at + 1] !== "\n") parts.push({ kind: "text", quoted: true, text: this.text[this.at + 1]! });
+        if (this.text[this.at + 1] !== "\n") parts.push({ kind: "text", quoted: true, text: this.text.charAt(this.at + 1) });
         this.at += 2;
       } else if (char === "$" || char === "`") parts.push(this.expansion(true));
       else {

@@ -51,7 +51,7 @@ export class LineEditor {
     const back = Math.min(this.history.length, Math.max(0, this.back + by));
     if (back === this.back) return;
     this.back = back;
-    this.replace(back === 0 ? "" : this.history.at(-back)!);
+    this.replace(this.history[this.history.length - back] ?? "");
   }
 
   private replace(line: string, at = line.length): void {

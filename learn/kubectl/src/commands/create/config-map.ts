@@ -40,7 +40,8 @@ const checkKey =
   (key, taken) => {
     const problems = configKeyErrors(key);
     if (problems.length > 0) throw new CommandError(`${quoted(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`);
-    const place = taken.has(key) && textOf(taken.get(key)!) === undefined ? "BinaryData" : "Data";
+    const existing = taken.get(key);
+    const place = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
     if (taken.has(key))
       throw new CommandError(
         `cannot add key ${quoted(key)}, another key by that name already exists in ${place} for ConfigMap ${quoted(name)}`,

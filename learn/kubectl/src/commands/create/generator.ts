@@ -25,8 +25,9 @@ export function generator<const F extends Flags>({ failure, global = false, make
     flags: { ...CREATE_FLAGS, ...definition.flags },
     async run(call) {
       const named = call.dash < 0 ? call.args.length : call.dash;
-      if (named !== 1) throw usageError(call.path, `exactly one NAME is required, got ${named}`);
-      const made = await make(call, call.args[0]!, call.args.slice(1));
+      const [name, ...command] = call.args;
+      if (named !== 1 || name === undefined) throw usageError(call.path, `exactly one NAME is required, got ${named}`);
+      const made = await make(call, name, command);
       const { explicitNamespace } = call.context;
       const object = explicitNamespace && !global ? inNamespace(made, call.namespace) : made;
       const report = await resultPrinter(call as Call<CreateFlags>, "given");

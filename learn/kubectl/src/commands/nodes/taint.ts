@@ -32,10 +32,11 @@ export const taint = command({
   async run(call) {
     const { args, flags, server } = call;
     const first = args.findIndex(isTaint);
-    const [resources, specs] = first < 0 ? [args, []] : [args.slice(0, first), args.slice(first)];
+    const resources = first < 0 ? args : args.slice(0, first);
+    const specs = args.slice(resources.length);
     const stray = specs.find((arg) => !isTaint(arg));
     if (stray !== undefined) throw new CommandError(`all resources must be specified before taint changes: ${stray}`);
-    if (resources.length === 0) throw new CommandError("one or more resources must be specified as <resource> <name>");
+    if (!isNonEmpty(resources)) throw new CommandError("one or more resources must be specified as <resource> <name>");
     if (specs.length === 0) throw new CommandError("at least one taint update is required");
     const changes = parseTaints(specs, call.path);
     await check(call, resources, changes);
@@ -58,8 +59,8 @@ interface Changes {
   readonly remove: readonly Taint[];
 }
 
-async function check({ flags, kinds }: TaintCall, resources: readonly string[], { add, remove }: Changes): Promise<void> {
-  const type = resources[0]!.toLowerCase();
+async function check({ flags, kinds }: TaintCall, resources: Readonly<NonEmpty<string>>, { add, remove }: Changes): Promise<void> {
+  const type = resources[0].toLowerCase();
   const { kind } = await kinds.named(type);
   if (kind !== "Node") throw new CommandError(`invalid resource type ${type}, only node types are supported`);
   const both = add.flatMap((taint) => remove.filter((each) => matches(taint, each))).map(({ key, effect }) => `${key}=${effect}`);

@@ -33,7 +33,7 @@ export const history = command({
       if (flags.revision > 0 && chosen.length === 0) throw new CommandError("unable to find the specified revision");
       if (print) return chosen.forEach(({ keeper }) => void call.print(print(keeper)));
       const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";
-      const text = flags.revision > 0 ? templateText(chosen[0]!, env.clock.now()) : overview(revisions);
+      const text = flags.revision > 0 && chosen[0] ? templateText(chosen[0], env.clock.now()) : overview(revisions);
       call.print(`${nameOf(found.object)} ${title}\n${text}\n`);
     });
   },

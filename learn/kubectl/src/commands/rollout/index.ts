@@ -43,7 +43,8 @@ const restart = changeCommand({
   examples: [["kubectl rollout restart deployment/web", "New pods, in the same way as after a change"]],
   done: "restarted",
   patch(object, { env }) {
-    if (!["Deployment", "DaemonSet", "StatefulSet"].includes(object.kind!)) throw new CommandError("restarting is not supported");
+    if (!["Deployment", "DaemonSet", "StatefulSet"].some((kind) => kind === object.kind))
+      throw new CommandError("restarting is not supported");
     if (isPaused(object)) throw new CommandError("can't restart paused deployment (run rollout resume first)");
     const annotations = { "kubectl.kubernetes.io/restartedAt": rfc3339(env.clock.now()) };
     return { spec: { template: { metadata: { annotations } } } };

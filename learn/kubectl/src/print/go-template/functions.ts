@@ -134,9 +134,9 @@ function index(value: unknown, ...keys: unknown[]): unknown {
     if (from === undefined || from === null) throw new Mistake("index of nil pointer");
     if (typeof from === "string") {
       const bytes = bytesOf(from);
-      const at = positionOf(key, bytes.length);
-      if (at === bytes.length) throw new Mistake("reflect: string index out of range");
-      return new GoNumber(bytes[at]!, "uint8");
+      const byte = bytes[positionOf(key, bytes.length)];
+      if (byte === undefined) throw new Mistake("reflect: string index out of range");
+      return new GoNumber(byte, "uint8");
     }
     if (Array.isArray(from)) {
       const at = positionOf(key, from.length);
@@ -239,7 +239,7 @@ function decoded(text: string): string {
 const textOfAll = (values: readonly unknown[]): string => printed(values.map((value) => value ?? "<no value>"));
 
 const HTML: Record<string, string> = { "\0": "\ufffd", '"': "&#34;", "'": "&#39;", "&": "&amp;", "<": "&lt;", ">": "&gt;" };
-const escapedHtml = (text: string): string => text.replace(/[\0"'&<>]/g, (char) => HTML[char]!);
+const escapedHtml = (text: string): string => text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);
 
 const hex = (code: number): string => code.toString(16).toUpperCase().padStart(4, "0");
 const escapedScript = (text: string): string =>

@@ -184,7 +184,7 @@ class Parser {
       commands.push(this.command());
     }
     if (commands.length === 0) throw this.error(`missing value for ${context}`);
-    const literal = commands.findIndex(({ words: [first] }, stage) => stage > 0 && LITERALS.includes(first!.type));
+    const literal = commands.findIndex(({ words: [first] }, stage) => stage > 0 && first && LITERALS.includes(first.type));
     if (literal > 0) throw this.error(`non executable command in pipeline stage ${literal + 1}`);
     return { type: "pipe", at, variables, assigns, commands };
   }
@@ -277,8 +277,9 @@ class Parser {
   private number(text: string): GoNumber {
     if (text.startsWith("'")) {
       const value = unquoted(text);
-      if (value === undefined || [...value].length !== 1) throw this.error(`malformed character constant: ${text}`);
-      return new GoNumber(value.codePointAt(0)!, "int");
+      const code = value?.codePointAt(0);
+      if (code === undefined || value !== String.fromCodePoint(code)) throw this.error(`malformed character constant: ${text}`);
+      return new GoNumber(code, "int");
     }
     const value = Number(text.replaceAll("_", "").replace(/^([-+]?)0(\d+)$/, "$10o$2"));
     const signed = /^[-+]0[xob]/i.test(text) ? Number(text.slice(1)) * (text[0] === "-" ? -1 : 1) : value;

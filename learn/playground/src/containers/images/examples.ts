@@ -51,7 +51,7 @@ export const HTTP_ECHO: Image = {
   isBare: true,
 };
 
-const UNITS: Record<string, number> = { "": 1, K: 1 << 10, M: 1 << 20, G: 1 << 30 };
+const UNITS: Record<string, number> = { K: 1 << 10, M: 1 << 20, G: 1 << 30 };
 
 /** Uses as much memory and CPU as its flags specify. */
 const stress: ContainerProgram = {
@@ -61,7 +61,7 @@ const stress: ContainerProgram = {
     const [, size = "0", unit = ""] = /--vm-bytes[= ](\d+)([KMG]?)/.exec(line) ?? [];
     process.output.write(`stress: info: [${process.number}] dispatching hogs\n`);
     await process.sleep(500);
-    inside.needs(process, Number(size) * UNITS[unit]!);
+    inside.needs(process, Number(size) * (UNITS[unit] ?? 1));
     inside.computes(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
     const seconds = /(?:--timeout|-t)[= ](\d+)/.exec(line)?.[1];
     await (seconds === undefined ? process.unlessEnded(new Promise(() => {})) : process.sleep(Number(seconds) * 1000));

@@ -29,7 +29,7 @@ const nginx: ContainerProgram = {
     await process.sleep(START_MS);
     inside.listen(process, Number(setting("listen", "80")), {
       http({ method, path, headers }, client) {
-        const name = decodeURI(path.split("?")[0]!);
+        const name = decodeURI(beforeFirst(path, "?"));
         const found = files.find(root + name);
         const file = found instanceof Folder ? files.find(`${root}${name}/index.html`) : found;
         const answer =

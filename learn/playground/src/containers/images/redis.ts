@@ -55,7 +55,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   HSET: (data, key, ...pairs) => {
     const hash = { ...hashOf(data, key) };
     const before = Object.keys(hash).length;
-    for (let at = 0; at < pairs.length; at += 2) hash[pairs[at]!] = pairs[at + 1] ?? "";
+    for (const [at, field] of pairs.entries()) if (at % 2 === 0) hash[field] = pairs[at + 1] ?? "";
     data.set(key, hash);
     return Object.keys(hash).length - before;
   },
@@ -124,7 +124,7 @@ const client: ContainerProgram = {
     const args = [...process.args];
     const option = (name: string, other: string) => {
       const at = args.indexOf(name);
-      return at < 0 ? other : args.splice(at, 2)[1]!;
+      return at < 0 ? other : (args.splice(at, 2)[1] ?? other);
     };
     const [host, port] = [option("-h", "127.0.0.1"), Number(option("-p", String(PORT)))];
     const ask = async (words: readonly string[]) => {

@@ -60,7 +60,7 @@ export const wget: ContainerProgram = {
     };
     let address: string;
     try {
-      address = inside.resolve(host)[0]!;
+      address = inside.resolve(host)[0];
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(`bad address '${host}'`);

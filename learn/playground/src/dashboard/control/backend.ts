@@ -63,7 +63,7 @@ export function controlBackend(site: Site): ControlBackend {
 async function leaderOf(site: Site, component: string): Promise<string | undefined> {
   if (component !== "etcd") return leaseHolder(site.clock, site.apiClient(), component);
   const machine = leaderOfStore(site.cluster);
-  return machine && `${machine}_${site.cluster.members.get(machine)!.node!.status().term}`;
+  return machine && `${machine}_${site.cluster.members.get(machine)?.node?.status().term}`;
 }
 
 async function statusOfCluster(site: Site): Promise<StatusReply> {

@@ -56,7 +56,7 @@ export const flotillaProgram = (site: Site): Program => ({
       const ssh = program.command("ssh <node> [command...]").summary("Run a command on a node").passThroughOptions();
       ssh.action(async (machine: string, words: string[]) => {
         if (words.length === 0) throw onlyAtHome("A terminal on a node");
-        const command = words.length === 1 ? ["sh", "-c", words[0]!] : words;
+        const command = words.length === 1 ? ["sh", "-c", ...words] : words;
         code = await insideMachine(site, machine).start(command, { input, output, errors });
       });
       for (const name of AT_HOME) {
