@@ -1,5 +1,5 @@
 import { isNotFound } from "@flotilla/api";
-import { split } from "@flotilla/base";
+import { afterLast, split } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
 import { explainedAsBefore } from "../explain/old-format.ts";

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { hasAtLeast } from "@flotilla/base";
+import { afterLast, hasAtLeast } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll, usageError } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";

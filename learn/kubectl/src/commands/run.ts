@@ -1,4 +1,4 @@
-import type { KubeObject, Pod } from "@flotilla/api";
+import type { KubeObject, Pod, Stored } from "@flotilla/api";
 import { envVarNameErrors } from "@flotilla/api/names.ts";
 import { beforeFirst } from "@flotilla/base";
 import { type Call, command } from "../command.ts";

@@ -1,4 +1,4 @@
-import type { Node, NodeMetrics, Pod, PodMetrics } from "@flotilla/api";
+import type { Node, NodeMetrics, Pod, PodMetrics, Stored } from "@flotilla/api";
 import { addResourceLists, quantityMilliValue, quantityValue, type ResourceList } from "@flotilla/api/quantity.ts";
 import { type Call, command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";

@@ -8,6 +8,7 @@ import {
   quantityMilliValue,
   quantityValue,
   type ResourceList,
+  type Stored,
 } from "@flotilla/api";
 import { describer, type Reader } from "./describer.ts";
 import { type Description, longTime, orNone } from "./description.ts";

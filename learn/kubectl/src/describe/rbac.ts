@@ -1,4 +1,5 @@
 import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import { describer } from "./describer.ts";
 import type { Description } from "./description.ts";
 

@@ -1,4 +1,4 @@
-import { type PersistentVolume, type PersistentVolumeClaim, type Pod, type StorageClass, storageClassOf } from "@flotilla/api";
+import { type PersistentVolume, type PersistentVolumeClaim, type Pod, type StorageClass, type Stored, storageClassOf } from "@flotilla/api";
 import { describer } from "./describer.ts";
 import { longTime, orNone, pairsOf, yesNoUnset } from "./description.ts";
 import { describeSource } from "./volumes.ts";

@@ -1,5 +1,5 @@
 import { isObject } from "@flotilla/api";
-import { afterLast } from "@flotilla/base";
+import { afterLast, hasLength } from "@flotilla/base";
 
 /** The part of an OpenAPI schema that `kubectl explain` shows. */
 export interface Schema {

@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import type { Flag, Flags } from "./flag.ts";
 

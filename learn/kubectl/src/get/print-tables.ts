@@ -1,5 +1,7 @@
 /** Prints the tables that the server makes of its objects. */
+
 import { ageOf, isNotFound, isObject, type KubeObject, type Table } from "@flotilla/api";
+import type { NonEmpty } from "@flotilla/base";
 import { messageOf, throwAll } from "../errors.ts";
 import { readFiles } from "../objects/files.ts";
 import { type Found, ofList, readOne, readPages } from "../objects/found.ts";

@@ -1,5 +1,7 @@
 /** Reads a kustomization with all that it is based on, and returns its objects. The steps and their order are those of kustomize 5. */
+
 import { isObject, type KubeObject } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import type { Environment } from "../environment.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { readDocuments } from "./documents.ts";

@@ -1,4 +1,4 @@
-import { cloneJson, type Deployment, jsonEqual, type PodTemplateSpec, type ReplicaSet } from "@flotilla/api";
+import { cloneJson, type Deployment, jsonEqual, type PodTemplateSpec, type ReplicaSet, type Stored } from "@flotilla/api";
 import type { Query } from "../server/server.ts";
 import { selectorText } from "./selector-text.ts";
 

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import type { Kind, Kinds } from "../server/kinds.ts";
 import { MISSING_RESOURCE, type Named } from "./arguments.ts";

@@ -2,7 +2,9 @@
  * Writes KYAML as sigs.k8s.io/yaml/kyaml does: YAML with braces and brackets, in which the indentation means nothing and all texts
  * have quotes (KEP-5295).
  */
+
 import { isObject } from "@flotilla/api";
+import { afterLast } from "@flotilla/base";
 import { escapedCode } from "./go-text.ts";
 import { readsAsOther } from "./yaml.ts";
 

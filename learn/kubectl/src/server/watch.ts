@@ -1,5 +1,5 @@
 import { ApiError, type Status } from "@flotilla/api";
-import { readJson } from "@flotilla/base";
+import { afterLast, readJson } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Kind } from "./kinds.ts";
 import type { Ask, Query, Server } from "./server.ts";

@@ -1,4 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import { findAll, parseTemplate, relaxedPath } from "../print/json-path/index.ts";
 

@@ -1,4 +1,4 @@
-import type { Clock, Random } from "@flotilla/base";
+import { type Clock, isNonEmpty, type NonEmpty, type Random } from "@flotilla/base";
 import {
   absolute,
   File,

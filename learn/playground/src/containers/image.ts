@@ -1,3 +1,4 @@
+import type { NonEmpty } from "@flotilla/base";
 import type { SimNetwork } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
 import type { Process, Program } from "@flotilla/shell";

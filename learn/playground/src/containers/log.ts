@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { afterLast, type Clock } from "@flotilla/base";
 import type { LogFile, LogSource } from "@flotilla/kubelet/core";
 import type { Output } from "@flotilla/shell";
 

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import { Input, InteractiveShell, keysOf, LineInput, type Output, type Process, shellOf } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 

@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import type { Keeper } from "./storage.ts";
 
 /** The subset of IndexedDB that is used here. Node's types don't include it. */

@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import { type Enter, runInline, type SimNetwork } from "@flotilla/etcd/virtual";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 

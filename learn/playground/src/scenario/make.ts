@@ -1,4 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
+import { afterLast, beforeFirst } from "@flotilla/base";
 import type { ApiServer } from "@flotilla/dashboard-server/core.ts";
 import { listedKinds, typeNamed } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type FaultEntry, type Key, type LiveTable, type Table } from "@flotilla/recording";

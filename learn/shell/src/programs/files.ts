@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import { type File, FileError, Folder } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { globOf } from "../script/expand.ts";

@@ -1,3 +1,4 @@
+import { afterLast, beforeFirst } from "@flotilla/base";
 import { Process, type Program, SIGNALS, type Signal } from "../process.ts";
 import { optionsOf, UsageError } from "./options.ts";
 

@@ -1,4 +1,4 @@
-import { shellQuote } from "@flotilla/base";
+import { beforeFirst, shellQuote } from "@flotilla/base";
 import { absolute, Folder } from "../files.ts";
 import { SIGNALS, type Streams } from "../process.ts";
 import { OPTIONS, takeOptions } from "./options.ts";

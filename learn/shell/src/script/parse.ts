@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import { type Command, type Part, type Pipeline, type Redirect, type Script, ScriptError, type Statement, type Word } from "./syntax.ts";
 import { WordReader } from "./words.ts";
 

@@ -1,4 +1,4 @@
-import { Queue } from "@flotilla/base";
+import { hasLength, Queue } from "@flotilla/base";
 import { absolute, FileError } from "../files.ts";
 import { type Ended, Process, type Streams } from "../process.ts";
 import { Input, type Output } from "../streams.ts";

@@ -1,5 +1,6 @@
 import { type KubeObject, labelValueErrors, type Node, type Taint } from "@flotilla/api";
 import { qualifiedNameErrors } from "@flotilla/api/names.ts";
+import { isNonEmpty, type NonEmpty } from "@flotilla/base";
 import { differences } from "../../apply/client-side.ts";
 import { type Call, command } from "../../command.ts";
 import { CommandError, throwAll, usageError } from "../../errors.ts";

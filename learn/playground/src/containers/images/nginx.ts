@@ -1,3 +1,4 @@
+import { beforeFirst } from "@flotilla/base";
 import { File, Folder } from "@flotilla/shell";
 import type { HttpAnswer } from "../../network/pod-network.ts";
 import type { ContainerProgram, Image } from "../image.ts";
