@@ -285,7 +285,7 @@ test("a pod's tokens are dropped when it is removed", async () => {
     return { status: { token: `token-${asked}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
-  const { deps } = h.kubelet.kubelet.components;
+  const { workerDeps } = h.kubelet.kubelet.components;
   const token = () => deps.api.token(pod, undefined, 3600);
   await eventually("the pod is ready", () => isReady("with-token"));
   assert.deepEqual([await token(), await token()], ["token-1", "token-1"]);

@@ -48,7 +48,7 @@ export class VolumeExpansion {
    * The size of each volume for which no further call is needed. Either the volume has this size, or the driver can't enlarge it
    * while it is in use.
    */
-  private readonly expandedSizes = new Map<string, string>();
+  private readonly handledSizes = new Map<string, string>();
   /** Volumes whose last expansion the driver has rejected. */
   private readonly failed = new Set<string>();
 
@@ -59,7 +59,7 @@ export class VolumeExpansion {
   /** Whether the volume is larger than its claim says. Pods that mount it read-only don't expand it. */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
-    if (has === undefined || use.readOnly || this.expandedSizes.get(keyOf(use)) === use.size) return false;
+    if (has === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) return false;
     return NODE_RESIZE_STATUSES.includes(stepOf(claim!)) && isSmaller(has, use.size);
   }
 
@@ -79,12 +79,12 @@ export class VolumeExpansion {
       const why = `Expander.NodeExpand failed to expand the volume : ${messageOf(error)}`;
       const onlyOffline = (error as { code?: unknown }).code === Code.FAILED_PRECONDITION;
       if (!mounted && !onlyOffline) throw new Error(why, { cause: error });
-      if (onlyOffline) this.expandedSizes.set(keyOf(use), use.size);
+      if (onlyOffline) this.handledSizes.set(keyOf(use), use.size);
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${use.name}" : ${why}`;
       this.deps.event(pod, "Warning", "VolumeResizeFailed", message);
       return;
     }
-    this.expandedSizes.set(keyOf(use), use.size);
+    this.handledSizes.set(keyOf(use), use.size);
     this.failed.delete(keyOf(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;
     for (const object of [pod, claim]) this.deps.event(object, "Normal", "FileSystemResizeSuccessful", message);
@@ -104,7 +104,7 @@ export class VolumeExpansion {
    * Called when no pod on this node uses the volume anymore. An expansion that has failed before may succeed at the next mount.
    */
   forget(volume: Pick<CsiVolumeSpec, "driver" | "handle">): void {
-    this.expandedSizes.delete(keyOf(volume));
+    this.handledSizes.delete(keyOf(volume));
     this.failed.delete(keyOf(volume));
   }
 }

@@ -154,7 +154,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
     const versions = ["v1.DRAPlugin"];
     for (const back of [true, false]) {
       await manager.onRegistered(DRIVER, "/none", versions);
-      await manager.left(DRIVER);
+      await manager.onDeregistered(DRIVER);
       if (back) await manager.onRegistered(DRIVER, "/none", versions);
       await clock.advance(31_000);
       if (back) assert.deepEqual(deleted, []);

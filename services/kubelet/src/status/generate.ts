@@ -52,9 +52,9 @@ const byName = <T extends { name: string }>(statuses: T[]): T[] => statuses.toSo
 /** Returns the complete status of a pod, based on the state of the runtime. */
 export function generatePodStatus(pod: Pod, observed: ObservedPod, input: StatusInput): PodStatus {
   const restarting = restartSources(pod, observed).length > 0;
-  const facts = { ...input, restartingAll: restarting || isConditionTrue(input.previous.conditions, RESTARTING) };
-  const init = containerStatuses(pod, observed, facts, input.previous.initContainerStatuses ?? [], "init");
-  const main = containerStatuses(pod, observed, facts, input.previous.containerStatuses ?? [], "main");
+  const containerInput = { ...input, restartingAll: restarting || isConditionTrue(input.previous.conditions, RESTARTING) };
+  const init = containerStatuses(pod, observed, containerInput, input.previous.initContainerStatuses ?? [], "init");
+  const main = containerStatuses(pod, observed, containerInput, input.previous.containerStatuses ?? [], "main");
   // A pod reaches a terminal phase only after all its containers have exited, including sidecars. Otherwise its replacement would start too
   // early, and the scheduler would reassign resources that are still in use.
   const running = observed.containers.some((c) => c.state === "running");

@@ -8,7 +8,7 @@ export interface HostParts {
   readonly node: string;
   readonly disk: FileTree;
   readonly mounter: SimulatedMounter;
-  readonly reach: Host["reach"];
+  readonly reach: Host["probeClient"];
   readonly runtime: SimulatedRuntime;
 }
 

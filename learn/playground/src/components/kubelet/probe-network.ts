@@ -2,7 +2,7 @@ import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
 import type { Host } from "@flotilla/kubelet/core";
 import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
 
-type Reach = Omit<Host["reach"], "execSync">;
+type Reach = Omit<Host["probeClient"], "execSync">;
 
 const nobody = async (): Promise<never> => {
   throw new Error("the simulated containers run no processes");

@@ -158,7 +158,7 @@ test("creating a Service with very many ports a second time leaves the first one
 test("reservations are kept if the write may have succeeded and only the response was lost", async () => {
   const w = await world();
   w.store.faults = (key) => (isService(key) ? "no response" : undefined);
-  await assert.rejects(w.ask("POST", SERVICES, LARGE), /the answer was lost/);
+  await assert.rejects(w.ask("POST", SERVICES, LARGE), /the response was lost/);
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "3", "services.nodeports": "152" }, 152]);
   assert.equal((await w.ask("GET", `${SERVICES}/three`)).spec.ports.length, 150);

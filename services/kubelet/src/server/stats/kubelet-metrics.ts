@@ -99,7 +99,7 @@ export class KubeletMetrics {
     "Cumulative number of errors when starting containers",
     ["container_type", "code"],
   );
-  private readonly ends = this.counter("kubelet_terminated_containers_total", "Cumulative number of container terminations.", [
+  private readonly terminations = this.counter("kubelet_terminated_containers_total", "Cumulative number of container terminations.", [
     "container_type",
     "exit_code",
     "reason",
@@ -194,7 +194,7 @@ export class KubeletMetrics {
     this.podStartSeconds.observe(took_ms / 1000);
   }
 
-  sandboxMade(hasUserNamespace: boolean, failed: boolean): void {
+  sandboxCreated(hasUserNamespace: boolean, failed: boolean): void {
     this.pods.inc();
     if (failed) this.podErrors.inc();
     if (hasUserNamespace) this.podsWithUsers.inc();
@@ -208,8 +208,8 @@ export class KubeletMetrics {
     if (code !== undefined) this.containerErrors.inc({ container_type, code });
   }
 
-  containerEnded(container_type: ContainerType, exitCode: number, reason: string): void {
-    this.ends.inc({ container_type, exit_code: String(exitCode), reason });
+  containerTerminated(container_type: ContainerType, exitCode: number, reason: string): void {
+    this.terminations.inc({ container_type, exit_code: String(exitCode), reason });
   }
 
   /**
