@@ -41,22 +41,22 @@ export interface RunningScheduler {
   registry: Registry;
 }
 
-export function createScheduler(ports: SchedulerDeps, config: SchedulerConfig): RunningScheduler {
-  const sources = createSources(ports);
+export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): RunningScheduler {
+  const sources = createSources(deps);
   const { profiles, extenders = [], backoff = BACKOFF } = config;
   const cache = new Cache();
   const nominations = new PodNominator();
-  const queue = new SchedulingQueue(ports, retriesOf(profiles), backoff);
+  const queue = new SchedulingQueue(deps, retriesOf(profiles), backoff);
   const metrics = createMetrics(() => queue.sizes());
   const running = new Map(
     profiles.map(({ schedulerName, preempts, ...framework }) => [
       schedulerName,
-      { framework: { ...framework, random: ports.random }, preempts, ports: { ...ports, recorder: ports.recorder(schedulerName) } },
+      { framework: { ...framework, random: deps.random }, preempts, deps: { ...deps, recorder: deps.recorder(schedulerName) } },
     ]),
   );
   const parts = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
-  const scheduler = new Scheduler(parts, ports);
-  const lists = new CacheSyncWaiter(ports, sources.required);
+  const scheduler = new Scheduler(parts, deps);
+  const lists = new CacheSyncWaiter(deps, sources.required);
   watchCluster(sources, {
     cache,
     nominations,
@@ -64,7 +64,8 @@ export function createScheduler(ports: SchedulerDeps, config: SchedulerConfig): 
     schedules: (name) => running.has(name),
     poke: () => scheduler.poke(),
     gated(pod) {
-      if (scheduler.isRunning()) void reportGated(running.get(schedulerOf(pod))!.ports, pod);
+      const profile = running.get(schedulerOf(pod));
+      if (profile && scheduler.isRunning()) void reportGated(profile.deps, pod);
     },
   });
   return {

@@ -1,6 +1,7 @@
-import type { Node, Pod } from "@flotilla/api";
+import type { Node, Pod, Stored } from "@flotilla/api";
 import type { Amounts } from "@flotilla/api/scheduling/index.ts";
 import { NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
+import { assert } from "@flotilla/base";
 import { alternatingZones, zoneOf } from "./zones.ts";
 
 /**

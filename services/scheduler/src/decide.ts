@@ -1,5 +1,5 @@
 import type { NodeInfo, Reservation } from "@flotilla/api/scheduling/index.ts";
-import { hasLength, type Random, randomItem } from "@flotilla/base";
+import { assert, hasLength, type Random, randomItem, zip } from "@flotilla/base";
 import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, reject } from "./plugin.ts";
 
 export type Decision =
@@ -73,10 +73,11 @@ function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
     return { running: first, nodes: cycle.nodes, verdictOn: (node) => filterOne(first, node), postFilter };
   const nodes = cycle.nodes.map((node) => (node.nominated.size > 0 ? node.without(node.nominated) : node));
   const running = begin({ ...cycle, nodes });
-  const positions = new Map(nodes.map(({ name }, index) => [name, index]));
+  const views = new Map(zip(cycle.nodes, nodes).map(([withNominated, without]) => [without.name, { withNominated, without }]));
   const verdictOn = ({ name }: NodeInfo) => {
-    const at = positions.get(name)!;
-    return filterOne(first, cycle.nodes[at]!) ?? filterOne(running, nodes[at]!);
+    const view = views.get(name);
+    assert(view, "only nodes of this cycle are filtered");
+    return filterOne(first, view.withNominated) ?? filterOne(running, view.without);
   };
   return { running, nodes, verdictOn, postFilter };
 }
@@ -135,7 +136,7 @@ function selectHost(running: Running[], feasible: NodeInfo[], random: Random): N
     instance.beforeScores?.(feasible);
     const scores = new Map(feasible.map((n) => [n, score(n)]));
     instance.normalize?.(scores);
-    for (const [node, value] of scores) totals.set(node, totals.get(node)! + value * weight);
+    for (const [node, value] of scores) totals.set(node, (totals.get(node) ?? 0) + value * weight);
   }
   const top = Math.max(...totals.values());
   const tied = feasible.filter((n) => totals.get(n) === top);

@@ -20,11 +20,11 @@ export interface EventHandlerDeps {
 }
 
 /** Updates the cache and the queue with the events of the sources. */
-export function watchCluster(sources: SchedulerSources, ports: EventHandlerDeps): void {
-  const { cache, queue, nominations } = ports;
+export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps): void {
+  const { cache, queue, nominations } = deps;
   const notify = (event: ClusterEvent) => {
     queue.moved(event);
-    ports.poke();
+    deps.poke();
   };
   sources.nodes.subscribe({
     add(node) {
@@ -43,12 +43,12 @@ export function watchCluster(sources: SchedulerSources, ports: EventHandlerDeps)
   const onPodUpdate = (pod: Pod, old?: Pod) => {
     if (isPodTerminal(pod)) return onPodDelete(pod);
     if (pod.spec.nodeName) {
-      const event = storeBound(ports, pod, old);
+      const event = storeBound(deps, pod, old);
       return event && notify(event);
     }
-    if (!ports.schedules(schedulerOf(pod))) return;
+    if (!deps.schedules(schedulerOf(pod))) return;
     if (isPodTerminating(pod)) return onPodTerminating(pod, old);
-    if (isGated(pod)) return ports.gated(pod);
+    if (isGated(pod)) return deps.gated(pod);
     if (awaitsClaims(pod)) return;
     if (cache.isAssumed(pod)) return; // its bind is still in flight
     if (pod.status?.nominatedNodeName) nominations.set(pod, pod.status.nominatedNodeName);
@@ -56,7 +56,7 @@ export function watchCluster(sources: SchedulerSources, ports: EventHandlerDeps)
     queue.set(pod, old !== undefined && podChanged(pod, old));
     // The capacity that was reserved for the pod is free for others now.
     if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName) queue.moved("pod-removed");
-    ports.poke();
+    deps.poke();
   };
   /** A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that an event reports that it is skipped. */
   const onPodTerminating = (pod: Pod, old?: Pod) => {
@@ -64,7 +64,7 @@ export function watchCluster(sources: SchedulerSources, ports: EventHandlerDeps)
     nominations.remove(pod);
     queue.set(pod, false);
     if (old?.status?.nominatedNodeName) queue.moved("pod-removed");
-    ports.poke();
+    deps.poke();
   };
   const onPodDelete = (pod: Pod) => {
     const placed = pod.spec.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);

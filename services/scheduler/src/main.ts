@@ -46,21 +46,21 @@ const FLAGS = {
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("kube-scheduler", "Chooses a node for every pod that has none.", FLAGS, async (flags, ports) => {
+await runMain("kube-scheduler", "Chooses a node for every pod that has none.", FLAGS, async (flags, deps) => {
   const plugins = [...DEFAULT_PLUGINS, ...(await Promise.all(flags["plugin-files"].map(loadPlugin)))];
   const configuration = flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;
   const kubeconfig = flags.kubeconfig || document?.clientConnection?.kubeconfig || "";
-  const client = createClient({ ...ports, readFile }, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
-  const informers = createInformerFactory({ ...ports, client });
+  const client = createClient({ ...deps, readFile }, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
+  const informers = createInformerFactory({ ...deps, client });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
-    const created = createEventRecorder({ ...ports, client }, { component, instance: `${component}-${os.hostname()}` });
+    const created = createEventRecorder({ ...deps, client }, { component, instance: `${component}-${os.hostname()}` });
     recorders.push(created);
     return created;
   };
   const scheduler = createScheduler(
-    { ...ports, client, informers, recorder },
+    { ...deps, client, informers, recorder },
     {
       profiles: configuration?.profiles ?? [plainProfile(flags["scheduler-name"], plugins)],
       ...(document
@@ -69,19 +69,19 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
     },
   );
   const stopped = new AbortController();
-  const pair = servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], ports);
+  const pair = servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
   const metrics = () => scheduler.registry.metrics();
-  const election = electionConfig(withElection(flags, FLAGS, document?.leaderElection ?? {}), `${os.hostname()}_${uuid(ports.random)}`);
-  const elector = election && new LeaderElector({ ...ports, client }, election);
-  const eventLoop = eventLoopCheck(ports.clock);
+  const election = electionConfig(withElection(flags, FLAGS, document?.leaderElection ?? {}), `${os.hostname()}_${uuid(deps.random)}`);
+  const elector = election && new LeaderElector({ ...deps, client }, election);
+  const eventLoop = eventLoopCheck(deps.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
   const checks = () => [eventLoop, ...leaderElection, { name: "scheduling", check: () => scheduler.fault() }];
-  const auth = connectDelegatedAuth({ ...ports, readFile }, flags, "kube-scheduler");
+  const auth = connectDelegatedAuth({ ...deps, readFile }, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
     port === 0
       ? undefined
-      : await serveSecure({ ...pair, ...auth, zPages: ports.zPages, address: flags["bind-address"], port, metrics, checks });
+      : await serveSecure({ ...pair, ...auth, zPages: deps.zPages, address: flags["bind-address"], port, metrics, checks });
   informers.start(stopped.signal);
   const elected = elector && campaign(elector, stopped.signal, (term) => scheduler.lead(term));
   if (!elector) scheduler.lead(stopped.signal);

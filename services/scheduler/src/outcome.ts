@@ -12,26 +12,27 @@ export interface OutcomeDeps {
 }
 
 /** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender refuses. */
-export async function bind(ports: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
+export async function bind(deps: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
-  if (binders.length === 0 || !(await bindByExtender(ports, pod, nodeName, binders))) {
+  if (binders.length === 0 || !(await bindByExtender(deps, pod, nodeName, binders))) {
     const target = { apiVersion: "v1", kind: "Node", name: nodeName };
     const binding = { apiVersion: "v1", kind: "Binding", metadata: { name, namespace, uid }, target };
     try {
-      await ports.client.createSubresource(Pods, name!, "binding", binding, { namespace });
+      await deps.client.createSubresource(Pods, name!, "binding", binding, { namespace });
     } catch (error) {
       throw isNotFound(error) ? error : new Error(`running Bind plugin "DefaultBinder": ${(error as Error).message}`);
     }
   }
   const message = `Successfully assigned ${namespace}/${name} to ${nodeName}`;
-  ports.recorder.event(reference(pod), "Normal", "Scheduled", message, { action: "Binding" });
+  deps.recorder.event(reference(pod), "Normal", "Scheduled", message, { action: "Binding" });
 }
 
 /** Resolves to false if all extenders have failed and are ignorable, so that the scheduler must bind the pod itself. */
 async function bindByExtender({ log }: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<boolean> {
   for (const binder of binders) {
+    if (!binder.bind) continue;
     try {
-      await binder.bind!(pod, nodeName);
+      await binder.bind(pod, nodeName);
       return true;
     } catch (error) {
       if (!binder.ignorable) throw error;
@@ -43,13 +44,13 @@ async function bindByExtender({ log }: OutcomeDeps, pod: Pod, nodeName: string, 
 
 /** Records why a pod has no node, as an event and in its condition PodScheduled. */
 export async function reportUnscheduled(
-  ports: OutcomeDeps,
+  deps: OutcomeDeps,
   pod: Pod,
   reason: "Unschedulable" | "SchedulerError",
   message: string,
 ): Promise<void> {
-  ports.recorder.event(reference(pod), "Warning", "FailedScheduling", message, { action: "Scheduling" });
-  await setPodScheduled(ports, pod, reason, message);
+  deps.recorder.event(reference(pod), "Warning", "FailedScheduling", message, { action: "Scheduling" });
+  await setPodScheduled(deps, pod, reason, message);
 }
 
 /** Records that a pod gets no node because it is being deleted. */
@@ -59,20 +60,20 @@ export function reportSkipped({ recorder }: OutcomeDeps, pod: Pod): void {
 }
 
 /** Marks and deletes the victims. If one can't be deleted, deleting the rest would be pointless, so it stops and resolves to false. */
-export async function evict(ports: OutcomeDeps, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
+export async function evict(deps: OutcomeDeps, preemptor: Pod, nodeName: string, victims: readonly Pod[]): Promise<boolean> {
   const message = `${schedulerOf(preemptor)}: preempting to accommodate a higher priority pod`;
-  const now = rfc3339(ports.clock.now());
+  const now = rfc3339(deps.clock.now());
   const why = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler", message, lastTransitionTime: now };
   for (const victim of victims) {
     if (isPodTerminating(victim)) continue; // already terminating for another reason
     const { name, namespace, uid, generation: observedGeneration } = victim.metadata;
     try {
-      await patchStatus(ports, victim, { conditions: [{ ...why, observedGeneration }] });
-      await ports.client.delete(Pods, name!, { namespace, preconditions: { uid } });
-      reportPreempted(ports, preemptor, nodeName, victim);
+      await patchStatus(deps, victim, { conditions: [{ ...why, observedGeneration }] });
+      await deps.client.delete(Pods, name!, { namespace, preconditions: { uid } });
+      reportPreempted(deps, preemptor, nodeName, victim);
     } catch (error) {
       if (isNotFound(error)) continue;
-      ports.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
+      deps.log.warn("could not preempt a pod", { pod: `${namespace}/${name}`, error });
       return false;
     }
   }
@@ -80,8 +81,8 @@ export async function evict(ports: OutcomeDeps, preemptor: Pod, nodeName: string
 }
 
 /** Records that a victim was preempted before it was bound. */
-export function reportPreemptedInMemory(ports: OutcomeDeps, preemptor: Pod, nodeName: string, victim: Pod): void {
-  reportPreempted(ports, preemptor, nodeName, victim, " (in kube-scheduler memory).");
+export function reportPreemptedInMemory(deps: OutcomeDeps, preemptor: Pod, nodeName: string, victim: Pod): void {
+  reportPreempted(deps, preemptor, nodeName, victim, " (in kube-scheduler memory).");
 }
 
 function reportPreempted({ recorder }: OutcomeDeps, preemptor: Pod, nodeName: string, victim: Pod, ending = ""): void {
@@ -90,11 +91,11 @@ function reportPreempted({ recorder }: OutcomeDeps, preemptor: Pod, nodeName: st
 }
 
 /** Writes nominatedNodeName into the pod's status. The value null removes the nomination. */
-export async function nominate(ports: OutcomeDeps, pod: Pod, nodeName: string | null): Promise<void> {
+export async function nominate(deps: OutcomeDeps, pod: Pod, nodeName: string | null): Promise<void> {
   try {
-    await patchStatus(ports, pod, { nominatedNodeName: nodeName });
+    await patchStatus(deps, pod, { nominatedNodeName: nodeName });
   } catch (error) {
-    if (!isNotFound(error)) ports.log.warn("could not nominate a node", { pod: pod.metadata.name, node: nodeName, error });
+    if (!isNotFound(error)) deps.log.warn("could not nominate a node", { pod: pod.metadata.name, node: nodeName, error });
   }
 }
 
@@ -103,20 +104,20 @@ async function patchStatus({ client }: OutcomeDeps, pod: Pod, status: object): P
   await client.patch(Pods, name!, { type: "strategic", body: { metadata: { uid }, status } }, { namespace, subresource: "status" });
 }
 
-export async function reportGated(ports: OutcomeDeps, pod: Pod): Promise<void> {
-  await setPodScheduled(ports, pod, "SchedulingGated", "Scheduling is blocked due to non-empty scheduling gates");
+export async function reportGated(deps: OutcomeDeps, pod: Pod): Promise<void> {
+  await setPodScheduled(deps, pod, "SchedulingGated", "Scheduling is blocked due to non-empty scheduling gates");
 }
 
-async function setPodScheduled(ports: OutcomeDeps, pod: Pod, reason: string, message: string): Promise<void> {
+async function setPodScheduled(deps: OutcomeDeps, pod: Pod, reason: string, message: string): Promise<void> {
   const current = findCondition(pod.status?.conditions, "PodScheduled");
   if (current?.status === "False" && current.reason === reason && current.message === message) return;
-  const lastTransitionTime = transitionTime(current, "False", ports.clock.now());
+  const lastTransitionTime = transitionTime(current, "False", deps.clock.now());
   const observedGeneration = pod.metadata.generation;
   const condition = { type: "PodScheduled", status: "False", reason, message, observedGeneration, lastProbeTime: null, lastTransitionTime };
   try {
-    await patchStatus(ports, pod, { conditions: [condition] });
+    await patchStatus(deps, pod, { conditions: [condition] });
   } catch (error) {
-    if (!isNotFound(error)) ports.log.warn("could not write the pod's condition", { pod: pod.metadata.name, error });
+    if (!isNotFound(error)) deps.log.warn("could not write the pod's condition", { pod: pod.metadata.name, error });
   }
 }
 

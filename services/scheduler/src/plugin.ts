@@ -1,7 +1,7 @@
 // The plugin interface as the scheduler uses it: with devices, disruption budgets, and volumes that can be reserved.
 import type { PodDisruptionBudget } from "@flotilla/api";
 import type * as scheduling from "@flotilla/api/scheduling/index.ts";
-import type { DeviceBook } from "./devices/dra-manager.ts";
+import type { DraManager } from "./devices/dra-manager.ts";
 import type { VolumeBinder } from "./volumes/volume-binder.ts";
 
 export {
@@ -17,7 +17,7 @@ export {
 export interface Listers extends scheduling.Listers {
   budgets(namespace: string): PodDisruptionBudget[];
   volumes: VolumeBinder;
-  devices: DeviceBook;
+  devices: DraManager;
 }
 
 export type Cycle = scheduling.Cycle<Listers>;

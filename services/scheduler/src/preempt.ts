@@ -1,5 +1,6 @@
 import { findCondition, isPodTerminating, matchesLabelSelector, type Pod, type PodDisruptionBudget } from "@flotilla/api";
 import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
+import { zip } from "@flotilla/base";
 import { type Framework, rejectionOn } from "./decide.ts";
 import type { Cycle, Listers, Rejection } from "./plugin.ts";
 

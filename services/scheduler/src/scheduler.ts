@@ -1,6 +1,6 @@
 import { findCondition, isNotFound, isPodTerminating, type Pod } from "@flotilla/api";
 import { type NodeInfo, podAmounts, podKey } from "@flotilla/api/scheduling/index.ts";
-import type { Timer } from "@flotilla/base";
+import { assert, type Timer } from "@flotilla/base";
 import type { Cache } from "./cache.ts";
 import { type Decision, decide, type Framework, type ReservedBy } from "./decide.ts";
 import type { Extender } from "./extenders/extender.ts";
@@ -27,7 +27,7 @@ const BURST = 16;
 export interface RunningProfile {
   framework: Framework;
   preempts: boolean;
-  ports: OutcomeDeps;
+  deps: OutcomeDeps;
 }
 
 export interface SchedulerComponents {
@@ -59,11 +59,11 @@ export class Scheduler {
   /** Start time of the in-flight extender call, or undefined if there is none. */
   private extenderCallSince_ms: number | undefined;
   private readonly components: SchedulerComponents;
-  private readonly ports: Omit<OutcomeDeps, "recorder">;
+  private readonly deps: Omit<OutcomeDeps, "recorder">;
 
-  constructor(components: SchedulerComponents, ports: Omit<OutcomeDeps, "recorder">) {
+  constructor(components: SchedulerComponents, deps: Omit<OutcomeDeps, "recorder">) {
     this.components = components;
-    this.ports = ports;
+    this.deps = deps;
   }
 
   start(): void {
@@ -84,7 +84,7 @@ export class Scheduler {
 
   /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined {
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     for (const [pod, begun_ms] of this.binds) {
       if (now_ms - begun_ms > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((now_ms - begun_ms) / 1000)} s`;
     }
@@ -98,7 +98,7 @@ export class Scheduler {
     if (!this.running || this.soon) return;
     this.wake?.cancel();
     this.soon = true;
-    this.wake = this.ports.clock.setTimeout(() => this.run(), 0);
+    this.wake = this.deps.clock.setTimeout(() => this.run(), 0);
   }
 
   private run(): void {
@@ -114,19 +114,19 @@ export class Scheduler {
     if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
     const next_ms = this.components.queue.nextWake_ms();
     if (next_ms === 0) this.poke();
-    else if (next_ms !== undefined && !this.wake) this.wake = this.ports.clock.setTimeout(() => this.run(), next_ms);
+    else if (next_ms !== undefined && !this.wake) this.wake = this.deps.clock.setTimeout(() => this.run(), next_ms);
   }
 
   private skip(pod: Pod): void {
     this.components.queue.remove(pod);
-    reportSkipped(this.profileOf(pod).ports, pod);
+    reportSkipped(this.profileOf(pod).deps, pod);
   }
 
   /** @param extenderPlugin the extenders' responses for this pod, if they have been called */
   private scheduleOne(pod: Pod, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
-    const begun_ms = this.ports.clock.monotonic();
+    const begun_ms = this.deps.clock.monotonic();
     const nodes = this.components.nominations.apply(cache.nodes(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), nodes, listers };
     const { plugins } = profile.framework;
@@ -134,7 +134,7 @@ export class Scheduler {
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
       : profile.framework;
     const decision = decide(cycle, framework, this.rotation);
-    metrics.algorithm.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
+    metrics.algorithm.observe((this.deps.clock.monotonic() - begun_ms) / 1000);
     if (decision.kind === "failed") {
       void this.failed(pod, decision.why);
       return;
@@ -168,9 +168,9 @@ export class Scheduler {
   private async runExtenders(extenders: readonly Extender[], cycle: Cycle, feasible: readonly NodeInfo[]): Promise<void> {
     const { queue } = this.components;
     const { pod } = cycle;
-    this.extenderCallSince_ms = this.ports.clock.monotonic();
+    this.extenderCallSince_ms = this.deps.clock.monotonic();
     try {
-      const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.ports.log);
+      const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.deps.log);
       if (!this.running) queue.retry(pod);
       else if (queue.wantsNode(pod)) this.scheduleOne(pod, extenderPlugin);
       else queue.retry(pod);
@@ -188,7 +188,7 @@ export class Scheduler {
     { rejections, plugins, refusal, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
     const { queue, metrics } = this.components;
-    const { framework, preempts, ports } = profile;
+    const { framework, preempts, deps } = profile;
     const { pod } = cycle;
     metrics.attempts.inc({ result: "unschedulable" });
     const early = queue.isBackingOff(pod);
@@ -196,18 +196,18 @@ export class Scheduler {
     const count = cycle.nodes.length;
     if (count === 0) {
       void this.clearNomination(pod);
-      void reportUnscheduled(ports, pod, "Unschedulable", NO_NODES);
+      void reportUnscheduled(deps, pod, "Unschedulable", NO_NODES);
       return;
     }
     const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
-    if (result?.kind === "found") this.startPreemption(cycle, ports, result.candidates);
+    if (result?.kind === "found") this.startPreemption(cycle, deps, result.candidates);
     const withdrawn = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
     const report = async (done: string[]) => {
       const message = fitError(count, rejections, postFilterMessages(cycle, framework, result, rejections, done, refusal), refusal);
       // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not use up that budget.
       if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
-      await reportUnscheduled(ports, pod, "Unschedulable", message);
+      await reportUnscheduled(deps, pod, "Unschedulable", message);
     };
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
     // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt again.
@@ -224,40 +224,40 @@ export class Scheduler {
   private async clearNomination(pod: Pod): Promise<void> {
     if (!pod.status?.nominatedNodeName) return;
     this.components.nominations.remove(pod);
-    await nominate(this.profileOf(pod).ports, pod, null);
+    await nominate(this.profileOf(pod).deps, pod, null);
   }
 
-  private startPreemption({ pod, amounts }: Cycle, ports: OutcomeDeps, candidates: readonly Preemption[]): void {
+  private startPreemption({ pod, amounts }: Cycle, deps: OutcomeDeps, candidates: readonly Preemption[]): void {
     const concerned = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
-    if (concerned.length === 0) return this.preempt(pod, ports, cheapest(candidates));
-    this.extenderCallSince_ms = this.ports.clock.monotonic();
-    void processPreemptionWithExtenders(concerned, pod, candidates, ports.log)
+    if (concerned.length === 0) return this.preempt(pod, deps, cheapest(candidates));
+    this.extenderCallSince_ms = this.deps.clock.monotonic();
+    void processPreemptionWithExtenders(concerned, pod, candidates, deps.log)
       .then((agreed) => {
-        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, ports, cheapest(agreed));
+        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, deps, cheapest(agreed));
       })
-      .catch((error) => ports.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
+      .catch((error) => deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
       .finally(() => {
         this.extenderCallSince_ms = undefined;
         this.poke();
       });
   }
 
-  private preempt(pod: Pod, ports: OutcomeDeps, { node, victims }: Preemption): void {
+  private preempt(pod: Pod, deps: OutcomeDeps, { node, victims }: Preemption): void {
     const { nominations } = this.components;
     const outranked = nominations.outrank(pod, node.name);
     nominations.set(pod, node.name);
     const bound: Pod[] = [];
     for (const victim of victims) {
-      if (this.preBinds.preempt(victim)) reportPreemptedInMemory(ports, pod, node.name, victim);
+      if (this.preBinds.preempt(victim)) reportPreemptedInMemory(deps, pod, node.name, victim);
       else bound.push(victim);
     }
-    void this.evict(pod, ports, node.name, bound);
-    for (const other of outranked) void nominate(ports, other, null);
+    void this.evict(pod, deps, node.name, bound);
+    for (const other of outranked) void nominate(deps, other, null);
   }
 
-  private async evict(preemptor: Pod, ports: OutcomeDeps, nodeName: string, victims: readonly Pod[]): Promise<void> {
-    await nominate(ports, preemptor, nodeName);
-    if (await evict(ports, preemptor, nodeName, victims)) return;
+  private async evict(preemptor: Pod, deps: OutcomeDeps, nodeName: string, victims: readonly Pod[]): Promise<void> {
+    await nominate(deps, preemptor, nodeName);
+    if (await evict(deps, preemptor, nodeName, victims)) return;
     // The victim stays, so there will be no event that requeues the preemptor.
     this.components.queue.tryAgain(preemptor);
     this.poke();
@@ -269,7 +269,7 @@ export class Scheduler {
    */
   private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
-    const announced = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).ports, pod, nodeName);
+    const announced = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
     try {
       await this.preBinds.run(pod, reservations, announced);
     } catch (error) {
@@ -283,13 +283,13 @@ export class Scheduler {
 
   private async bind(pod: Pod, nodeName: string, begun_ms: number): Promise<void> {
     const { queue, metrics } = this.components;
-    this.binds.set(podKey(pod), this.ports.clock.monotonic());
+    this.binds.set(podKey(pod), this.deps.clock.monotonic());
     try {
       const resources = podAmounts(pod).requested;
       const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(resources));
-      await bind(this.profileOf(pod).ports, pod, nodeName, binders);
+      await bind(this.profileOf(pod).deps, pod, nodeName, binders);
       metrics.attempts.inc({ result: "scheduled" });
-      metrics.attemptDuration.observe((this.ports.clock.monotonic() - begun_ms) / 1000);
+      metrics.attemptDuration.observe((this.deps.clock.monotonic() - begun_ms) / 1000);
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
@@ -310,9 +310,9 @@ export class Scheduler {
   /** Requeues the pod with backoff after an error that is unrelated to the nodes. */
   private async failed(pod: Pod, why: string): Promise<void> {
     this.components.metrics.attempts.inc({ result: "error" });
-    this.ports.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
+    this.deps.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.components.queue.retry(pod);
     void this.clearNomination(pod);
-    await reportUnscheduled(this.profileOf(pod).ports, pod, "SchedulerError", why);
+    await reportUnscheduled(this.profileOf(pod).deps, pod, "SchedulerError", why);
   }
 }

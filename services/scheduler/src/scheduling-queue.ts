@@ -64,13 +64,9 @@ export class SchedulingQueue {
   /** No pod is popped early before this time. */
   private earlyFrom_ms = 0;
 
-  constructor(
-    ports: { clock: Clock; random: Random },
-    interested: (plugin: string, event: ClusterEvent) => boolean,
-    backoff: QueueBackoff,
-  ) {
-    this.clock = ports.clock;
-    this.backoff = new Backoff(backoff, ports.random);
+  constructor(deps: { clock: Clock; random: Random }, interested: (plugin: string, event: ClusterEvent) => boolean, backoff: QueueBackoff) {
+    this.clock = deps.clock;
+    this.backoff = new Backoff(backoff, deps.random);
     this.interested = interested;
   }
 

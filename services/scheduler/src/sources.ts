@@ -20,7 +20,7 @@ import {
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { ApiClient, EventRecorder, InformerFactory } from "@flotilla/client";
-import { DeviceBook } from "./devices/dra-manager.ts";
+import { DraManager } from "./devices/dra-manager.ts";
 import type { Listers } from "./plugin.ts";
 import { VolumeBinder } from "./volumes/volume-binder.ts";
 
@@ -35,8 +35,8 @@ interface Deps {
 /** The scheduler's informers and listers. */
 export type SchedulerSources = ReturnType<typeof createSources>;
 
-export function createSources(ports: Deps) {
-  const { informers } = ports;
+export function createSources(deps: Deps) {
+  const { informers } = deps;
   const pods = informers.informer(Pods);
   const nodes = informers.informer(Nodes);
   const services = informers.informer(Services);
@@ -46,8 +46,8 @@ export function createSources(ports: Deps) {
   const controllers = informers.informer(ReplicationControllers);
   const owners = [replicaSets, statefulSets, controllers];
   const budgets = informers.informer(PodDisruptionBudgets);
-  const volumes = createVolumeBinder(ports);
-  const devices = createDraManager(ports);
+  const volumes = createVolumeBinder(deps);
+  const devices = createDraManager(deps);
   const listers: Listers = {
     services: (namespace) => services.lister.list({ namespace }),
     replicaSet: (namespace, name) => replicaSets.lister.get(name, namespace),
@@ -74,8 +74,8 @@ export function createSources(ports: Deps) {
   };
 }
 
-function createVolumeBinder(ports: Deps) {
-  const { informers } = ports;
+function createVolumeBinder(deps: Deps) {
+  const { informers } = deps;
   const claims = informers.informer(PersistentVolumeClaims);
   const volumes = informers.informer(PersistentVolumes);
   const classes = informers.informer(StorageClasses);
@@ -83,7 +83,7 @@ function createVolumeBinder(ports: Deps) {
   const csiDrivers = informers.informer(CSIDrivers);
   const capacities = informers.informer(CSIStorageCapacities);
   const attachments = informers.informer(VolumeAttachments);
-  const binder = new VolumeBinder(ports, {
+  const binder = new VolumeBinder(deps, {
     pods: informers.informer(Pods).lister,
     nodes: informers.informer(Nodes).lister,
     claims: claims.lister,
@@ -97,11 +97,11 @@ function createVolumeBinder(ports: Deps) {
   return { binder, informers: [claims, volumes, classes, csiNodes, csiDrivers, capacities, attachments] };
 }
 
-function createDraManager(ports: Deps) {
-  const { informers } = ports;
+function createDraManager(deps: Deps) {
+  const { informers } = deps;
   const claims = informers.informer(ResourceClaims);
   const classes = informers.informer(DeviceClasses);
   const slices = informers.informer(ResourceSlices);
-  const manager = new DeviceBook(ports, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
+  const manager = new DraManager(deps, { claims: claims.lister, classes: classes.lister, slices: slices.lister });
   return { manager, classes, informers: [claims, classes, slices] };
 }

@@ -33,9 +33,9 @@ export function createAuthenticator(
   config: AuthenticationConfig,
 ): (request: IncomingMessage) => Promise<User | undefined> {
   const reviews = new ResponseCache<User | undefined>(clock, () => config.webhook.cacheTTL_ms);
-  const review = async (token: string): Promise<User | undefined> => {
+  const review = async (client: ApiClient, token: string): Promise<User | undefined> => {
     const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } } as TokenReview;
-    const { status } = await client!.create(TokenReviews, request);
+    const { status } = await client.create(TokenReviews, request);
     if (!status?.authenticated || !status.user?.username) return undefined;
     const { username: name, uid, groups = [], extra } = status.user;
     return { name, uid, groups, extra };
@@ -45,7 +45,7 @@ export function createAuthenticator(
     if (known) return known;
     const token = /^bearer +(.+)$/i.exec(request.headers.authorization ?? "")?.[1];
     if (token && client && config.webhook.enabled) {
-      const user = await reviews.get(createHash("sha256").update(token).digest("base64"), () => review(token));
+      const user = await reviews.get(createHash("sha256").update(token).digest("base64"), () => review(client, token));
       if (user) return user;
     }
     return config.anonymous && !token && !badCertificate(request.socket as TLSSocket) ? ANONYMOUS : undefined;

@@ -27,14 +27,14 @@ export function createAuthorizer(
   config: AuthorizationConfig,
 ): (user: User, attributes: Attributes) => Promise<boolean> {
   const reviews = new ResponseCache<boolean>(clock, (allowed) => (allowed ? config.authorizedTTL_ms : config.unauthorizedTTL_ms));
-  const review = async ({ name, uid, groups, extra }: User, attributes: Attributes): Promise<boolean> => {
+  const review = async (client: ApiClient, { name, uid, groups, extra }: User, attributes: Attributes): Promise<boolean> => {
     const spec = { user: name, uid, groups, extra, ...attributes };
     const request = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec } as SubjectAccessReview;
-    return (await client!.create(SubjectAccessReviews, request)).status?.allowed === true;
+    return (await client.create(SubjectAccessReviews, request)).status?.allowed === true;
   };
   return async (user, attributes) => {
     if (config.mode === "AlwaysAllow") return true;
     if (!client) return user.groups.includes(ADMINISTRATORS);
-    return reviews.get(JSON.stringify([user, attributes]), () => review(user, attributes));
+    return reviews.get(JSON.stringify([user, attributes]), () => review(client, user, attributes));
   };
 }

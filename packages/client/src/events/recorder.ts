@@ -1,4 +1,4 @@
-import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject } from "@flotilla/api";
+import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
 import { COMBINED, EventCorrelator, type KnownEvent } from "./correlator.ts";
@@ -113,7 +113,7 @@ export function createEventRecorder(
   };
 
   /** Raises the count of an existing event. Returns undefined if that event has expired meanwhile. */
-  const incrementCount = async (known: KnownEvent, pending: Pending): Promise<Event | undefined> => {
+  const incrementCount = async (known: KnownEvent, pending: Pending): Promise<Stored<Event> | undefined> => {
     const fullMessage = known.isCombined ? `${COMBINED}${pending.message}` : pending.message;
     const message = pending.details ? noteOf(fullMessage) : fullMessage;
     const body = { count: known.count + 1, lastTimestamp: rfc3339(pending.at_ms), message };
@@ -129,7 +129,7 @@ export function createEventRecorder(
     const namespace = reference.namespace || "default";
     // Upstream derives the name from nanoseconds. We only have milliseconds, so a serial number makes the name unique.
     const suffix = (BigInt(Math.floor(at_ms)) * 1_000_000n + BigInt(nextSerial(clock) % 1_000_000)).toString(16);
-    const event: Event = {
+    const event: Event & { message: string } = {
       metadata: { name: `${reference.name}.${suffix}`, namespace },
       involvedObject: reference,
       type,
@@ -160,9 +160,14 @@ export function createEventRecorder(
  * Adds the fields of events.k8s.io. The older times and the count stay, although upstream leaves them out. Without them, kubectl would
  * sort the event behind those that kubelets write later in the same second.
  */
-function withDetails(event: Event, { action, related }: EventDetails, reportingInstance: string, at_ms: number): Event {
+function withDetails(
+  event: Event & { message: string },
+  { action, related }: EventDetails,
+  reportingInstance: string,
+  at_ms: number,
+): Event {
   const added = { action, eventTime: rfc3339Micro(at_ms), reportingInstance, ...(related ? { related: referenceTo(related) } : {}) };
-  return { ...event, ...added, message: noteOf(event.message!) };
+  return { ...event, ...added, message: noteOf(event.message) };
 }
 
 /** Shortens a message, because the API server refuses an event with an eventTime whose message has too many bytes. */
@@ -172,8 +177,8 @@ function noteOf(message: string): string {
   return message.slice(0, read) + ELLIPSIS;
 }
 
-const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: Event): KnownEvent => ({
-  name: name!,
+const knownEvent = ({ metadata: { name, namespace }, count = 1, message = "" }: Stored<Event>): KnownEvent => ({
+  name,
   namespace,
   count,
   isCombined: message.startsWith(COMBINED),

@@ -13,6 +13,7 @@ import {
   type WriteContext,
 } from "@flotilla/api";
 import { decodeTree } from "@flotilla/api/decode.ts";
+import { assert } from "@flotilla/base";
 import type { Patch, PatchOptions } from "../client.ts";
 
 /** What a write does to the stored object. */
@@ -73,7 +74,10 @@ export function patched(
   now_ms: number,
 ): KubeObject {
   const body = new TextEncoder().encode(JSON.stringify(patch.body));
-  if (patch.type !== "apply") return applyPatch(def, structuredClone(old!), { type: patch.type, body, fieldValidation: "Strict" }).object;
+  if (patch.type !== "apply") {
+    assert(old, "only server-side apply creates objects");
+    return applyPatch(def, structuredClone(old), { type: patch.type, body, fieldValidation: "Strict" }).object;
+  }
   const request = { body, manager: fieldManager, force, now_ms, ...(subresource ? { subresource } : {}) };
   return applyServerSide(def, old && structuredClone(old), request).object;
 }

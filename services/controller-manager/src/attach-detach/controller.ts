@@ -1,4 +1,4 @@
-import { ignoreNotFound, isAlreadyExists, Nodes, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
+import { ignoreNotFound, isAlreadyExists, Nodes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { normal, type PendingEvent, record, warning } from "../shared/events.ts";

@@ -10,6 +10,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
+  type Stored,
   type VolumeAttachment,
 } from "@flotilla/api";
 import { hasOutOfServiceTaint } from "../shared/out-of-service.ts";
@@ -19,7 +20,7 @@ import { claimsOf } from "../storage-protection/protection.ts";
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
 
 export interface ClusterView {
-  pods: readonly Pod[];
+  pods: readonly Stored<Pod>[];
   nodes: readonly Stored<Node>[];
   attachments: readonly Stored<VolumeAttachment>[];
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
@@ -61,7 +62,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
     for (const claimName of claimsOf(pod)) {
-      const claim = view.claim(pod.metadata.namespace!, claimName);
+      const claim = view.claim(pod.metadata.namespace, claimName);
       const volume = claim?.status?.phase === "Bound" && mayUse(pod, claim) ? view.volume(claim.spec?.volumeName ?? "") : undefined;
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
@@ -134,7 +135,7 @@ export function planNodeStatuses(view: ClusterView, actions: readonly AttachActi
     attached.get(spec.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
   }
   for (const { metadata, status } of view.nodes) {
-    const names = attached.get(metadata.name)!.sort();
+    const names = attached.get(metadata.name)?.sort();
     const reported = (status?.volumesAttached ?? []).map(({ name }) => name);
     if (jsonEqual(names, reported)) attached.delete(metadata.name);
   }

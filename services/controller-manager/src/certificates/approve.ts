@@ -24,7 +24,7 @@ const ANY_NODE: Permission = {
  */
 export function permissionsFor(request: CertificateSigningRequest, csr: ParsedCsr): Permission[] {
   const { signerName, usages = [], username } = request.spec;
-  if (signerName !== CLIENT_SIGNER || SIGNER_RULES[CLIENT_SIGNER]!(csr, usages)) return [];
+  if (signerName !== CLIENT_SIGNER || SIGNER_RULES[CLIENT_SIGNER]?.(csr, usages)) return [];
   return username === csr.subject.commonName ? [OWN_NODE, ANY_NODE] : [ANY_NODE];
 }
 

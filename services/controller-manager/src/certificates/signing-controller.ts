@@ -19,6 +19,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
   const { client, clock, config, informers, random } = context;
   const signing = config.clusterSigning;
   if (!signing) return;
+  const { duration_ms } = signing;
   const ca = { cert: signing.certPem, key: signing.keyPem };
   const requests = informers.informer(CertificateSigningRequests);
 
@@ -29,9 +30,10 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
       if (!request || request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied", "Failed"))
         return;
       const { signerName, usages = [] } = request.spec;
-      if (!Object.hasOwn(SIGNER_RULES, signerName)) return;
+      const rule = Object.hasOwn(SIGNER_RULES, signerName) ? SIGNER_RULES[signerName] : undefined;
+      if (!rule) return;
       const csr = decodeRequest(request);
-      const problem = SIGNER_RULES[signerName]!(csr, usages) ?? groupProblem(csr);
+      const problem = rule(csr, usages) ?? groupProblem(csr);
       const status = problem ? failed(request, problem, clock.now()) : { ...request.status, certificate: sign(request) };
       await client.updateStatus(CertificateSigningRequests, { ...request, status });
     },
@@ -39,7 +41,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
 
   function sign(request: CertificateSigningRequest): string {
     const requested = (request.spec.expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
-    const validity_ms = Math.max(DURATION_MS_MIN, Math.min(requested, signing!.duration_ms));
+    const validity_ms = Math.max(DURATION_MS_MIN, Math.min(requested, duration_ms));
     const pem = signCsr(ca, requestPem(request), { ...usagesOf(request), validity_ms }, { now_ms: clock.now(), random });
     return Buffer.from(pem).toString("base64");
   }

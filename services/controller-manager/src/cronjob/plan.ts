@@ -35,10 +35,11 @@ export function reviewJobs(
     }
   }
   const active = (before.active ?? []).filter(({ uid, name }) => {
-    if (missing.has(uid!)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
-    return !missing.has(uid!) && !finished.has(uid!);
+    if (uid === undefined) return true;
+    if (missing.has(uid)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
+    return !missing.has(uid) && !finished.has(uid);
   });
-  const successes = jobs.filter((job) => finished.get(job.metadata.uid) === "Complete").map(({ status }) => status!.completionTime!);
+  const successes = jobs.filter((job) => finished.get(job.metadata.uid) === "Complete").map(({ status }) => status?.completionTime);
   const lastSuccessfulTime = [before.lastSuccessfulTime, ...successes]
     .filter((time) => time !== undefined)
     .sort()

@@ -17,7 +17,7 @@ const LIMIT = 10;
 export const hashLabelOf = (object: { metadata: { labels?: Record<string, string> } }): string | undefined =>
   object.metadata.labels?.[HASH_LABEL];
 
-export function planHistory(set: DaemonSet, revisions: Stored<ControllerRevision>[], pods: Pod[]): HistoryPlan {
+export function planHistory(set: Stored<DaemonSet>, revisions: Stored<ControllerRevision>[], pods: Pod[]): HistoryPlan {
   const { template } = set.spec;
   const ordered = [...revisions].sort(byRevision);
   const current = ordered.findLast((r) => holdsTemplate(r, template));

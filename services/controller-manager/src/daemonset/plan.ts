@@ -10,7 +10,7 @@ export interface DaemonSetView {
   hash: string;
   /** Other values of the hash label whose templates mean the same. */
   alike: ReadonlySet<string>;
-  nodes: Node[];
+  nodes: Stored<Node>[];
   /** All pods that the DaemonSet owns. */
   pods: Stored<Pod>[];
   now_ms: number;
@@ -53,7 +53,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const nodePods: NodePods[] = [];
   let misscheduled = 0;
   for (const node of nodes) {
-    const name = node.metadata.name!;
+    const name = node.metadata.name;
     const pods = onNode.get(name) ?? [];
     const fit = nodeShouldRunDaemonPod(set, node);
     if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0)) nodePods.push({ node: name, pods, shouldRun: fit.shouldRun });

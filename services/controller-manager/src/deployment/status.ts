@@ -96,9 +96,10 @@ export function hasDeadline(deployment: Deployment): boolean {
 /** Returns the milliseconds until a rollout without progress exceeds its deadline, or undefined if there is no such rollout. */
 export function deadlineLeft_ms(deployment: Deployment, status: DeploymentStatus, now_ms: number): number | undefined {
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
-  if (!hasDeadline(deployment) || !current?.lastUpdateTime) return undefined;
+  const seconds = deployment.spec.progressDeadlineSeconds;
+  if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime) return undefined;
   if (current.reason === NEW_SET_AVAILABLE || current.reason === TIMED_OUT) return undefined;
-  return Date.parse(current.lastUpdateTime) + deployment.spec.progressDeadlineSeconds! * 1000 - now_ms;
+  return Date.parse(current.lastUpdateTime) + seconds * 1000 - now_ms;
 }
 
 /** Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example because of a quota. */

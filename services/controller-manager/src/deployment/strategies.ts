@@ -1,3 +1,5 @@
+import type { ReplicaSet } from "@flotilla/api";
+import { assert } from "@flotilla/base";
 import { cleanUpHistory } from "./history.ts";
 import { newSetSize } from "./new-set.ts";
 import { availableOf, byCreation, type Rollout, replicasOf, sum } from "./rollout.ts";
@@ -8,8 +10,10 @@ import { isComplete } from "./status.ts";
  * trigger the next step.
  */
 export function rollingStep(rollout: Rollout): void {
-  if (sizeNewSet(rollout)) return;
-  if (shrinkOldSets(rollout)) return;
+  assert(rollout.newSet, "a rolling update has a new ReplicaSet");
+  const { newSet } = rollout;
+  if (sizeNewSet(rollout, newSet)) return;
+  if (shrinkOldSets(rollout, newSet)) return;
   if (isComplete(rollout)) cleanUpHistory(rollout);
 }
 
@@ -20,24 +24,24 @@ export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNe
   // A ReplicaSet may count pods that the cache doesn't show yet.
   if (shrunk || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
   createNew();
-  rollout.scale(rollout.newSet!, rollout.desired);
+  assert(rollout.newSet, "createNew has created the new ReplicaSet");
+  rollout.scale(rollout.newSet, rollout.desired);
   if (isComplete(rollout)) cleanUpHistory(rollout);
 }
 
-function sizeNewSet(rollout: Rollout): boolean {
-  const set = rollout.newSet!;
+function sizeNewSet(rollout: Rollout, set: ReplicaSet): boolean {
   const present = replicasOf(set);
   if (present === rollout.desired) return false;
   return rollout.scale(set, present > rollout.desired ? rollout.desired : newSetSize(rollout, present));
 }
 
-function shrinkOldSets(rollout: Rollout): boolean {
+function shrinkOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
   const all = sum(rollout.allSets, replicasOf);
   if (sum(rollout.oldSets, replicasOf) === 0) return false;
   // The status of a ReplicaSet that has just been scaled down still counts pods that are about to be deleted. The next step waits for its
   // new status.
   if (rollout.oldSets.some((set) => replicasOf(set) > 0 && availableOf(set) > replicasOf(set))) return false;
-  const newSet = rollout.newSet!;
+
   const minAvailable = rollout.desired - rollout.maxUnavailable;
   // New pods that are not available yet may still fail, so they don't allow the removal of old pods.
   const newUnavailable = replicasOf(newSet) - availableOf(newSet);

@@ -15,7 +15,7 @@ export function startDeviceTaintEviction(context: Needs<"client" | "informers" |
   const controller = startEvictions(context, {
     name: "device_taint_eviction",
     reads: [claims, slices],
-    plan: (pod) => planDeviceEviction(pod, claims.lister.byIndex("user", pod.metadata.uid!), slicesOf, clock.now()),
+    plan: (pod) => planDeviceEviction(pod, claims.lister.byIndex("user", pod.metadata.uid), slicesOf, clock.now()),
     texts: {
       component: "device-taint-eviction-controller",
       event: "DeviceTaintManagerEviction",

@@ -1,4 +1,5 @@
 import { formatQuantity, type HorizontalPodAutoscaler, type LabelSelector, type Pod, quantityMilliValue, type Stored } from "@flotilla/api";
+import { assert } from "@flotilla/base";
 import { printedSelector } from "../shared/printed-selector.ts";
 import type { MetricsSource } from "./metrics.ts";
 import {
@@ -54,6 +55,8 @@ export class MetricError extends Error {
   }
 }
 
+const VALIDATED = "validation requires the source that the metric's type names";
+
 const quantity = (milli: number, format: "DecimalSI" | "BinarySI" = "DecimalSI"): string =>
   formatQuantity({ nanos: BigInt(milli) * 1_000_000n, format });
 
@@ -76,17 +79,20 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
       return failing("FailedGetContainerResourceMetric", prefix, resource(metric, target, source));
     }
     case "Pods":
-      return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods!, target, source));
+      assert(metric.pods, VALIDATED);
+      return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods, target, source));
     case "Object": {
-      const metricTarget = targetByType(metric.object!.target);
+      assert(metric.object, VALIDATED);
+      const metricTarget = targetByType(metric.object.target);
       const more = metricTarget?.averageValue === undefined ? "" : `failed to get ${metric.object?.metric.name} object metric: `;
-      return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object!, target, source));
+      return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object, target, source));
     }
     case "External": {
-      const { metric: identifier, target: metricTarget } = metric.external!;
+      assert(metric.external, VALIDATED);
+      const { metric: identifier, target: metricTarget } = metric.external;
       const more = metricTarget.averageValue === undefined ? `external metric ${identifier.name}` : `${identifier.name} external metric`;
       const prefix = `failed to get ${identifier.name} external metric value: failed to get ${more}: `;
-      return failing("FailedGetExternalMetric", prefix, externalMetric(metric.external!, target, source));
+      return failing("FailedGetExternalMetric", prefix, externalMetric(metric.external, target, source));
     }
     default: {
       const message = `unknown metric source type ${JSON.stringify(metric.type)}`;
@@ -96,7 +102,9 @@ export async function measure(metric: MetricSpec, target: Measured, source: Metr
 }
 
 async function resource({ type, resource, containerResource }: MetricSpec, target: Measured, source: MetricsSource): Promise<MetricResult> {
-  const { name, target: metricTarget } = (containerResource ?? resource)!;
+  const spec = containerResource ?? resource;
+  assert(spec, VALIDATED);
+  const { name, target: metricTarget } = spec;
   const container = containerResource?.container;
   const shown = (milli: number) => quantity(milli, name === "memory" ? "BinarySI" : "DecimalSI");
   const { pods, readiness, now_ms, specReplicas, tolerance } = target;
@@ -120,10 +128,12 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
       );
       return { replicas, name: `${name} resource`, status: status({ averageValue: shown(averageOf(counted)) }) };
     }
+    const { averageUtilization } = metricTarget;
+    assert(averageUtilization !== undefined, "validation requires averageValue or averageUtilization");
     const requests = requestsOf(pods, name, container);
-    const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / metricTarget.averageUtilization!;
+    const ratioOf = (some: ReadonlyMap<string, number>) => utilizationOf(some, requests).percent / averageUtilization;
     // A pod without a value is assumed to use all that it requests, or even more if the target is above that.
-    const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, metricTarget.averageUtilization!)) / 100);
+    const assumed = (pod: string) => Math.trunc((requests.get(pod)! * Math.max(100, averageUtilization)) / 100);
     const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
     const { percent, average } = utilizationOf(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };

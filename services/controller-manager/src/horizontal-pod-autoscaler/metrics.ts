@@ -1,5 +1,5 @@
-import { isNotFound, type LabelSelector, type PodMetrics, quantityMilliValue } from "@flotilla/api";
-import { parseDuration } from "@flotilla/base";
+import { type Identified, isNotFound, type LabelSelector, type PodMetrics, quantityMilliValue } from "@flotilla/api";
+import { isNonEmpty, type NonEmpty, parseDuration } from "@flotilla/base";
 import type { PathReader } from "@flotilla/client";
 import { selectorQuery } from "./selector-query.ts";
 
@@ -39,13 +39,13 @@ export class MetricsSource {
    */
   async resource(resource: string, namespace: string, selector: string, container?: string): Promise<PodValues> {
     const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${namespace}/pods`;
-    const items = await this.items<PodMetrics>("resource", [path], { labelSelector: selector });
+    const items = await this.items<Identified<PodMetrics>>("resource", [path], { labelSelector: selector });
     const values: PodValues = new Map();
     for (const { metadata, timestamp, window, containers } of items) {
       const measured = container === undefined ? containers : containers.filter(({ name }) => name === container);
       if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined)) continue;
       const value = measured.reduce((sum, { usage }) => sum + quantityMilliValue(usage[resource]), 0);
-      values.set(metadata.name!, { value, at_ms: Date.parse(timestamp), window_ms: parseDuration(window) ?? 0 });
+      values.set(metadata.name, { value, at_ms: Date.parse(timestamp), window_ms: parseDuration(window) ?? 0 });
     }
     return values;
   }
@@ -75,7 +75,7 @@ export class MetricsSource {
     const of = resource === "namespaces" ? "metrics" : `${resource}/${encodeURIComponent(name)}`;
     const query = { metricLabelSelector: selectorQuery(metricSelector) };
     const [item] = await this.custom(`namespaces/${namespace}/${of}/${encodeURIComponent(metric)}`, query);
-    return quantityMilliValue(item!.value);
+    return quantityMilliValue(item.value);
   }
 
   /** Returns the sum of all series that match the selector (external.metrics.k8s.io). */
@@ -87,7 +87,7 @@ export class MetricsSource {
     return items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0);
   }
 
-  private custom(rest: string, query: Record<string, string>): Promise<MetricValue[]> {
+  private custom(rest: string, query: Record<string, string>): Promise<NonEmpty<MetricValue>> {
     const paths = CUSTOM_VERSIONS.map((version) => `/apis/custom.metrics.k8s.io/${version}/${rest}`);
     return this.items("custom", paths, query, "no custom metrics API (custom.metrics.k8s.io) registered");
   }
@@ -98,14 +98,14 @@ export class MetricsSource {
     paths: string[],
     query: Record<string, string>,
     unserved?: string,
-  ): Promise<T[]> {
+  ): Promise<NonEmpty<T>> {
     const parameters = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
     const suffix = parameters.size === 0 ? "" : `?${parameters}`;
     const { items = [] } = await this.first<{ items?: T[] }>(paths.map((path) => path + suffix)).catch((error) => {
       const why = unserved !== undefined && isUnserved(error) ? unserved : (error as Error).message;
       throw new Error(`unable to fetch metrics from ${api} metrics API: ${why}`, { cause: error });
     });
-    if (items.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
+    if (!isNonEmpty(items)) throw new Error(`no metrics returned from ${api} metrics API`);
     return items;
   }
 

@@ -1,5 +1,5 @@
 import type { HorizontalPodAutoscaler, KubeObject, ResourceType } from "@flotilla/api";
-import { rfc3339 } from "@flotilla/base";
+import { assert, rfc3339 } from "@flotilla/base";
 import { normal, type PendingEvent } from "../shared/events.ts";
 import type { Scale } from "../shared/scales.ts";
 import type { MetricStatus } from "./measure.ts";
@@ -76,7 +76,8 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     return planOf(draft, history);
   }
   if (bySize) return planOf(draft, history, { target, replicas: bySize.replicas, reason: bySize.reason, statuses: [] });
-  const recommendation = computeReplicasForMetrics(draft, readings!, current);
+  assert(readings, "metrics are read unless the replica count alone decides");
+  const recommendation = computeReplicasForMetrics(draft, readings, current);
   if (!recommendation) return planOf(draft, history);
   const { downWindow_ms } = view;
   const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
@@ -124,6 +125,6 @@ export function planResized(
   return {
     status: { ...draft.status, lastScaleTime: rfc3339(now_ms) },
     notes: [...notes, normal("SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`)],
-    history: { ...history!, [direction]: appendToHistory(history![direction], change, now_ms) },
+    history: history && { ...history, [direction]: appendToHistory(history[direction], change, now_ms) },
   };
 }

@@ -1,3 +1,4 @@
+import { assert } from "@flotilla/base";
 import { MetricError, type MetricResult, type MetricStatus } from "./measure.ts";
 import type { StatusBuilder } from "./status-builder.ts";
 
@@ -58,7 +59,8 @@ function highestRecommendation(
   const recommendation = highest(metrics.filter((each): each is MetricResult => !(each instanceof MetricError)));
   const [first] = failures;
   if (!recommendation || (first && recommendation.replicas < current)) {
-    const { reason, message, summary } = first!;
+    assert(first, "a metric without a result has failed");
+    const { reason, message, summary } = first;
     draft.setCondition("ScalingActive", false, { reason, message: `the HPA was unable to compute the replica count: ${message}` });
     return keepReplicas(`invalid metrics (${failures.length} invalid out of ${metrics.length}), first error is: ${summary}`, statuses);
   }

@@ -51,7 +51,7 @@ export class JobProgress {
     const held = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid));
     const { released, error } = await work.release(count.release);
     for (const pod of released) held.delete(pod.metadata.uid);
-    const cleaned = cleanUncountedPods(job.status!, held);
+    const cleaned = cleanUncountedPods(job.status ?? decided, held);
     const uncounted = Object.keys(cleaned.uncountedTerminatedPods ?? {}).length > 0;
     const finalOutcome = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
     job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.now_ms) : cleaned);

@@ -1,4 +1,4 @@
-import { matchesLabels, type Pod, type Service } from "@flotilla/api";
+import { matchesLabels, type Pod, type Service, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
 import { keysInNamespace, ownKey, type Reconciler } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";

@@ -1,4 +1,4 @@
-import { findCondition, type Pod, type Service } from "@flotilla/api";
+import { findCondition, type Pod, type Service, type Stored } from "@flotilla/api";
 
 /**
  * Annotation on Endpoints and slices with the time of the change that led to them. Proxies use it to measure how long a change

@@ -60,13 +60,13 @@ export function revisionHash(data: RevisionData, collisionCount: number): string
  */
 export function newRevision(
   type: ResourceType,
-  owner: Owner,
+  owner: Stored<Owner>,
   what: { data: RevisionData; revision: Int64; hash: string; hashLabel: string },
 ): ControllerRevision {
   const { name, namespace, annotations } = owner.metadata;
   return {
     metadata: {
-      name: `${name!.slice(0, PREFIX_CHARS_MAX)}-${what.hash}`,
+      name: `${name.slice(0, PREFIX_CHARS_MAX)}-${what.hash}`,
       namespace,
       labels: { ...owner.spec?.template?.metadata?.labels, [what.hashLabel]: what.hash },
       ...(annotations ? { annotations } : {}),

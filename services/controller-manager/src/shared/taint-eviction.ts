@@ -33,7 +33,7 @@ export interface EvictionOptions {
    * Decides about a pod, or returns undefined if there is nothing to decide about.
    * @param since_ms when the pod began to wait for its eviction, or now
    */
-  plan(pod: Pod, since_ms: number): Eviction | undefined;
+  plan(pod: Stored<Pod>, since_ms: number): Eviction | undefined;
   /** Upstream's texts for the pod's events and for its condition DisruptionTarget. */
   texts: { component: string; event: string; leaving(key: string): string; staying(key: string): string; reason: string; message: string };
 }

@@ -11,8 +11,10 @@ import {
 import { controllerRef, semanticEqual } from "@flotilla/controller";
 import { claimName, isWanted, ordinalOf } from "./identity.ts";
 
+type NamedClaim = PersistentVolumeClaim & { metadata: { name: string } };
+
 /** Returns the claims of one pod, created from the StatefulSet's templates. */
-export function claimsOf(set: StatefulSet, pod: Pod): PersistentVolumeClaim[] {
+export function claimsOf(set: StatefulSet, pod: Pod): NamedClaim[] {
   const ordinal = ordinalOf(pod);
   return (set.spec?.volumeClaimTemplates ?? []).map((template) => {
     const labels = { ...template.metadata?.labels, ...set.spec.selector.matchLabels };
@@ -23,7 +25,7 @@ export function claimsOf(set: StatefulSet, pod: Pod): PersistentVolumeClaim[] {
     };
     const { status: __, ...desired } = claim as PersistentVolumeClaim;
     return { ...desired, metadata: { ...desired.metadata, ...owners(planClaimOwners(set, pod, desired as PersistentVolumeClaim)) } };
-  }) as PersistentVolumeClaim[];
+  }) as NamedClaim[];
 }
 
 const owners = (ownerReferences: OwnerReference[] | undefined) => (ownerReferences ? { ownerReferences } : {});

@@ -28,7 +28,11 @@ const asRevision = (r: Stored<ControllerRevision>): Revision => ({ name: r.metad
  * Finds the revision of the current template, or creates it.
  * @param revisions the StatefulSet's own revisions, oldest first
  */
-export async function findRevisions(client: ApiClient, set: StatefulSet, revisions: Stored<ControllerRevision>[]): Promise<SetRevisions> {
+export async function findRevisions(
+  client: ApiClient,
+  set: Stored<StatefulSet>,
+  revisions: Stored<ControllerRevision>[],
+): Promise<SetRevisions> {
   let collisionCount = set.status?.collisionCount ?? 0;
   const { template } = set.spec;
   const next = nextRevision(revisions);

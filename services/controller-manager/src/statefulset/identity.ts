@@ -1,4 +1,5 @@
 import { type Pod, type PodTemplateSpec, type StatefulSet, StatefulSets, type Stored } from "@flotilla/api";
+import { assert } from "@flotilla/base";
 import { controllerRef } from "@flotilla/controller";
 import { podFromTemplate } from "../shared/pod-control.ts";
 
@@ -42,8 +43,9 @@ export function statefulPod(set: StatefulSet, ordinal: number, revision: { name:
  * Returns the pod with the labels and volumes that belong to its ordinal. If it has them already, the same object is returned.
  */
 export function withIdentity(set: StatefulSet, pod: Pod): Pod {
-  const name = pod.metadata.name!;
   const ordinal = ordinalOf(pod);
+  const { name } = pod.metadata;
+  assert(name, "a StatefulSet's pod is named after its ordinal");
   const templates = set.spec?.volumeClaimTemplates ?? [];
   const volumes = pod.spec?.volumes ?? [];
   const mounted = templates.every((t) =>

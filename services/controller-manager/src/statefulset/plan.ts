@@ -10,6 +10,7 @@ import {
   type StatefulSet,
   type Stored,
 } from "@flotilla/api";
+import { isNonEmpty } from "@flotilla/base";
 import { omitEmpty } from "@flotilla/controller";
 import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
 import { isWanted, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
@@ -115,9 +116,9 @@ function processReplica(
   const { set } = view;
   // This includes pods that have succeeded, since a node restart can terminate pods with any exit code.
   if (exists && isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
-  const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name!));
+  const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
-    const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name!) ?? []);
+    const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
     const stale = present.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
     const terminating = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
@@ -135,7 +136,7 @@ function processReplica(
 
 function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
   return claimsOf(view.set, pod).flatMap((wanted): Step[] => {
-    const claim = view.claim(wanted.metadata.name!);
+    const claim = view.claim(wanted.metadata.name);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
     return ownerReferences ? [{ kind: "claim-owners", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
   });

@@ -97,6 +97,6 @@ function withArgs(plugin: Plugin, config: NonNullable<ProfileDocument["pluginCon
   if (at < 0 || !plugin.settings) return plugin;
   const { schema, apply } = plugin.settings;
   // The file may contain the type of the arguments. We don't need it, since it follows from the plugin's name.
-  const { apiVersion: _version, kind: _kind, ...args } = config[at]!.args ?? {};
+  const { apiVersion: _version, kind: _kind, ...args } = config[at]?.args ?? {};
   return { ...plugin, begin: apply(readConfigFile(JSON.stringify(args), schema, `${path}[${at}].args`)) };
 }

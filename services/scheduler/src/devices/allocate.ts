@@ -38,30 +38,35 @@ interface Taken extends Chosen {
   consumed: ReturnType<typeof consumptionOf>;
 }
 
+/** A claim, and the devices chosen for it so far. */
+interface ClaimState {
+  claim: ResourceClaim;
+  taken: Taken[];
+}
+
 class Search {
-  private readonly claims: readonly ResourceClaim[];
+  private readonly claims: readonly ClaimState[];
   private readonly world: DeviceSnapshot;
   private readonly pools: readonly Pool[];
   /** Only this node. A device with `bindsToNode` can't be used elsewhere once it is allocated. */
   private readonly here: PooledDevice["reach"];
-  /** The devices chosen so far, for each claim. */
-  private readonly taken: Taken[][];
+
   private readonly suitable = new Map<Option, Candidate[]>();
   private tries = 0;
 
   constructor(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot) {
-    this.claims = claims;
+    this.claims = claims.map((claim) => ({ claim, taken: [] }));
     this.world = world;
-    this.taken = claims.map(() => []);
-    this.here = { nodeName: node.metadata.name! };
+
+    this.here = { nodeName: node.metadata.name };
     this.pools = poolsOn(world.pools, node);
   }
 
   run(): boolean {
-    const steps = this.claims.flatMap((claim, index) => this.requestsOf(claim).map((options) => ({ index, options })));
+    const steps = this.claims.flatMap((state) => this.requestsOf(state.claim).map((options) => ({ state, options })));
     const satisfy = (step: number): boolean => {
       const next = steps[step];
-      return !next || next.options.some((option) => this.take(next.index, option, () => satisfy(step + 1)));
+      return !next || next.options.some((option) => this.take(next.state, option, () => satisfy(step + 1)));
     };
     return satisfy(0);
   }
@@ -80,16 +85,16 @@ class Search {
   }
 
   /** Chooses all devices of an option, and then calls `rest`. Backtracks if `rest` returns false. */
-  private take(claim: number, option: Option, rest: () => boolean): boolean {
+  private take(state: ClaimState, option: Option, rest: () => boolean): boolean {
     const candidates = this.candidates(option);
     const count = this.countOf(option);
-    if (count === 0 || this.taken[claim]!.length + count > RESULTS_MAX) return false;
+    if (count === 0 || state.taken.length + count > RESULTS_MAX) return false;
     // Candidates are tried in order, and each only after the one before it. So no set of devices is tried twice.
     const choose = (left: number, from: number): boolean => {
       if (left === 0) return rest();
       for (let i = from; i <= candidates.length - left; i++) {
         if (++this.tries > TRIES_MAX) return false;
-        const undo = this.add(claim, option, candidates[i]!);
+        const undo = this.add(state, option, candidates[i]!);
         if (undo && choose(left - 1, i + 1)) return true;
         undo?.();
         if (wantsAll(option)) return false; // the request is for all devices, so no other device can replace this one
@@ -106,22 +111,22 @@ class Search {
   }
 
   /** An administrator can have the devices of other claims. Other requests of the same pod don't get the administrator's devices. */
-  private isOccupied(claim: number, option: Option, pooled: PooledDevice): boolean {
-    if (option.adminAccess) return this.taken[claim]!.some((one) => one.pooled === pooled);
-    return this.world.usage.isOwned(pooled) || this.taken.some((taken) => taken.some((one) => one.pooled === pooled && !one.consumed));
+  private isOccupied(state: ClaimState, option: Option, pooled: PooledDevice): boolean {
+    if (option.adminAccess) return state.taken.some((one) => one.pooled === pooled);
+    return this.world.usage.isOwned(pooled) || this.claims.some(({ taken }) => taken.some((one) => one.pooled === pooled && !one.consumed));
   }
 
   /** Returns a function that undoes the choice, or undefined if the device can't be chosen. */
-  private add(claim: number, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
+  private add(state: ClaimState, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
     const { usage } = this.world;
-    const others = this.taken[claim]!;
-    if (this.isOccupied(claim, option, pooled)) return undefined;
+    const others = state.taken;
+    if (this.isOccupied(state, option, pooled)) return undefined;
     if (error) throw error;
     const consumed = consumptionOf(pooled.device, option.capacity?.requests);
     if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
     if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled))) return undefined;
     const next = { request: option.fullName, pooled, option, consumed };
-    const constraints = this.claims[claim]!.spec.devices?.constraints ?? [];
+    const constraints = state.claim.spec.devices?.constraints ?? [];
     if (!constraints.every((constraint) => allows(constraint, others, next))) {
       if (wantsAll(option)) throw requestError(option, `cannot add device ${pooled.id} because a claim constraint would not be satisfied`);
       return undefined;
@@ -136,12 +141,12 @@ class Search {
 
   /** Returns the result for each claim, and frees the devices again: the caller decides whether they are really used. */
   allocations(): Allocation[] {
-    return this.taken.map((taken, index) => {
+    return this.claims.map(({ claim, taken }) => {
       for (const { option, pooled, consumed } of taken)
         if (!option.adminAccess) this.world.usage.giveBack(pooled, consumed as Exclude<typeof consumed, "refused">);
       const nodeSelector = commonNodes(taken.map(({ pooled }) => (pooled.device.bindsToNode ? { reach: this.here } : pooled)));
       const results = taken.map((one) => this.resultOf(one));
-      const config = configOf(this.claims[index]!, taken);
+      const config = configOf(claim, taken);
       return { devices: { results, ...(config.length > 0 ? { config } : {}) }, ...(nodeSelector ? { nodeSelector } : {}) } as Allocation;
     });
   }
@@ -166,7 +171,7 @@ class Search {
 /** Collects the configuration for the drivers: first that of the classes, each once, and then the claim's own, which takes precedence. */
 function configOf(claim: ResourceClaim, taken: readonly Taken[]) {
   const used = new Map(taken.map(({ option }) => [option.fullName, option]));
-  const classes = new Map([...used.values()].map(({ deviceClass }) => [deviceClass.metadata.name!, deviceClass]));
+  const classes = new Map([...used.values()].map(({ deviceClass }) => [deviceClass.metadata.name, deviceClass]));
   const fromClasses = [...classes.values()].flatMap((deviceClass) => {
     const requests = [...used].filter(([, option]) => option.deviceClass === deviceClass).map(([name]) => name);
     return (deviceClass.spec.config ?? []).map((config) => ({ source: "FromClass", requests, ...config }));

@@ -1,5 +1,5 @@
 import type { ResourceClaim } from "@flotilla/api";
-import { beforeFirst } from "@flotilla/base";
+import { assert, beforeFirst } from "@flotilla/base";
 import type { PooledDevice } from "./pools.ts";
 
 export type Constraint = NonNullable<NonNullable<ResourceClaim["spec"]["devices"]>["constraints"]>[number];
@@ -18,7 +18,8 @@ export function allows({ requests = [], matchAttribute, distinctAttribute }: Con
   const concerns = ({ request }: Chosen) =>
     requests.length === 0 || requests.includes(request) || requests.includes(beforeFirst(request, "/"));
   if (!concerns(next)) return true;
-  const name = (matchAttribute ?? distinctAttribute)!;
+  const name = matchAttribute ?? distinctAttribute;
+  assert(name !== undefined, "validation requires matchAttribute or distinctAttribute");
   const value = attributeOf(next.pooled, name);
   if (value === undefined) return false;
   return chosen.filter(concerns).every(({ pooled }) => (attributeOf(pooled, name) === value) === (matchAttribute !== undefined));

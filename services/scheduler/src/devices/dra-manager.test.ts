@@ -3,12 +3,12 @@ import { test } from "node:test";
 import type { Pod, ResourceClaim } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { DeviceBook } from "./dra-manager.ts";
+import { DraManager } from "./dra-manager.ts";
 import type { Allocation } from "./usage.ts";
 
 test("a claim is free for another node after its reservation is released", () => {
   const none = { list: () => [], get: () => undefined } as never;
-  const dra = new DeviceBook(
+  const dra = new DraManager(
     { client: {} as never, clock: new FakeClock(), random: seededRandom(1), recorder: () => ({}) as never },
     { claims: none, classes: none, slices: none },
   );

@@ -9,6 +9,7 @@ import {
   type ResourceClaim,
   ResourceClaims,
   type ResourceSlice,
+  type Stored,
 } from "@flotilla/api";
 import type { Amounts, Reservation } from "@flotilla/api/scheduling/index.ts";
 import { type Random, rfc3339, uuid } from "@flotilla/base";
@@ -39,7 +40,7 @@ interface AssumedAllocation {
   unseenUntil_ms?: number | undefined;
 }
 
-function hasLostDevices(earlier: ResourceClaim, later: ResourceClaim): boolean {
+function hasLostDevices(earlier: Stored<ResourceClaim>, later: Stored<ResourceClaim>): boolean {
   const before = earlier.status?.allocation;
   const after = later.status?.allocation;
   return before !== undefined && (!after || after.allocationTimestamp !== before.allocationTimestamp);
@@ -50,18 +51,18 @@ function hasLostDevices(earlier: ResourceClaim, later: ResourceClaim): boolean {
  * earlier scheduling cycles that the informer doesn't show yet. Invariant: an assumed allocation counts until the informer shows the claim
  * as it was written, or the write has failed.
  */
-export class DeviceBook {
-  private readonly ports: PreparationDeps & { random: Random };
+export class DraManager {
+  private readonly deps: PreparationDeps & { random: Random };
   private readonly listers: DeviceListers;
   /** Allocations that the cache may not show yet, by the uid of their claim. */
   private readonly assumed = new Map<string, AssumedAllocation>();
 
-  constructor(ports: DraManager["deps"], listers: DeviceListers) {
-    this.ports = ports;
+  constructor(deps: DraManager["deps"], listers: DeviceListers) {
+    this.deps = deps;
     this.listers = listers;
   }
 
-  claim = (namespace: string, name: string): ResourceClaim | undefined => this.listers.claims.get(name, namespace);
+  claim = (namespace: string, name: string): Stored<ResourceClaim> | undefined => this.listers.claims.get(name, namespace);
   deviceClass = (name: string): DeviceClass | undefined => this.listers.classes.get(name);
 
   /** Returns the extended resources among the requested ones that are offered by device classes (KEP-5004). */
@@ -75,33 +76,33 @@ export class DeviceBook {
     return found;
   }
 
-  allocationOf({ metadata, status }: ResourceClaim): Allocation | undefined {
-    const entry = this.assumed.get(metadata.uid!);
-    if (entry && Number(metadata.resourceVersion) >= entry.version) this.assumed.delete(metadata.uid!);
+  allocationOf({ metadata, status }: Stored<ResourceClaim>): Allocation | undefined {
+    const entry = this.assumed.get(metadata.uid);
+    if (entry && Number(metadata.resourceVersion) >= entry.version) this.assumed.delete(metadata.uid);
     else if (entry) return entry.allocation;
     return status?.allocation;
   }
 
   /** Whether a pod can use the claim, alone or together with others. */
-  hasRoom({ status }: ResourceClaim, pod: Pod): boolean {
+  hasRoom({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
     return users.length < USERS_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
   }
 
   /** Whether the claim has devices that no other pod uses. An allocation that is only assumed is about to be reserved for a pod. */
-  isIdle({ metadata, status }: ResourceClaim, pod: Pod): boolean {
-    if (!status?.allocation || this.assumed.has(metadata.uid!)) return false;
+  isIdle({ metadata, status }: Stored<ResourceClaim>, pod: Pod): boolean {
+    if (!status?.allocation || this.assumed.has(metadata.uid)) return false;
     return (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid);
   }
 
   /** Deallocates the claim. This fails with a conflict if the claim has changed meanwhile, since it may have been reserved for a pod. */
-  async deallocate(claim: ResourceClaim): Promise<void> {
-    await this.ports.client.updateStatus(ResourceClaims, { ...claim, status: {} });
+  async deallocate(claim: Stored<ResourceClaim>): Promise<void> {
+    await this.deps.client.updateStatus(ResourceClaims, { ...claim, status: {} });
   }
 
   /** Returns the claims that earlier attempts have created for the pod's extended resources. */
-  extendedClaimsOf(pod: Pod): ResourceClaim[] {
-    return this.listers.claims.list({ namespace: pod.metadata.namespace! }).filter((claim) => isExtendedClaimOf(claim, pod));
+  extendedClaimsOf(pod: Pod): Stored<ResourceClaim>[] {
+    return this.listers.claims.list({ namespace: pod.metadata.namespace }).filter((claim) => isExtendedClaimOf(claim, pod));
   }
 
   /**
@@ -114,12 +115,12 @@ export class DeviceBook {
     const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid)));
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));
     const usage = new DeviceUsage(pools, [...others.flatMap((claim) => this.allocationOf(claim) ?? []), ...unseen]);
-    return { pools, usage, deviceClass: this.deviceClass, newShareId: () => uuid(this.ports.random) };
+    return { pools, usage, deviceClass: this.deviceClass, newShareId: () => uuid(this.deps.random) };
   }
 
   /** Returns the allocations of claims that are being created, and forgets those of deleted claims. */
   private unseen(known: ReadonlySet<string>): Allocation[] {
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     for (const [uid, entry] of this.assumed) {
       if (known.has(uid)) entry.unseenUntil_ms = undefined;
       else if ((entry.unseenUntil_ms ?? 0) < now_ms) this.assumed.delete(uid);
@@ -139,21 +140,21 @@ export class DeviceBook {
    * Assumes the allocations. `commit` then writes them, adds the pod to each claim's reservedFor, and waits for devices that must be
    * prepared for the node.
    */
-  reserve(pod: Pod, nodeName: string, claims: readonly { claim: ResourceClaim; allocation: Allocation }[]): Reservation {
+  reserve(pod: Pod, nodeName: string, claims: readonly { claim: Stored<ResourceClaim>; allocation: Allocation }[]): Reservation {
     const fresh = claims.filter(({ claim }) => !this.allocationOf(claim));
     for (const { claim, allocation } of fresh) {
-      this.assumed.set(claim.metadata.uid!, { allocation, version: Number.POSITIVE_INFINITY });
+      this.assumed.set(claim.metadata.uid, { allocation, version: Number.POSITIVE_INFINITY });
     }
     const release = () => {
-      for (const { claim } of fresh) this.assumed.delete(claim.metadata.uid!);
+      for (const { claim } of fresh) this.assumed.delete(claim.metadata.uid);
     };
     return {
       release,
       commit: async (signal) => {
         try {
-          const written: ResourceClaim[] = [];
+          const written: Stored<ResourceClaim>[] = [];
           for (const { claim, allocation } of claims) written.push(await this.write(pod, claim, allocation));
-          await prepareDevices(this.ports, pod, nodeName, written, signal);
+          await prepareDevices(this.deps, pod, nodeName, written, signal);
         } catch (error) {
           release();
           throw error;
@@ -167,7 +168,7 @@ export class DeviceBook {
    * the pod's status for the kubelet.
    */
   reserveExtended(pod: Pod, nodeName: string, { requests, mappings: requestMappings }: DeviceNeeds, allocation: Allocation): Reservation {
-    const { client, clock } = this.ports;
+    const { client, clock } = this.deps;
     const entry: AssumedAllocation = { allocation, version: Number.POSITIVE_INFINITY, unseenUntil_ms: Number.POSITIVE_INFINITY };
     let key = `new ${pod.metadata.uid}`;
     this.assumed.set(key, entry);
@@ -183,7 +184,7 @@ export class DeviceBook {
           this.assumed.set(key, entry);
           const written = await this.write(pod, claim, allocation);
           await this.patchExtendedClaimStatus(pod, { requestMappings, resourceClaimName: claim.metadata.name });
-          await prepareDevices(this.ports, pod, nodeName, [written], signal);
+          await prepareDevices(this.deps, pod, nodeName, [written], signal);
           if (entry.unseenUntil_ms !== undefined) entry.unseenUntil_ms = clock.monotonic() + UNSEEN_MAX_MS;
         } catch (error) {
           release();
@@ -211,7 +212,7 @@ export class DeviceBook {
 
   private async patchExtendedClaimStatus({ metadata }: Pod, extendedResourceClaimStatus: object | null): Promise<void> {
     const body = { metadata: { uid: metadata.uid }, status: { extendedResourceClaimStatus } };
-    await this.ports.client.patch(
+    await this.deps.client.patch(
       Pods,
       metadata.name!,
       { type: "strategic", body },
@@ -219,24 +220,24 @@ export class DeviceBook {
     );
   }
 
-  async remove(claim: ResourceClaim): Promise<void> {
+  async remove(claim: Stored<ResourceClaim>): Promise<void> {
     const { name, namespace, uid, finalizers = [] } = claim.metadata;
     const rest = finalizers.filter((one) => one !== CLAIM_PROTECTION);
     try {
-      await this.ports.client.update(ResourceClaims, { ...claim, metadata: { ...claim.metadata, finalizers: rest } });
-      await this.ports.client.delete(ResourceClaims, name!, { namespace, preconditions: { uid } });
+      await this.deps.client.update(ResourceClaims, { ...claim, metadata: { ...claim.metadata, finalizers: rest } });
+      await this.deps.client.delete(ResourceClaims, name, { namespace, preconditions: { uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
   }
 
   /** Returns the claim as it is afterwards. */
-  private async write(pod: Pod, known: ResourceClaim, allocation: Allocation): Promise<ResourceClaim> {
-    const { client } = this.ports;
+  private async write(pod: Pod, known: Stored<ResourceClaim>, allocation: Allocation): Promise<Stored<ResourceClaim>> {
+    const { client } = this.deps;
     const { name, namespace, uid } = known.metadata;
     for (let attempt = 1; ; attempt++) {
       try {
-        let claim = attempt === 1 ? known : await client.get(ResourceClaims, name!, { namespace: namespace! });
+        let claim = attempt === 1 ? known : await client.get(ResourceClaims, name, { namespace });
         if (claim.metadata.uid !== uid) throw new Error(`resourceclaim "${name}" was replaced`);
         const { status = {}, metadata } = claim;
         if (isUsedBy(claim, pod)) return claim;
@@ -249,12 +250,12 @@ export class DeviceBook {
         }
         const user = { resource: "pods", name: pod.metadata.name!, uid: pod.metadata.uid! };
         const reservedFor = [...(status.reservedFor ?? []), user];
-        const allocationTimestamp = rfc3339(this.ports.clock.now());
+        const allocationTimestamp = rfc3339(this.deps.clock.now());
         const written = await client.updateStatus(ResourceClaims, {
           ...claim,
           status: { ...status, allocation: status.allocation ?? { ...allocation, allocationTimestamp }, reservedFor },
         });
-        const entry = this.assumed.get(uid!);
+        const entry = this.assumed.get(uid);
         if (entry) entry.version = Math.min(entry.version, Number(written.metadata.resourceVersion));
         return written;
       } catch (error) {

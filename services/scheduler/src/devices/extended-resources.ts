@@ -8,6 +8,7 @@ import {
   type PodSpec,
   quantityValue,
   type ResourceClaim,
+  type Stored,
 } from "@flotilla/api";
 import type { DeviceSnapshot } from "./allocate.ts";
 import { poolsOn } from "./pools.ts";
@@ -22,9 +23,9 @@ export interface DeviceNeeds {
 }
 
 /** Returns the class whose devices are offered as this extended resource. If there are several classes, the newest one counts. */
-export function classOffering(resource: string, classes: readonly DeviceClass[]): DeviceClass | undefined {
+export function classOffering(resource: string, classes: readonly Stored<DeviceClass>[]): Stored<DeviceClass> | undefined {
   if (resource.startsWith(DEVICE_CLASS_PREFIX)) return classes.find(({ metadata }) => DEVICE_CLASS_PREFIX + metadata.name === resource);
-  const age = ({ metadata }: DeviceClass) => [metadata.creationTimestamp ?? "", metadata.name!] as const;
+  const age = ({ metadata }: Stored<DeviceClass>) => [metadata.creationTimestamp ?? "", metadata.name] as const;
   return classes
     .filter(({ spec }) => spec.extendedResourceName === resource)
     .sort((a, b) => age(b)[0].localeCompare(age(a)[0]) || age(a)[1].localeCompare(age(b)[1]))[0];
@@ -87,7 +88,9 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
   for (const resource of [...classes.keys()].sort()) {
     const containerNeeds = containerNeedsOf(spec, resource);
     const requestOf = ({ container, index }: ContainerNeed, count: number): Request => {
-      const position = Object.keys(container.resources!.requests!).sort().indexOf(resource);
+      const position = Object.keys(container.resources?.requests ?? {})
+        .sort()
+        .indexOf(resource);
       const exactly = { deviceClassName: classes.get(resource)!.metadata.name!, allocationMode: "ExactCount", count };
       return { name: `container-${index}-request-${position}`, exactly };
     };
@@ -97,18 +100,24 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
     for (const { part: need, request } of longRunning) map(need, request);
     const uses: [ContainerNeed, Request | "shared"][] = [];
     let shared: Request | undefined;
+    let sharedCount = 0;
     for (const need of containerNeeds.filter(({ brief }) => brief)) {
       let missing = need.wanted;
-      for (const { request } of longRunning.filter((one) => one.part.index > need.index)) {
+      for (const { need: covering, request } of longRunning.filter((one) => one.part.index > need.index)) {
         if (missing <= 0) break;
         uses.push([need, request]);
-        missing -= request.exactly!.count!;
+        missing -= covering.wanted;
       }
       if (missing <= 0) continue;
       uses.push([need, "shared"]);
-      if (!shared || shared.exactly!.count! < missing) shared = requestOf(need, missing);
+      if (missing <= sharedCount) continue;
+      shared = requestOf(need, missing);
+      sharedCount = missing;
     }
-    for (const [need, request] of uses) map(need, request === "shared" ? shared! : request);
+    for (const [need, use] of uses) {
+      const request = use === "shared" ? shared : use;
+      if (request) map(need, request);
+    }
     needs.requests.push(...(shared ? [shared] : []), ...longRunning.map(({ request }) => request));
   }
   needs.requests.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -1,4 +1,5 @@
 import { matchesNodeSelectorTerm, type Node, newestSlices, poolKey, type ResourceSlice } from "@flotilla/api";
+import { isNonEmpty, type NonEmpty } from "@flotilla/base";
 import type { Device } from "@flotilla/kube-cel";
 
 type NodeSelector = NonNullable<ResourceSlice["spec"]["nodeSelector"]>;
@@ -34,11 +35,14 @@ export const deviceId = ({ driver, pool, device }: { driver: string; pool: strin
 export function poolsOf(slices: readonly ResourceSlice[]): Pool[] {
   const groups = Map.groupBy(newestSlices(slices), ({ spec }) => poolKey(spec.driver, spec.pool.name));
   const isBefore = (a: Pool, b: Pool) => (a.driver === b.driver ? a.name < b.name : a.driver < b.driver);
-  return [...groups.values()].map(poolOf).sort((a, b) => (isBefore(a, b) ? -1 : 1));
+  return [...groups.values()]
+    .filter((group) => isNonEmpty(group))
+    .map(poolOf)
+    .sort((a, b) => (isBefore(a, b) ? -1 : 1));
 }
 
-function poolOf(slices: readonly ResourceSlice[]): Pool {
-  const { driver, pool } = slices[0]!.spec;
+function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
+  const { driver, pool } = slices[0].spec;
   const devices = slices.flatMap(({ spec }) =>
     (spec.devices ?? []).map((device): PooledDevice => {
       const { nodeName, nodeSelector, allNodes } = spec.perDeviceNodeSelection ? device : spec;

@@ -1,4 +1,4 @@
-import { isApiError, isNotFound, type KubeObject, type Pod, type ResourceClaim, ResourceClaims } from "@flotilla/api";
+import { isApiError, isNotFound, type KubeObject, type Pod, type ResourceClaim, ResourceClaims, type Stored } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { schedulerOf } from "../scheduler-name.ts";
@@ -23,37 +23,37 @@ export interface PreparationDeps {
  * @throws ApiError if an API request fails. The claim keeps its devices.
  */
 export async function prepareDevices(
-  ports: PreparationDeps,
+  deps: PreparationDeps,
   pod: Pod,
   nodeName: string,
-  claims: readonly ResourceClaim[],
+  claims: readonly Stored<ResourceClaim>[],
   signal: AbortSignal,
 ): Promise<void> {
   const waiting = claims.filter(({ status }) => devicesToPrepare(status?.allocation).length > 0);
   if (waiting.length === 0) return;
   const message = `waiting for binding conditions for device on node ${nodeName}`;
   const about = { ...(pod as KubeObject), apiVersion: "v1", kind: "Pod" };
-  ports.recorder(schedulerOf(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
+  deps.recorder(schedulerOf(pod)).event(about, "Normal", "BindingConditionsPending", message, { action: "Scheduling" });
   try {
-    for (const claim of waiting) await waitForBindingConditions(ports, claim, pod, signal);
+    for (const claim of waiting) await waitForBindingConditions(deps, claim, pod, signal);
   } catch (error) {
     // After an API error the devices are still being prepared, and the next attempt resumes waiting for them.
     if (isApiError(error)) throw error;
-    for (const claim of claims) await deallocateIfUnused(ports.client, claim, pod);
+    for (const claim of claims) await deallocateIfUnused(deps.client, claim, pod);
     throw error;
   }
 }
 
 async function waitForBindingConditions(
   { client, clock }: PreparationDeps,
-  { metadata, status }: ResourceClaim,
+  { metadata, status }: Stored<ResourceClaim>,
   pod: Pod,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
   const end_ms = (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
   for (;;) {
-    const claim = await client.get(ResourceClaims, name!, { namespace: namespace! });
+    const claim = await client.get(ResourceClaims, name, { namespace });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) throw new Error(`claim ${name} is no longer reserved for the pod`);
     if (isPrepared(claim)) return;
     if (clock.now() >= end_ms) throw new Error(`device binding timeout: claim=${name}`);
@@ -75,15 +75,15 @@ function isPrepared({ metadata, status }: ResourceClaim): boolean {
     const fulfilled = (device?.conditions ?? []).filter((condition) => condition.status === "True");
     const failure = fulfilled.find(({ type }) => result.bindingFailureConditions?.includes(type));
     if (failure) throw new Error(`device binding failed: claim=${metadata.name}, reason=${failure.reason}, message="${failure.message}"`);
-    return result.bindingConditions!.every((type) => fulfilled.some((condition) => condition.type === type));
+    return (result.bindingConditions ?? []).every((type) => fulfilled.some((condition) => condition.type === type));
   });
 }
 
 /** Deallocates a claim that no other pod uses. */
-async function deallocateIfUnused(client: ApiClient, { metadata }: ResourceClaim, pod: Pod): Promise<void> {
+async function deallocateIfUnused(client: ApiClient, { metadata }: Stored<ResourceClaim>, pod: Pod): Promise<void> {
   const { name, namespace, uid } = metadata;
   try {
-    const claim = await client.get(ResourceClaims, name!, { namespace: namespace! });
+    const claim = await client.get(ResourceClaims, name, { namespace });
     const others = (claim.status?.reservedFor ?? []).filter((user) => user.uid !== pod.metadata.uid);
     if (claim.metadata.uid === uid && others.length === 0) await client.updateStatus(ResourceClaims, { ...claim, status: {} });
   } catch (error) {

@@ -91,11 +91,11 @@ export class DeviceUsage {
 
   /** Returns the shared counters that the device uses, with their total amounts. */
   private countersOf({ driver, pool, device }: PooledDevice): [key: string, total: string | undefined, amount: string][] {
-    const { counters } = this.pools.get(`${driver}/${pool}`)!;
+    const counters = this.pools.get(`${driver}/${pool}`)?.counters;
     return (device.consumesCounters ?? []).flatMap(({ counterSet, counters: amounts }) =>
       Object.entries(amounts ?? {}).map(([name, { value }]): [string, string | undefined, string] => {
         const key = `${counterSet}/${name}`;
-        return [`${driver}/${pool} ${key}`, counters.get(key), String(value)];
+        return [`${driver}/${pool} ${key}`, counters?.get(key), String(value)];
       }),
     );
   }

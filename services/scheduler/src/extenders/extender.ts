@@ -105,7 +105,7 @@ function preemptionOf(name: string, { Pods, NumPDBViolations }: MetaVictims, can
 }
 
 function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<string, Rejection> {
-  const kept = new Set(result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name!));
+  const kept = new Set(result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name));
   const refused = new Map<string, Rejection>();
   for (const { name } of nodes) {
     const final = result.FailedAndUnresolvableNodes?.[name];

@@ -1,7 +1,7 @@
 import { request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { SecureContextOptions } from "node:tls";
-import { parseDuration, readJson } from "@flotilla/base";
+import { assert, parseDuration, readJson } from "@flotilla/base";
 import type { ExtenderDocument } from "../configuration/document.ts";
 import { createExtender, type Extender } from "./extender.ts";
 
@@ -49,7 +49,8 @@ export function connectExtender(config: ExtenderDocument, readFile: (path: strin
     ...(caFile ? { ca: readFile(caFile) } : {}),
     ...(certFile && keyFile ? { cert: readFile(certFile), key: readFile(keyFile) } : {}),
   };
-  const timeout_ms = parseDuration(config.httpTimeout)!;
+  const timeout_ms = parseDuration(config.httpTimeout);
+  assert(timeout_ms !== undefined, "the schema only accepts valid durations");
   const prefix = config.urlPrefix.replace(/\/+$/, "");
   return createExtender(config, (verb, body) => postJson(`${prefix}/${verb}`, body, timeout_ms, tls));
 }

@@ -16,8 +16,9 @@ export async function processPreemptionWithExtenders(
   let left = candidates;
   for (const extender of extenders) {
     if (left.length === 0) break;
+    if (!extender.preempt) continue;
     try {
-      left = await extender.preempt!(pod, left);
+      left = await extender.preempt(pod, left);
     } catch (error) {
       if (!extender.ignorable) throw error;
       log.warn("skipping ignorable extender", { url: extender.url, why: (error as Error).message });

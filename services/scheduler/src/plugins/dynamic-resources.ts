@@ -1,8 +1,9 @@
-import { controllerOf, type Node, type Pod, type ResourceClaim } from "@flotilla/api";
+import { controllerOf, type Node, type Pod, type ResourceClaim, type Stored } from "@flotilla/api";
 import type { NodeInfo } from "@flotilla/api/scheduling/index.ts";
 import { allOf, type Reservation } from "@flotilla/api/scheduling/index.ts";
+import { zip } from "@flotilla/base";
 import type { DeviceSnapshot } from "../devices/allocate.ts";
-import type { DeviceBook } from "../devices/dra-manager.ts";
+import type { DraManager } from "../devices/dra-manager.ts";
 import { type DeviceNeeds, deviceNeeds, extendedClaim } from "../devices/extended-resources.ts";
 import { poolsOn } from "../devices/pools.ts";
 import type { Allocation } from "../devices/usage.ts";
@@ -30,9 +31,9 @@ const classNames = ({ spec }: ResourceClaim): { request: string; className: stri
   );
 
 /** Returns the pod's claims, or the reason why the pod cannot run on any node yet, with upstream's text. */
-function claimsOf(pod: Pod, dra: DeviceBook): ResourceClaim[] | string {
+function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
   const { namespace, uid } = pod.metadata;
-  const claims: ResourceClaim[] = [];
+  const claims: Stored<ResourceClaim>[] = [];
   for (const name of new Set(claimNames(pod).filter((name) => name !== undefined))) {
     const claim = dra.claim(namespace!, name);
     if (!claim) return `resourceclaim.resource.k8s.io "${name}" not found`;
@@ -53,7 +54,7 @@ function claimsOf(pod: Pod, dra: DeviceBook): ResourceClaim[] | string {
  * Frees the devices of one claim of a pod for which no node was found, so that the next attempt can choose others. One claim may be
  * enough, so the others keep theirs for now.
  */
-function deallocateOneClaim(pod: Pod, unavailableClaims: readonly ResourceClaim[], dra: DeviceBook): Promise<string> | undefined {
+function deallocateOneClaim(pod: Pod, unavailableClaims: readonly Stored<ResourceClaim>[], dra: DraManager): Promise<string> | undefined {
   const idle = unavailableClaims.find((claim) => dra.isIdle(claim, pod));
   if (idle) return dra.deallocate(idle).then(() => "deallocation of ResourceClaim completed");
   const [leftover] = dra.extendedClaimsOf(pod);
@@ -97,7 +98,7 @@ export const dynamicResources: Plugin = {
     const offered = dra.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
     /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
-    const unavailableClaims = new Set<ResourceClaim>();
+    const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
     const world = waiting.length > 0 || offered.size > 0 ? dra.world(pod) : undefined;
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
@@ -106,8 +107,12 @@ export const dynamicResources: Plugin = {
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
-        const fresh = world ? dra.allocate(wanted, node, world) : [];
-        if (!fresh) return allocationFailure(world!, node);
+        let fresh: Allocation[] = [];
+        if (world) {
+          const allocated = dra.allocate(wanted, node, world);
+          if (!allocated) return allocationFailure(world, node);
+          fresh = allocated;
+        }
         const elsewhere = claims.filter((_, index) => present[index] && !dra.isAvailableOn(node, present[index]));
         for (const claim of elsewhere) unavailableClaims.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
@@ -122,7 +127,7 @@ export const dynamicResources: Plugin = {
       filter(node) {
         const choice = choose(node);
         if ("reasons" in choice) return choice;
-        const sum = claims.reduce((total, claim, index) => total + preference(claim, choice.allocations[index]!), 0);
+        const sum = zip(claims, choice.allocations).reduce((total, [claim, allocation]) => total + preference(claim, allocation), 0);
         score.set(node, sum);
         return undefined;
       },
@@ -134,14 +139,8 @@ export const dynamicResources: Plugin = {
         if ("reasons" in choice) return undefined;
         const { allocations, extended } = choice;
         const own = extended ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation) : dra.dropExtended(pod);
-        const reservations: Reservation[] = [
-          ...(own ? [own] : []),
-          dra.reserve(
-            pod,
-            node.name,
-            claims.map((claim, index) => ({ claim, allocation: allocations[index]! })),
-          ),
-        ];
+        const allocated = zip(claims, allocations).map(([claim, allocation]) => ({ claim, allocation }));
+        const reservations: Reservation[] = [...(own ? [own] : []), dra.reserve(pod, node.name, allocated)];
         return allOf(reservations);
       },
     };

@@ -21,10 +21,10 @@ interface NodeOptions {
 export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [plainProfile("default-scheduler", DEFAULT_PLUGINS)] }) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(7), log: silentLogger, client: api };
-  const informers = createInformerFactory(ports);
-  const recorder = (component: string) => createEventRecorder(ports, { component });
-  const scheduler = createScheduler({ ...ports, informers, recorder }, config);
+  const deps = { clock, random: seededRandom(7), log: silentLogger, client: api };
+  const informers = createInformerFactory(deps);
+  const recorder = (component: string) => createEventRecorder(deps, { component });
+  const scheduler = createScheduler({ ...deps, informers, recorder }, config);
   const stop = new AbortController();
   t.after(() => stop.abort());
   return {

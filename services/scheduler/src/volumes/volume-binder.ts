@@ -34,13 +34,13 @@ export class VolumeBinder extends VolumeCatalog {
   /** Maps the name of each reserved volume to the key of its claim. */
   private readonly taken = new Map<string, string>();
   private readonly nodes = new Map<string, string>();
-  private readonly ports: { client: ApiClient; clock: Clock };
+  private readonly deps: { client: ApiClient; clock: Clock };
   protected override readonly listers: VolumeListers;
   private waiting: AbortController[] = [];
 
-  constructor(ports: { client: ApiClient; clock: Clock }, listers: VolumeListers) {
+  constructor(deps: { client: ApiClient; clock: Clock }, listers: VolumeListers) {
     super(listers);
-    this.ports = ports;
+    this.deps = deps;
     this.listers = listers;
   }
 
@@ -76,7 +76,7 @@ export class VolumeBinder extends VolumeCatalog {
 
   private async commit(choice: VolumeChoice, pod: Pod, node: NodeInfo, signal: AbortSignal): Promise<void> {
     const { bindings, provisions } = choice;
-    const { client, clock } = this.ports;
+    const { client, clock } = this.deps;
     for (const { claim, volume } of bindings) {
       const reserved = reserveFor(volume, claim);
       if (reserved !== volume) await client.update(PersistentVolumes, reserved);

@@ -27,11 +27,11 @@ import { DEFAULT_PLUGINS } from "../plugins/index.ts";
 async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(7), log: silentLogger, client: api };
-  const informers = createInformerFactory(ports);
-  const recorder = createEventRecorder(ports, { component: "default-scheduler" });
+  const deps = { clock, random: seededRandom(7), log: silentLogger, client: api };
+  const informers = createInformerFactory(deps);
+  const recorder = createEventRecorder(deps, { component: "default-scheduler" });
   const scheduler = createScheduler(
-    { ...ports, informers, recorder: () => recorder },
+    { ...deps, informers, recorder: () => recorder },
     { profiles: [plainProfile("default-scheduler", DEFAULT_PLUGINS)] },
   );
   const stop = new AbortController();
