@@ -20,8 +20,8 @@ export type StartFault<Task> = (deps: FaultDeps, task: Task) => Promise<RunningF
 
 /** An active fault. */
 export interface RunningFault {
-  /** The text changes whenever `struck` does. */
-  effect(): Pick<AgentReport, "struck" | "text">;
+  /** The text changes whenever `hits` does. */
+  effect(): Pick<AgentReport, "hits" | "text">;
   /** Heals the fault. */
   stop(): Promise<void>;
 }

@@ -38,7 +38,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     const { running } = faults.get(id) ?? {};
     await running?.stop().catch((error) => log.error("failed to stop a fault gracefully", { id, error }));
     faults.delete(id);
-    print({ id, ...(running?.effect() ?? { struck: 0, text: "" }), problem: "", ended: true });
+    print({ id, ...(running?.effect() ?? { hits: 0, text: "" }), problem: "", ended: true });
   };
   const timer = deps.clock.setInterval(() => {
     for (const id of faults.keys()) report(id);
@@ -48,7 +48,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
       const { id, kind } = task;
       tasks
         .runExclusive(id, () => (kind ? inject(task) : heal(id)))
-        .catch((error: Error) => print({ id, struck: 0, text: "", problem: error.message, ended: true }));
+        .catch((error: Error) => print({ id, hits: 0, text: "", problem: error.message, ended: true }));
     },
     async stop() {
       timer.cancel();

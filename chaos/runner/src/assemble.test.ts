@@ -27,11 +27,11 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const print = (text: string) => {
     printed += text;
   };
-  const ports = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
+  const deps = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
   const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
   const more = { reports: dir, running: dir, runs: 1, seed: 1, command: "run", env: {} };
-  const component = await createChaos(ports, { files, ...access, ...more });
+  const component = await createChaos(deps, { files, ...access, ...more });
   await asked;
   const stopped = component.stop();
   assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);

@@ -92,14 +92,14 @@ interface ClusterConnection {
 }
 
 /** Runs the controllers for the Chaos Mesh CRDs until stopped. */
-export async function createChaosController(ports: BaseDeps, access: ClusterAccess): Promise<Component> {
-  return createControllers({ ...ports, ...connectCluster(ports.clock, access, {}) });
+export async function createChaosController(deps: BaseDeps, access: ClusterAccess): Promise<Component> {
+  return createControllers({ ...deps, ...connectCluster(deps.clock, access, {}) });
 }
 
 /** Runs experiments one after another, writes their reports, and exits with the code of the worst verdict. */
-export async function createChaos(ports: ChaosDeps, config: ChaosConfig): Promise<Component> {
-  const { clock } = ports;
-  const print = lastLog(config.running, ports.print);
+export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise<Component> {
+  const { clock } = deps;
+  const print = lastLog(config.running, deps.print);
   const cluster = connectCluster(clock, config, { ...config.env, KUBECONFIG: config.kubeconfig });
   const stopped = new AbortController();
   const run = async () => {
@@ -117,7 +117,7 @@ export async function createChaos(ports: ChaosDeps, config: ChaosConfig): Promis
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
-        const outcome = await runAll(experiment, { ...ports, ...cluster, processors: hostCpus, print, signal: stopped.signal });
+        const outcome = await runAll(experiment, { ...deps, ...cluster, processors: hostCpus, print, signal: stopped.signal });
         const seed = outcome.runs[0]?.seed ?? 0;
         const replay = `${config.command} ${file} --seed ${seed} --runs ${experiment.spec.runs}`;
         print(`${summary(outcome)}Report: ${writeReport(config.reports, outcome, replay, rfc3339(clock.now()))}\n`);
@@ -132,9 +132,9 @@ export async function createChaos(ports: ChaosDeps, config: ChaosConfig): Promis
     return code;
   };
   const running = run();
-  running.then(ports.exit, (error) => {
+  running.then(deps.exit, (error) => {
     print(`${(error as Error).message}\n`);
-    ports.exit(EXIT_CODES.aborted);
+    deps.exit(EXIT_CODES.aborted);
   });
   return {
     tellsStop: true,
@@ -144,7 +144,7 @@ export async function createChaos(ports: ChaosDeps, config: ChaosConfig): Promis
       stopped.abort();
       const late = sleep(clock, STOP_TIMEOUT_MS).then(() => {
         print("No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n");
-        ports.exit(EXIT_CODES.aborted);
+        deps.exit(EXIT_CODES.aborted);
       });
       // An error of `running` is printed above.
       await Promise.race([Promise.allSettled([running]), late]);

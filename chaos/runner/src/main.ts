@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline/promises";
-import { rfc3339 } from "@flotilla/base";
+import { hasLength, rfc3339 } from "@flotilla/base";
 import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./assemble.ts";
 import { findApps } from "./create/app.ts";
@@ -19,11 +19,13 @@ const print = (text: string) => void process.stdout.write(text);
 
 /** Compares two reports, and writes the HTML comparison to `dir`. */
 function compareReports(files: readonly string[], dir: string, { clock }: BaseDeps): void {
-  const [a, b] = files.map((file) => JSON.parse(readFileSync(file, "utf8")) as Result);
-  const names = [basename(files[0]!, ".json"), basename(files[1]!, ".json")] as const;
+  if (!hasLength(files, 2)) throw new AnswerError("--compare needs exactly two reports");
+  const read = (file: string) => JSON.parse(readFileSync(file, "utf8")) as Result;
+  const results = [read(files[0]), read(files[1])] as const;
+  const names = [basename(files[0], ".json"), basename(files[1], ".json")] as const;
   const page = join(dir, `compare-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}.html`);
-  writeFileSync(page, comparePage([a!, b!], names));
-  print(`${compare([a!, b!], names)}Page: ${page}\n`);
+  writeFileSync(page, comparePage(results, names));
+  print(`${compare(results, names)}Page: ${page}\n`);
 }
 
 /** Lists all reports, or shows those of one experiment over time. @param open whether to show the newest page in the browser */
@@ -105,19 +107,19 @@ await runMain(
     seed: { type: "int", help: "random seed of the first run (overrides the file)" },
     command: { type: "string", default: "flotilla chaos run", help: "command that the report shows for rerunning the experiment" },
   },
-  async (flags, ports) => {
-    if (flags.compare.length > 0) return finish(() => compareReports(flags.compare, flags["report-dir"], ports));
+  async (flags, deps) => {
+    if (flags.compare.length > 0) return finish(() => compareReports(flags.compare, flags["report-dir"], deps));
     if (flags["list-reports"]) return finish(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
     if (flags.new) {
       const { experiment: name, break: target, how: action, for: lasting, load, recovery, namespace, app, path, gap } = flags;
       const answers = { name, target, action, lasting, load, recovery, namespace, app, path, gap };
       const given = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
-      return finish(() => createExperiment(flags.output, given, flags.kubeconfig, flags.command, ports));
+      return finish(() => createExperiment(flags.output, given, flags.kubeconfig, flags.command, deps));
     }
     const cluster = { controlSocket: flags["control-socket"], kubeconfig: flags.kubeconfig };
-    if (flags.controller) return createChaosController(ports, cluster);
+    if (flags.controller) return createChaosController(deps, cluster);
     return createChaos(
-      { ...ports, print, exit: (code) => process.exit(code) },
+      { ...deps, print, exit: (code) => process.exit(code) },
       {
         files: flags.file,
         ...cluster,

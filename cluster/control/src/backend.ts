@@ -5,12 +5,12 @@ import type {
   ActRequest_Action,
   BreakRequest,
   ClusterConfig,
+  DashboardReply,
   EnterReply,
   EtcdAccessReply,
   HealReply,
   KubeconfigReply,
   LogsRequest,
-  PageReply,
   ServiceUrlRequest,
   StatusReply,
 } from "@flotilla/rpc/control";
@@ -64,7 +64,7 @@ export interface ControlBackend extends FaultBackend {
   /** Returns the command that opens a shell on a node. */
   nodeShell?(node: string): EnterReply;
   /** @param once whether the URL's token is valid only once */
-  dashboard?(once: boolean): PageReply;
+  dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */
   serviceUrls?(request: ServiceUrlRequest): Promise<string[]>;
   /** Returns the path of a Unix socket that forwards to an address (host:port) in the cluster's network. */

@@ -36,7 +36,7 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
     prepare: async () => ({
       apply: async () => void events.push("injected"),
       heal: async () => void events.push("healed"),
-      effect: async () => ({ struck: 1, text: "1 packet lost" }),
+      effect: async () => ({ hits: 1, text: "1 packet lost" }),
       since_ms: 1,
     }),
     save() {},

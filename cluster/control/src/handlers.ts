@@ -83,7 +83,7 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
     kubeconfig: kubeconfig && unaryHandler(() => kubeconfig()),
     etcdAccess: etcdAccess && unaryHandler(() => etcdAccess()),
     enter: nodeShell && unaryHandler(({ machine }) => nodeShell(machine)),
-    page: dashboard && unaryHandler(({ once }) => dashboard(once)),
+    dashboard: dashboard && unaryHandler(({ once }) => dashboard(once)),
     serviceUrl:
       serviceUrls &&
       unaryHandler(async (request) => ({ urls: await serviceUrls({ ...request, namespace: request.namespace || "default" }) })),

@@ -106,17 +106,19 @@ async function write({ client, namespace }: ClassroomContext, classroom: Stored<
   const writes = objectsToApply(cluster).map((object) => {
     const type = KINDS.find(({ kind }) => kind === object.kind);
     if (!type) throw new Error(`the template of clusters has a ${object.kind}, which a Classroom can't create`);
-    return { type, object };
+    const { name } = object.metadata;
+    if (!name) throw new Error(`the template of clusters has a ${object.kind} without a name`);
+    return { type, name, object };
   });
-  for (const { type, object } of writes) {
-    const existing = await client.get(type, object.metadata.name!, { namespace }).catch(ignoreNotFound);
+  for (const { type, name } of writes) {
+    const existing = await client.get(type, name, { namespace }).catch(ignoreNotFound);
     if (existing && !isPartOfCluster(existing, classroom)) {
-      throw new Error(`the ${type.kind} ${object.metadata.name} already exists; rename the classroom or the student`);
+      throw new Error(`the ${type.kind} ${name} already exists; rename the classroom or the student`);
     }
   }
-  for (const { type, object } of writes) {
+  for (const { type, name, object } of writes) {
     const options = { namespace, fieldManager: FIELD_MANAGER, force: true };
-    await client.patch(type, object.metadata.name!, { type: "apply", body: object }, options);
+    await client.patch(type, name, { type: "apply", body: object }, options);
   }
 }
 

@@ -104,7 +104,7 @@ export interface FaultEntry {
   action: string;
   since: number;
   /** How often it was seen to take effect. */
-  struck: number;
+  hits: number;
 }
 export interface PodEntry {
   /** "": not scheduled yet */

@@ -47,7 +47,7 @@ test("a running process sees a skewed clock until the fault is healed", { skip }
   assert.equal(await offBy(), 0);
   const fault = await begin(child.pid!, -HOUR_S * 1000);
   assert.equal(await offBy(), -HOUR_S);
-  assert.deepEqual(fault.effect(), { struck: 1, text: "processes whose clock is off by -3600 s: 1 (node)" });
+  assert.deepEqual(fault.effect(), { hits: 1, text: "processes whose clock is off by -3600 s: 1 (node)" });
   await assert.rejects(begin(child.pid!, 1000, 2), /^Error: another fault has changed the clock of process \d+$/);
   await fault.stop();
   assert.equal(await offBy(), 0);

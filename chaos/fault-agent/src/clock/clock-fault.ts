@@ -34,7 +34,7 @@ export async function startClockFault({ clock, random, log }: AgentDeps, { proce
     effect() {
       const names = [...new Set([...shifted.values()].map(({ name }) => name))].join(", ");
       const others = [...problems].map((problem) => `; ${problem}`).join("");
-      return { struck: shifted.size, text: `processes whose clock is off by ${offsetMs / 1000} s: ${shifted.size} (${names})${others}` };
+      return { hits: shifted.size, text: `processes whose clock is off by ${offsetMs / 1000} s: ${shifted.size} (${names})${others}` };
     },
     async stop() {
       timer.cancel();

@@ -6,23 +6,23 @@ import { faultyResponder } from "./responder.ts";
 
 /** Intercepts some of a pod's DNS queries and forwards the rest. Only UDP queries are affected. */
 export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<RunningFault> {
-  if (!task.fault || !task.questions || !task.answers) throw new Error("the DNS task is incomplete");
+  if (!task.fault || !task.queries || !task.responses) throw new Error("the DNS task is incomplete");
   const answer = faultyResponder(task.fault, deps.random);
   const { random } = task.fault;
-  let struck = 0;
+  let hits = 0;
   let respond: (frame: Buffer) => void = () => {};
   const questions: Diversion = {
-    card: task.questions,
+    card: task.queries,
     receive: (pass) => (frame) => {
       const question = readQuery(frame);
       const message = question && answer(question.message);
       if (!question || !message) return pass(frame);
-      struck += 1;
+      hits += 1;
       respond(responseFrame(question, message));
     },
   };
   const answers: Diversion = {
-    card: task.answers,
+    card: task.responses,
     receive: (write) => {
       respond = write;
       return () => {};
@@ -30,7 +30,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
   };
   const diverted = await divertAll(deps.id, [questions, answers], deps.workDir);
   return {
-    effect: () => ({ struck, text: `queries answered with ${random ? "a random address" : "an error"}: ${struck}` }),
+    effect: () => ({ hits, text: `queries answered with ${random ? "a random address" : "an error"}: ${hits}` }),
     stop: async () => void (await Promise.all(diverted.map((diversion) => diversion.release()))),
   };
 }

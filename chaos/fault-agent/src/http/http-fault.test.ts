@@ -27,7 +27,7 @@ test("an in-flight request fails when the fault is healed, and the next one succ
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
   const running = await startHttpFault(deps, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
   client.stdin!.write("\n");
-  while (running.effect().struck === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
+  while (running.effect().hits === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
   const answer = said();
   await running.stop();
   assert.equal(await answer, "ECONNRESET");

@@ -48,7 +48,7 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
     throw error;
   }
   return {
-    effect: () => ({ struck: applied.struck, text: `${fault.responses ? "responses" : "requests"} hit: ${applied.struck}` }),
+    effect: () => ({ hits: applied.hits, text: `${fault.responses ? "responses" : "requests"} hit: ${applied.hits}` }),
     stop,
   };
 }

@@ -76,7 +76,7 @@ test("matching requests are modified, and others pass through unchanged", async 
     assert.deepEqual(changed, { method: "PUT", url: "/new?a=2&b=1", extra: "1", body: '{"x":1,"z":3}' });
     const same = JSON.parse((await ask(`${url}/other`, { method: "POST", body: "old" })).body);
     assert.deepEqual(same, { method: "POST", url: "/other", body: "old" });
-    assert.equal(applied.struck, 1);
+    assert.equal(applied.hits, 1);
   });
 });
 

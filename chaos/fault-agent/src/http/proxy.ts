@@ -24,7 +24,7 @@ export interface AppliedFault {
   /** Releases the messages that the fault delays. */
   readonly removed: AbortController;
   /** How many messages it has hit. */
-  struck: number;
+  hits: number;
 }
 
 /** A proxy in front of a pod's port that aborts, delays or modifies matching requests or responses. */
@@ -74,7 +74,7 @@ export class HttpProxy {
 
   /** Each fault is matched against the original message. Those that match change it in the order in which they were added. */
   add(fault: HttpFault): AppliedFault {
-    const applied = { fault, matches: requestRule(fault), removed: new AbortController(), struck: 0 };
+    const applied = { fault, matches: requestRule(fault), removed: new AbortController(), hits: 0 };
     this.faults.add(applied);
     return applied;
   }
@@ -130,9 +130,9 @@ export class HttpProxy {
     const { headers, body } = await rewrite(incoming, changes);
     const upstream = request({
       agent: this.agent,
-      host: incoming.socket.localAddress!,
+      host: incoming.socket.localAddress,
       port: this.port,
-      method: changes.reduce((method, { replace }) => replace?.method || method, incoming.method!),
+      method: changes.reduce((method, { replace }) => replace?.method || method, incoming.method),
       path: changes.reduce(changeUrl, incoming.url!),
       headers: headers.flat() as unknown as Record<string, string>, // node:http also takes a flat list, which its types lack
       setHost: false,
@@ -161,7 +161,7 @@ export class HttpProxy {
     for (const applied of hits) {
       if (!socket || socket.destroyed) break;
       const { abort, delayMs } = applied.fault;
-      applied.struck += 1;
+      applied.hits += 1;
       if (abort) socket.destroy();
       else if (delayMs > 0) await sleep(this.clock, delayMs, applied.removed.signal);
     }

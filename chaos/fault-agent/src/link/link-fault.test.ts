@@ -27,12 +27,12 @@ test("an established connection is delayed during the fault, and the network is 
     client.stdin!.write("\n");
     return Number(String((await once(client.stdout!, "data"))[0]));
   };
-  const cards = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
+  const interfaces = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
   const fault = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 300, jitterMs: 0, packets: undefined };
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
-  const running = await startLinkFault(deps, { cards, fault });
+  const running = await startLinkFault(deps, { interfaces, fault });
   assert.ok((await ask()) >= 299);
-  assert.ok(running.effect().struck > 0);
+  assert.ok(running.effect().hits > 0);
   await running.stop();
   await eventually("the connection is as fast as before", async () => (await ask()) < 299);
   assert.equal(networks.run(a, "nft", "list", "ruleset"), "");

@@ -9,8 +9,8 @@ import { EmulatedLink, type Impairment } from "./emulated-link.ts";
 export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, task: LinkTask): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the link task has no fault");
-  const struck = new Map<Impairment, number>();
-  const count = (strike: Impairment) => struck.set(strike, (struck.get(strike) ?? 0) + 1);
+  const hits = new Map<Impairment, number>();
+  const count = (strike: Impairment) => hits.set(strike, (hits.get(strike) ?? 0) + 1);
   const queues: DelayQueue[] = [];
   const receive: Receive = (write) => {
     const link = new EmulatedLink(fault, random);
@@ -20,13 +20,13 @@ export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, 
       for (const delayed of link.send(clock.monotonic(), frame, count)) if (!queue.add(delayed)) count("lost");
     };
   };
-  const diversions = task.cards.map((card) => ({ card, receive }));
+  const diversions = task.interfaces.map((card) => ({ card, receive }));
   const diverted = await divertAll(id, diversions, workDir);
   return {
     effect() {
-      const parts = [...struck].map(([what, times]) => `${times} ${what}`);
-      const total = [...struck.values()].reduce((sum, times) => sum + times, 0);
-      return { struck: total, text: parts.length > 0 ? `packets: ${parts.join(", ")}` : "no packet yet" };
+      const parts = [...hits].map(([what, times]) => `${times} ${what}`);
+      const total = [...hits.values()].reduce((sum, times) => sum + times, 0);
+      return { hits: total, text: parts.length > 0 ? `packets: ${parts.join(", ")}` : "no packet yet" };
     },
     async stop() {
       for (const queue of queues) queue.open();

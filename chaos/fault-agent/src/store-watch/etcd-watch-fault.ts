@@ -38,7 +38,7 @@ export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" 
   return {
     effect() {
       const held = proxies.reduce((sum, { proxy }) => sum + proxy.held, 0);
-      return { struck: held, text: `etcd watches stalled: ${held}` };
+      return { hits: held, text: `etcd watches stalled: ${held}` };
     },
     async stop() {
       await rules.release();

@@ -55,5 +55,5 @@ function effectOf(workers: readonly Worker[]) {
     ...(kills > 0 ? [`OOM-killed ${kills} times`] : []),
   ];
   const busy = usages.filter(({ cpu_ticks, memory_pages }) => cpu_ticks > 0 || memory_pages > 0).length;
-  return { struck: busy + kills, text: parts.join(", ") };
+  return { hits: busy + kills, text: parts.join(", ") };
 }

@@ -100,7 +100,9 @@ async function choose(
   ask: Ask,
 ) {
   const names = Object.keys(choices);
-  const all = names.map((name, i) => `  ${i + 1}. ${choices[name]!.text} (${name})\n`).join("");
+  const all = Object.entries(choices)
+    .map(([name, { text }], i) => `  ${i + 1}. ${text} (${name})\n`)
+    .join("");
   const pick = (answer: string) => (names.includes(answer) ? answer : names[Number(answer) - 1]);
   if (given !== undefined) {
     if (names.includes(given)) return given;

@@ -1,4 +1,5 @@
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
+import { assert } from "@flotilla/base";
 import { stringify } from "yaml";
 
 /** The answers to `flotilla chaos new` when the target is a cluster component. */
@@ -67,10 +68,14 @@ export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: ob
 /** Writes an experiment about the cluster itself. All answers must be keys of the tables above. */
 export function compose(answers: Answers): string {
   const { target: name, action, lasting, recovery } = answers;
-  const { text, labels } = TARGETS[name]!;
-  const { load, expect } = LOADS[answers.load]!;
+  const target = TARGETS[name];
+  const chosenLoad = LOADS[answers.load];
+  const happens = ACTIONS[action]?.happens;
+  assert(target && chosenLoad && happens, "the answers were validated");
+  const { text, labels } = target;
+  const { load, expect } = chosenLoad;
   return writeExperiment(answers.name, {
-    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${ACTIONS[action]!.happens}${lasting ? ` for ${lasting}` : ""}.`,
+    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${happens}${lasting ? ` for ${lasting}` : ""}.`,
     load: [load],
     faults: labels
       ? podFault(action, lasting, { namespaces: ["kube-system"], labelSelectors: labels })

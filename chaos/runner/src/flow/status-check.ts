@@ -1,5 +1,6 @@
 import { findCondition, transitionTime } from "@flotilla/api";
-import { parseDuration, rfc3339 } from "@flotilla/base";
+import { rfc3339, split } from "@flotilla/base";
+import { durationToMs } from "../kinds/duration.ts";
 import type { StatusCheckSpec } from "./types.ts";
 
 export type Outcome = "Success" | "Failure";
@@ -28,7 +29,7 @@ export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondi
 
 /** Returns when a check's duration expires (Unix time), or Infinity if it has none. */
 export const durationEnd_ms = ({ duration }: StatusCheckSpec, { startTime }: StatusCheckStatus): number =>
-  duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + parseDuration(duration)!;
+  duration === undefined ? Number.POSITIVE_INFINITY : Date.parse(startTime) + durationToMs(duration);
 
 /** Returns when to check again (Unix time); undefined if the check is completed. */
 export function nextCheck_ms({ intervalSeconds }: StatusCheckSpec, status: StatusCheckStatus): number | undefined {
@@ -87,6 +88,6 @@ export function advance(
 
 /** Whether a response has the status that is wanted, which is a number such as "200" or a range such as "200-299". */
 export function matchesStatus(status: number, { statusCode }: StatusCheckSpec["http"]["criteria"]): boolean {
-  const [low, high = low] = statusCode.split("-").map(Number);
-  return status >= low! && status <= high!;
+  const [low, high = low] = split(statusCode, "-");
+  return status >= Number(low) && status <= Number(high);
 }

@@ -1,7 +1,7 @@
 import type { FieldErrors } from "@flotilla/api";
 import { CronError } from "@flotilla/api/kinds/batch/cron-job/schedule.ts";
 import { Schedule } from "@flotilla/api/kinds/batch/cron-job/starts.ts";
-import { FAULT_KINDS } from "../kinds/index.ts";
+import { FAULT_KINDS, faultKind } from "../kinds/index.ts";
 import { checkRules } from "../kinds/rules.ts";
 import { expressionError } from "./branches.ts";
 import { SCHEDULE, TEMPLATE } from "./schema.ts";
@@ -71,7 +71,7 @@ function validateTime({ schedule }: ScheduleSpec, path: string, errors: FieldErr
 /** Checks what a schedule starts. */
 function validateStarted(spec: ScheduleSpec, path: string, errors: FieldErrors): void {
   if (spec.type === "Workflow") return validateWorkflow(spec["workflow"] as Workflow, `${path}.workflow`, errors, { faultsNeedEnd: false });
-  const kind = kindOf(spec.type)!;
+  const kind = faultKind(spec.type);
   kind.validate?.(spec[kind.field], `${path}.${kind.field}`, errors);
 }
 

@@ -1,5 +1,5 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
-import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
+import { assert, type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
 import { checkWatch, EtcdWatcher, execute, Recording, type WatchedEvent, type WatchResponse, type WatchStream } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
 import type { HistoryResult } from "../measure/verdict.ts";
@@ -29,14 +29,14 @@ export class ApiWatches {
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
 
-  constructor(ports: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: EtcdMembers }, experiment: string) {
-    this.clock = ports.clock;
-    this.log = ports.log;
-    this.connectApi = ports.connectApi;
-    this.members = ports.members;
+  constructor(deps: { clock: Clock; log: Logger; connectApi: () => ApiClient; members: EtcdMembers }, experiment: string) {
+    this.clock = deps.clock;
+    this.log = deps.log;
+    this.connectApi = deps.connectApi;
+    this.members = deps.members;
     this.labelSelector = `${EXPERIMENT_LABEL}=${experiment}`;
     this.prefix = `${KEYS}chaos-${experiment}-`;
-    this.truth = new Recording(ports.clock);
+    this.truth = new Recording(deps.clock);
   }
 
   /** Call before the first ConfigMap is created. */
@@ -57,7 +57,8 @@ export class ApiWatches {
 
   /** Call after all writes have stopped. */
   async judge(): Promise<HistoryResult> {
-    const etcd = this.store!;
+    const etcd = this.store;
+    assert(etcd, "start() was called");
     const end_ms = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
     while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);

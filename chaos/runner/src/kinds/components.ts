@@ -52,7 +52,7 @@ function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: Fau
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
 export const locatePod = (pod: Stored<Pod>): PodRef => ({
   machine: pod.spec?.nodeName ?? "",
-  uid: isStaticPod(pod) ? pod.metadata.annotations![MIRROR_ANNOTATION]! : pod.metadata.uid,
+  uid: (isStaticPod(pod) ? pod.metadata.annotations?.[MIRROR_ANNOTATION] : undefined) ?? pod.metadata.uid,
 });
 
 /**

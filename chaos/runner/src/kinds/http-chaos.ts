@@ -1,8 +1,8 @@
 import type { FieldErrors } from "@flotilla/api";
 import type { Rule } from "@flotilla/api/custom/structural.ts";
-import { parseDuration } from "@flotilla/base";
 import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 import { ordinaryPods } from "./components.ts";
+import { durationToMs } from "./duration.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { forbids } from "./rules.ts";
 import { choice, described, duration, list, object, text, textMap } from "./schema.ts";
@@ -154,7 +154,7 @@ function faultOf(spec: HttpChaos): Omit<HttpFault, "pod"> {
     requestHeaders: spec.request_headers ?? {},
     responseHeaders: spec.response_headers ?? {},
     abort: spec.abort ?? false,
-    delayMs: spec.delay ? Math.round(parseDuration(spec.delay)!) : 0,
+    delayMs: spec.delay ? Math.round(durationToMs(spec.delay)) : 0,
     replace: replace && {
       path: replace.path ?? "",
       method: replace.method ?? "",

@@ -1,5 +1,5 @@
-import { parseDuration } from "@flotilla/base";
 import { describe, hitsOf, idOf, podTargets } from "./components.ts";
+import { durationToMs } from "./duration.ts";
 import { type FaultKind, NoTargetError } from "./fault-kind.ts";
 import { requires } from "./rules.ts";
 import { choice, described, duration, object, text, texts } from "./schema.ts";
@@ -78,7 +78,7 @@ export const ioChaos: FaultKind<IoChaos> = {
   isInstant: () => false,
   strikes(spec, context) {
     const disk = { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 };
-    if (spec.action === "latency") disk.syncDelayMs = Math.round(parseDuration(spec.delay!)!);
+    if (spec.action === "latency") disk.syncDelayMs = Math.round(durationToMs(spec.delay!));
     else if (spec.errno === ENOSPC) disk.full = true;
     else disk.syncFailurePermille = spec.percent * 10;
     return podTargets(spec, context).map(({ pod, component }) => {

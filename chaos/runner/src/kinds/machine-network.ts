@@ -28,7 +28,7 @@ export const NETWORK_ACTIONS = [
   "network-bandwidth",
 ] as const;
 
-const fieldsOf = (field: string): Record<string, JsonSchema> => (PACKET_FIELDS[field]!["properties"] ?? {}) as Record<string, JsonSchema>;
+const fieldsOf = (field: string): Record<string, JsonSchema> => (PACKET_FIELDS[field]?.["properties"] ?? {}) as Record<string, JsonSchema>;
 const where = {
   address: described("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
   direction: described("Whether the fault affects packets to those nodes, from them, or both.", {

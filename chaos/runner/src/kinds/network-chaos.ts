@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import { describe, hitsOf, runningTargets } from "./components.ts";
 import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
 import { type Direction, type Flows, flowsBetween, podFlows, reverse } from "./network/flows.ts";
@@ -57,8 +58,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     if (component && spec.externalTargets) {
       throw new NoTargetError(`${component.name}: externalTargets only work for pods with their own network namespace`);
     }
-    const strikes = sources.flatMap(({ component }, i): Strike[] => {
-      const source = candidates[i]!;
+    const strikes = zip(sources, candidates).flatMap(([{ component }, source]): Strike[] => {
       const { flows, podFlows } = flowsOf(source, candidates, others, spec, context);
       if (flows.length + podFlows.length === 0) return [];
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);

@@ -59,15 +59,22 @@ export const podChaos: FaultKind<PodChaos> = {
   isInstant: ({ action }) => action === "pod-kill" || action === "container-kill",
   strikes(spec, context) {
     const targets = spec.action === "pod-kill" ? podTargets(spec, context) : runningTargets(spec, context);
-    return targets.map((target) => (target.component ? onComponent(spec, target, context) : onPod(spec, target, context)));
+    return targets.map((target) =>
+      target.component ? onComponent(spec, target.pod, target.component, context) : onPod(spec, target, context),
+    );
   },
 };
 
 /** Deleting a static pod doesn't stop it, so target its process instead. */
-function onComponent({ action, containerNames = [] }: PodChaos, { pod, component }: PodTarget, context: FaultContext): Strike {
+function onComponent(
+  { action, containerNames = [] }: PodChaos,
+  pod: Stored<Pod>,
+  component: NonNullable<PodTarget["component"]>,
+  context: FaultContext,
+): Strike {
   requireContainers(pod, containerNames);
-  const target = targetOf(component!);
-  const strike = { id: idOf(pod), what: describe(component!), hits: hitsOf(component!) };
+  const target = targetOf(component);
+  const strike = { id: idOf(pod), what: describe(component), hits: hitsOf(component) };
   switch (action) {
     case "pod-kill":
     case "container-kill":

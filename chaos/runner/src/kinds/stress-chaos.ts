@@ -107,12 +107,12 @@ export const stressChaos: FaultKind<StressChaos> = {
 };
 
 function stress({ stressors, containerNames }: StressChaos, { pod, component }: PodTarget): Strike {
-  const { cpu, memory } = stressors!;
+  const { cpu, memory } = stressors ?? {};
   requireContainers(pod, containerNames ?? []);
   const value: StressFault = {
     target: component ? targetOf(component) : "",
     pod: component ? undefined : locatePod(pod),
-    containers: containerNames ?? [pod.spec.containers[0]!.name],
+    containers: containerNames ?? pod.spec.containers.slice(0, 1).map(({ name }) => name),
     cpuWorkers: cpu?.workers ?? 0,
     cpuLoadPercent: cpu?.load ?? 0,
     memoryWorkers: memory?.workers ?? 0,

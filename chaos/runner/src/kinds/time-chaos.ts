@@ -1,7 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
-import { parseDuration } from "@flotilla/base";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
+import { durationToMs } from "./duration.ts";
 import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
 import { choice, described, list, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -44,10 +44,10 @@ export const timeChaos: FaultKind<TimeChaos> = {
 };
 
 function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Strike {
-  const containerNames = named ?? [pod.spec.containers[0]!.name];
+  const containerNames = named ?? pod.spec.containers.slice(0, 1).map(({ name }) => name);
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : idOf(pod)}`;
-  const fault = faultOf(pod, component, containerNames, Math.round(parseDuration(timeOffset)!));
+  const fault = faultOf(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
   return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault };
 }
 

@@ -75,8 +75,9 @@ export function recoveredLate(all: readonly Series[], struck_ms: number, limit_m
   return all.flatMap((series) => {
     if (series.kind !== "probe" || !countsIn(series, "after")) return [];
     const took_ms = recovery(series.samples, struck_ms);
-    if (took_ms === undefined || took_ms <= limit_ms) return [];
-    return [failure(series, `needed ${format("recovery", took_ms)} to recover from`, series.samples.findLast(isFailure)!)];
+    const last = series.samples.findLast(isFailure);
+    if (!last || took_ms === undefined || took_ms <= limit_ms) return [];
+    return [failure(series, `needed ${format("recovery", took_ms)} to recover from`, last)];
   });
 }
 

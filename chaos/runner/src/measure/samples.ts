@@ -48,7 +48,8 @@ export function firstGood(samples: readonly Sample[], struck_ms: number): number
     }
     hasFailed = error !== undefined;
   }
-  if (hasFailed) outages.push({ length_ms: after.at(-1)!.end_ms - success_ms, end_ms: undefined });
+  const last = after.at(-1);
+  if (hasFailed && last) outages.push({ length_ms: last.end_ms - success_ms, end_ms: undefined });
   const [worst] = outages.sort((a, b) => b.length_ms - a.length_ms);
   return worst ? worst.end_ms && worst.end_ms - struck_ms : firstWait(samples, struck_ms);
 }

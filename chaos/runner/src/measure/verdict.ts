@@ -1,7 +1,8 @@
-import { beforeFirst, parseDuration } from "@flotilla/base";
+import { beforeFirst } from "@flotilla/base";
 import type { HistoryVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
@@ -113,7 +114,7 @@ export function overall(judgements: readonly Judgement[]): Judgement {
 export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
     const limit = expect[name];
-    return limit === undefined ? [] : [[name, typeof limit === "number" ? limit : parseDuration(limit)!]];
+    return limit === undefined ? [] : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
   });
 }
 

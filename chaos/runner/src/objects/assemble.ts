@@ -16,19 +16,19 @@ import { DEFINITIONS } from "./definitions.ts";
 import type { ControllerDeps } from "./deps.ts";
 import { ScheduleController } from "./schedule/controller.ts";
 import { startStatusChecks } from "./status-check/controller.ts";
-import { CHAOS_TYPES } from "./types.ts";
+import { chaosType } from "./types.ts";
 import { WorkflowController } from "./workflow/controller.ts";
 
 const PAUSE_MS = 500;
 
 /** Installs the Chaos Mesh CRDs and runs their controllers. */
-export function createControllers(ports: Omit<ControllerDeps, "informers" | "events">): Component {
-  const { clock, log, api } = ports;
+export function createControllers(deps: Omit<ControllerDeps, "informers" | "events">): Component {
+  const { clock, log, api } = deps;
   const over = new AbortController();
-  const manager = new Manager({ ...ports, client: api });
+  const manager = new Manager({ ...deps, client: api });
   const events = manager.eventRecorder({ component: "chaos-controller-manager" });
-  const all: ControllerDeps = { ...ports, informers: manager.informers, events };
-  const faults = FAULT_KINDS.map((kind) => new FaultController(kind, CHAOS_TYPES.get(kind.name)!, all));
+  const all: ControllerDeps = { ...deps, informers: manager.informers, events };
+  const faults = FAULT_KINDS.map((kind) => new FaultController(kind, chaosType(kind.name), all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
   manager.add("chaos", (signal) => [...controllers.map((controller) => controller.start(signal)), startStatusChecks(all, signal)]);
   const run = async () => {

@@ -51,11 +51,11 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
     const spec = { nodeName: "worker1", containers: [{ name: "c", image: "i" }] };
     api.seed(Pods, { metadata: { name, namespace: NAMESPACE, labels: { app: "web" } }, spec, status: { phase: "Running" } } as Pod);
   }
-  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestDeps };
-  const informers = createInformerFactory({ client: api, ...ports });
+  const deps = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestDeps };
+  const informers = createInformerFactory({ client: api, ...deps });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
   const over = new AbortController();
-  new FaultController(podChaos, PodChaos, { ...ports, informers, events }).start(over.signal);
+  new FaultController(podChaos, PodChaos, { ...deps, informers, events }).start(over.signal);
   informers.start(over.signal);
   const spec = { action: "pod-failure", mode: "all", selector: {}, gracePeriod: 0, ...more };
   await api.create(PodChaos, { metadata: { name: "fail", namespace: NAMESPACE, annotations }, spec });

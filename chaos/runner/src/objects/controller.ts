@@ -47,21 +47,21 @@ const RETRY_MS = 1000;
 export class FaultController {
   private readonly kind: FaultKind<unknown>;
   private readonly type: ResourceType<ChaosObject>;
-  private readonly ports: ControllerDeps;
+  private readonly deps: ControllerDeps;
   private readonly injections = new Map<string, Injections>();
   private readonly ownWrites: MutationCache<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
-  constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, ports: ControllerDeps) {
+  constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, deps: ControllerDeps) {
     this.kind = kind;
     this.type = type;
-    this.ports = ports;
-    this.ownWrites = new MutationCache(ports.informers.informer(type));
+    this.deps = deps;
+    this.ownWrites = new MutationCache(deps.informers.informer(type));
   }
 
   start(signal: AbortSignal): Reconciler {
-    const objects = this.ports.informers.informer(this.type);
-    const reconciler = new Reconciler(this.ports, {
+    const objects = this.deps.informers.informer(this.type);
+    const reconciler = new Reconciler(this.deps, {
       name: this.type.resource,
       workers: 4,
       reads: [objects],
@@ -72,7 +72,7 @@ export class FaultController {
       },
     });
     reconciler.watch(objects, ownKey);
-    this.ports.informers.informer(Pods).subscribe({
+    this.deps.informers.informer(Pods).subscribe({
       delete: (pod) => this.podDeleted(pod),
       update: (pod, old) => {
         if (pod.metadata.uid !== old.metadata.uid) this.podDeleted(old);
@@ -98,7 +98,7 @@ export class FaultController {
   }
 
   private async reconcile(object: Stored<ChaosObject>): Promise<Result> {
-    const { clock, events } = this.ports;
+    const { clock, events } = this.deps;
     const injections = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
     const desired = desiredState(object, isInstant, clock.now());
@@ -141,7 +141,7 @@ export class FaultController {
     const after = before && (await this.bringAll(object, injections, desired, before, found));
     this.tell(object, before, after);
     await write(after);
-    if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written! }, isInstant)) {
+    if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
       await this.patch(object, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
       return undefined;
     }
@@ -155,7 +155,7 @@ export class FaultController {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
     if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
-    const context = await readContext(this.ports, object.metadata.namespace, listedObjects(this.ports.api));
+    const context = await readContext(this.deps, object.metadata.namespace, listedObjects(this.deps.api));
     try {
       const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod keeps running when its mirror pod is deleted.
@@ -163,7 +163,10 @@ export class FaultController {
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
       const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
       const strikes = all.filter((strike) => !isReplaced(strike) && (!chosen || chosen.some(({ id }) => id === strike.id)));
-      for (const { id } of strikes) if (!held.has(id) && uids.has(id)) pods.set(id, uids.get(id)!);
+      for (const { id } of strikes) {
+        const uid = uids.get(id);
+        if (uid !== undefined && !held.has(id)) pods.set(id, uid);
+      }
       return { ...NOT_FOUND, strikes };
     } catch (error) {
       if (!(error instanceof NoTargetError)) throw error;
@@ -185,7 +188,7 @@ export class FaultController {
     const follow = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
       const message = `${isInjected ? "hit" : "healed"} as a target of the selected pods`;
-      return recorded(record, isInjected ? "Apply" : "Recover", message, false, this.ports.clock.now());
+      return recorded(record, isInjected ? "Apply" : "Recover", message, false, this.deps.clock.now());
     };
     return [...sources, ...records.filter((record) => !isSource(record)).map(follow)];
   }
@@ -198,7 +201,7 @@ export class FaultController {
     record: TargetRecord,
     found: Found,
   ): Promise<TargetRecord> {
-    const { clock, control } = this.ports;
+    const { clock, control } = this.deps;
     const { held, done, deleted } = injections;
     const { id } = record;
     const key = ownKey(object) as string;
@@ -219,7 +222,8 @@ export class FaultController {
     }
     if (fault) return applied(fault.effect);
     if (isInjected && isInstant) return record;
-    if (done.has(id)) return applied(done.get(id)!);
+    const result = done.get(id);
+    if (result !== undefined) return applied(result);
     try {
       const strike = found.strikes.find((each) => each.id === id);
       if (!strike) throw new NoTargetError(found.whyNot);
@@ -250,7 +254,7 @@ export class FaultController {
     if (known?.uid === uid) return known;
     await this.forget(key);
     // Faults of a crashed predecessor last until their leases expire, which could outlive the object.
-    await this.ports.control.healOwned(this.ownerOf(key));
+    await this.deps.control.healOwned(this.ownerOf(key));
     const injections: Injections = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
     this.injections.set(key, injections);
     return injections;
@@ -264,7 +268,7 @@ export class FaultController {
       if (!last || known.has(last)) continue;
       const reason = last.type === "Failed" ? "Failed" : last.operation === "Apply" ? "Applied" : "Recovered";
       const message = last.message?.includes(id) ? last.message : `${id}: ${last.message}`;
-      this.ports.events.event(object, last.type === "Failed" ? "Warning" : "Normal", reason, message);
+      this.deps.events.event(object, last.type === "Failed" ? "Warning" : "Normal", reason, message);
     }
   }
 
@@ -277,7 +281,7 @@ export class FaultController {
 
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace };
-    const written = await this.ports.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
+    const written = await this.deps.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
     if (written) this.ownWrites.wrote(written);
   }
 }

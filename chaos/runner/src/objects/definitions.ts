@@ -3,7 +3,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { SCHEDULE, STATUS_CHECK, STEP_FIELDS, WORKFLOW } from "../flow/schema.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { duration, object, text } from "../kinds/schema.ts";
-import { CHAOS_TYPES, Schedules, StatusChecks, WorkflowNodes, Workflows } from "./types.ts";
+import { chaosType, Schedules, StatusChecks, WorkflowNodes, Workflows } from "./types.ts";
 
 /** The controllers write the status, so its schema needs no details. */
 const STATUS: JsonSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
@@ -58,7 +58,7 @@ const faults = FAULT_KINDS.map(({ name, schema }) => {
   const columns = [...(properties["action"] ? ["action"] : []), "duration"];
   const rules = [...(schema["x-kubernetes-validations"] ?? []), UNCHANGED];
   const spec = { ...schema, properties: { ...properties, duration }, "x-kubernetes-validations": rules };
-  return definitionOf(CHAOS_TYPES.get(name)!, spec, { columns });
+  return definitionOf(chaosType(name), spec, { columns });
 });
 
 const NODE = object({ templateName: text, workflowName: text, type: text, startTime: text, deadline: text, ...STEP_FIELDS }, [

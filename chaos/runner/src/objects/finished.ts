@@ -1,5 +1,5 @@
 import { isConditionTrue, type Stored } from "@flotilla/api";
-import { FAULT_KINDS } from "../kinds/index.ts";
+import { faultKind } from "../kinds/index.ts";
 import { desiredState } from "./lifecycle.ts";
 import type { ChaosObject, WorkflowObject } from "./types.ts";
 
@@ -9,7 +9,7 @@ export function isFaultFinished(kind: string, object: Stored<ChaosObject>, now_m
   if (!status) return false;
   const records = status.experiment.containerRecords;
   if (!records) return true;
-  const isInstant = FAULT_KINDS.find(({ name }) => name === kind)!.isInstant(spec);
+  const isInstant = faultKind(kind).isInstant(spec);
   if (isInstant) return records.every(({ phase }) => phase === "Injected");
   const desired = desiredState(object, isInstant, now_ms);
   return desired.phase === "Stop" && desired.why === "over" && records.every(({ phase }) => phase === "Not Injected");

@@ -1,5 +1,6 @@
 import type { Stored } from "@flotilla/api";
-import { parseDuration, rfc3339 } from "@flotilla/base";
+import { rfc3339 } from "@flotilla/base";
+import { durationToMs } from "../kinds/duration.ts";
 import type { SelectorKey } from "../kinds/fault-kind.ts";
 import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type TargetRecord } from "./types.ts";
 
@@ -19,7 +20,7 @@ export type DesiredState = { phase: "Run"; end_ms?: number } | { phase: "Stop"; 
 export function desiredState({ metadata, spec }: Stored<ChaosObject>, isInstant: boolean, now_ms: number): DesiredState {
   if (metadata.deletionTimestamp) return { phase: "Stop", why: "deleted" };
   if (isInstant) return { phase: "Run" };
-  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + parseDuration(spec.duration)!;
+  const end_ms = spec.duration === undefined ? undefined : Date.parse(metadata.creationTimestamp) + durationToMs(spec.duration);
   if (end_ms !== undefined && now_ms >= end_ms) return { phase: "Stop", why: "over" };
   if (isPaused({ metadata })) return { phase: "Stop", why: "paused" };
   return end_ms === undefined ? { phase: "Run" } : { phase: "Run", end_ms };

@@ -107,3 +107,10 @@ export const WorkflowNodes = resourceType<WorkflowNodeObject>(GROUP, VERSION, "w
 
 /** On faults and schedules, "true" pauses them. */
 export const PAUSE = "experiment.chaos-mesh.org/pause";
+
+/** Returns the resource type of a kind of fault. @throws Error if there is no such kind */
+export function chaosType(kind: string): ResourceType<ChaosObject> {
+  const type = CHAOS_TYPES.get(kind);
+  if (!type) throw new Error(`unknown kind of fault "${kind}"`);
+  return type;
+}

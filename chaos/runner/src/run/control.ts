@@ -54,8 +54,8 @@ export function connectControl(socket: string, clock: Clock): Control {
     inject: (fault, owner, leaseMs) => channel.call(ControlService.inject, { fault, owner, leaseMs }, options),
     async injectOnce(fault) {
       const { id, sinceMs } = await channel.call(ControlService.inject, { fault, owner: "one-shot fault", leaseMs: TIMEOUT_MS }, options);
-      const { struck, effect } = (await channel.call(ControlService.heal, { ids: [id] }, options)).faults[0]!;
-      if (struck === 0) throw new Error(`the fault had no effect: ${effect}`);
+      const { hits, effect } = (await channel.call(ControlService.heal, { ids: [id] }, options)).faults[0]!;
+      if (hits === 0) throw new Error(`the fault had no effect: ${effect}`);
       return { message: effect, atMs: sinceMs };
     },
     renew: (id, leaseMs) => channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0]!, whyEnded),

@@ -56,7 +56,7 @@ export class HeldFault {
   }
 
   get struck(): boolean {
-    return this.last.struck > 0;
+    return this.last.hits > 0;
   }
 
   get effect(): string {
@@ -70,7 +70,7 @@ export class HeldFault {
     const healed = await this.control.heal(this.last.id);
     this.last = healed ?? this.last;
     const lost = !healed && this.renewalError !== undefined ? { lostBecause: this.renewalError } : {};
-    return { effect: this.last.effect, struck: this.struckBefore + this.last.struck > 0, ...lost };
+    return { effect: this.last.effect, struck: this.struckBefore + this.last.hits > 0, ...lost };
   }
 
   private async renew(): Promise<void> {
@@ -84,7 +84,7 @@ export class HeldFault {
       this.last = renewed;
       return;
     }
-    this.struckBefore += this.last.struck;
+    this.struckBefore += this.last.hits;
     this.last = await this.control.inject(this.fault, this.owner, LEASE_MS);
   }
 }

@@ -1,10 +1,11 @@
 import { setMaxListeners } from "node:events";
-import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
+import { type Clock, type Logger, type Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Experiment } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { EtcdHistory } from "../histories/etcd-history.ts";
 import { etcdMembers } from "../histories/etcd-members.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import { HOLD_MS } from "../measure/checks.ts";
 import type { Sample, Series } from "../measure/samples.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
@@ -28,7 +29,7 @@ export interface ProbeRunnerDeps {
 /** Runs all loads and probes of an experiment, and keeps their results. */
 export class ProbeRunner {
   readonly series: Series[] = [];
-  private readonly ports: ProbeRunnerDeps;
+  private readonly deps: ProbeRunnerDeps;
   private readonly stopped = new AbortController();
   private readonly recovering = new AbortController();
   private readonly loops: Promise<void>[] = [];
@@ -37,20 +38,20 @@ export class ProbeRunner {
   private readonly waitingSince_ms = new Map<LoadClient, number>();
   private readonly histories: { judge(): Promise<HistoryResult> }[] = [];
 
-  constructor(ports: ProbeRunnerDeps) {
-    this.ports = ports;
+  constructor(deps: ProbeRunnerDeps) {
+    this.deps = deps;
     setMaxListeners(0, this.stopped.signal); // one for each probe and client
   }
 
   async start(experiment: Experiment): Promise<void> {
-    const { requests } = this.ports;
+    const { requests } = this.deps;
     const { spec, metadata } = experiment;
     for (const probe of spec.steadyState) {
       const record = this.add({ name: probe.name, kind: "probe", phases: probe.when });
-      const period_ms = parseDuration(probe.interval)!;
+      const period_ms = durationToMs(probe.interval);
       this.loop(await probeAttempt(probe, requests), record, {
         period_ms,
-        timeout_ms: parseDuration(probe.timeout)!,
+        timeout_ms: durationToMs(probe.timeout),
         speedUp: { signal: this.recovering.signal, period_ms: Math.min(period_ms, HOLD_MS) },
         cancelAtEnd: true,
       });
@@ -59,9 +60,9 @@ export class ProbeRunner {
     for (const load of spec.load) {
       const record = this.add({ name: load.name, kind: load.store ? "store" : (load.api?.verb ?? "http") });
       const clients =
-        histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.ports.clock }));
+        histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
       this.clients.push(...clients);
-      const options = { period_ms: (1000 * clients.length) / load.perSecond, timeout_ms: parseDuration(load.timeout)! };
+      const options = { period_ms: (1000 * clients.length) / load.perSecond, timeout_ms: durationToMs(load.timeout) };
       for (const client of clients) {
         const onStart = (start_ms: number) => void this.waitingSince_ms.set(client, start_ms);
         const onEnd = (sample: Sample) => {
@@ -106,7 +107,7 @@ export class ProbeRunner {
 
   /** Opens the histories that are judged, by the name of their load. */
   private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, EtcdHistory>> {
-    const { clock, random, log, control, requests } = this.ports;
+    const { clock, random, log, control, requests } = this.deps;
     const loads = spec.load.filter(({ store }) => store);
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
     const histories = new Map<string, EtcdHistory>();
@@ -132,14 +133,14 @@ export class ProbeRunner {
     this.series.push({ ...description, samples });
     return (sample) => {
       const before = samples.findLast(({ start_ms }) => start_ms <= sample.start_ms) ?? samples.at(-1);
-      if (sample.error && samples.at(-2)?.error) delete samples.at(-1)!.output;
+      if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
-      if (sample.error && !before?.error) this.ports.onChange(`${name}: ${sample.error}`, sample.end_ms);
-      if (!sample.error && before?.error) this.ports.onChange(`${name}: works again`, sample.end_ms);
+      if (sample.error && !before?.error) this.deps.onChange(`${name}: ${sample.error}`, sample.end_ms);
+      if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.end_ms);
     };
   }
 
   private loop(attempt: LoadClient["attempt"], record: (sample: Sample) => void, options: RepeatOptions): void {
-    this.loops.push(repeat(this.ports.clock, attempt, options, record, this.stopped.signal));
+    this.loops.push(repeat(this.deps.clock, attempt, options, record, this.stopped.signal));
   }
 }

@@ -18,20 +18,20 @@ export interface RunAllDeps extends Omit<RunDeps, "random" | "say"> {
 const SEEDS = 1_000_000;
 
 /** Performs all runs of an experiment. Stops after an aborted run, since the cluster may be in a bad state. */
-export async function runAll(experiment: Experiment, ports: RunAllDeps): Promise<Outcome> {
+export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<Outcome> {
   const { metadata, spec } = experiment;
-  const first = spec.seed ?? Math.floor(ports.random.next() * SEEDS);
+  const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
   const runs: Run[] = [];
-  ports.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
+  deps.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
-    if (spec.runs > 1) ports.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
-    const began_ms = ports.clock.monotonic();
-    const lines = new ReorderBuffer(ports.clock, (text, at_ms) => {
-      ports.print(`  ${((at_ms - began_ms) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
+    if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
+    const began_ms = deps.clock.monotonic();
+    const lines = new ReorderBuffer(deps.clock, (text, at_ms) => {
+      deps.print(`  ${((at_ms - began_ms) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
     const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
-    runs.push(await runOnce(experiment, seed, { ...ports, random: seededRandom(seed), say: progress }).finally(() => lines.flush()));
+    runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), say: progress }).finally(() => lines.flush()));
   }
   return { experiment, runs, ...overall(runs.map((run) => judge(run, spec.expect))) };
 }

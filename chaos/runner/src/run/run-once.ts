@@ -1,7 +1,8 @@
-import { type Clock, errorMessage, type Logger, parseDuration, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import type { Strike } from "../kinds/fault-kind.ts";
 import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";
 import { measure, type Observations } from "../measure/metrics.ts";
@@ -47,22 +48,22 @@ const BASELINE_MS = 2000;
 const POLL_INTERVAL_MS = 50;
 
 /** Runs an experiment once. What goes wrong is part of the result, so that there is a report in any case. */
-export async function runOnce(experiment: Experiment, seed: number, ports: RunDeps): Promise<Run> {
-  const { clock, control, signal } = ports;
+export async function runOnce(experiment: Experiment, seed: number, deps: RunDeps): Promise<Run> {
+  const { clock, control, signal } = deps;
   const { spec, metadata } = experiment;
   const events: Run["events"] = [];
   const note = (mark: boolean) => (text: string, at_ms: number) => {
     events.push({ at_ms, text, mark });
-    ports.say(text, at_ms);
+    deps.say(text, at_ms);
   };
   const progress = (text: string, at_ms = clock.monotonic()) => note(true)(text, at_ms);
   const over = new AbortController();
-  const probeRunner = new ProbeRunner({ ...ports, onChange: note(false) });
-  const view = new ClusterView(ports);
+  const probeRunner = new ProbeRunner({ ...deps, onChange: note(false) });
+  const view = new ClusterView(deps);
   const etcdLeader = () => control.leader("etcd");
-  const observer = new RecoveryObserver({ clock, log: ports.log, view, storeLeader: etcdLeader, say: progress, over: over.signal });
-  const load = new HostLoad(clock, ports.processors);
-  const context = () => readContext(ports, "default", watchedObjects(view));
+  const observer = new RecoveryObserver({ clock, log: deps.log, view, storeLeader: etcdLeader, say: progress, over: over.signal });
+  const load = new HostLoad(clock, deps.processors);
+  const context = () => readContext(deps, "default", watchedObjects(view));
   const { series } = probeRunner;
   const backoffOverrides: HeldFault[] = [];
   const findings: Finding[] = [];
@@ -83,14 +84,14 @@ export async function runOnce(experiment: Experiment, seed: number, ports: RunDe
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
     const onStrike = (strike: Strike) => watchStrike(strike, observer, load);
-    const steps = { clock, control, requests: ports.requests, context, onStrike, say: progress, report, signal: flow, owner };
+    const steps = { clock, control, requests: deps.requests, context, onStrike, say: progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
     const ended_ms = clock.monotonic();
     probeRunner.faultsEnded();
-    const limit_ms = parseDuration(spec.expect.recovery)!;
+    const limit_ms = durationToMs(spec.expect.recovery);
     // Recovery and the steady state share one timeout.
     await Promise.race([observer.settled(), sleep(clock, limit_ms, signal, over.signal)]);
     const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
@@ -203,7 +204,7 @@ function failingFor(
   stop: AbortSignal,
 ): AbortSignal {
   const counted = series.filter((each) => (probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after")));
-  const limit_ms = parseDuration(limit)!;
+  const limit_ms = durationToMs(limit);
   const abort = new AbortController();
   void (async () => {
     let since_ms: number | undefined;

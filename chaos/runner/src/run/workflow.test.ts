@@ -19,7 +19,7 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
     owner: "",
     sinceMs: clock.now(),
     expiresMs: 0,
-    struck: 1,
+    hits: 1,
     effect: "paused it",
   } satisfies ActiveFault;
   const note = <T>(text: string, result: T) => {

@@ -1,6 +1,6 @@
-import { parseDuration } from "@flotilla/base";
 import { hasWork, planWorkflow, type Step, type StepSlot, type Work, type WorkflowPlan } from "../flow/plan.ts";
 import type { Template, Workflow } from "../flow/types.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import type { RunResult } from "../measure/verdict.ts";
 import type { StepDeps } from "./steps/deps.ts";
@@ -16,8 +16,8 @@ export interface WorkflowResult {
 }
 
 /** Runs a workflow to completion. All its faults are healed by then. */
-export function runWorkflow(workflow: Workflow, ports: StepDeps): Promise<WorkflowResult> {
-  return new WorkflowRun(workflow, ports).finish();
+export function runWorkflow(workflow: Workflow, deps: StepDeps): Promise<WorkflowResult> {
+  return new WorkflowRun(workflow, deps).finish();
 }
 
 /** The work of a step, running in this process. */
@@ -28,7 +28,7 @@ interface Job extends Work {
 /** Applies the plans of `planWorkflow`. It keeps steps in memory, and runs their work in this process. */
 class WorkflowRun {
   private readonly workflow: Workflow;
-  private readonly ports: StepDeps;
+  private readonly deps: StepDeps;
   private readonly steps = new Map<string, Step>();
   private readonly jobs = new Map<string, Job>();
   private readonly proofs: RunResult["proofs"] = [];
@@ -36,13 +36,13 @@ class WorkflowRun {
   /** Wakes up the main loop after a change. */
   private wake = () => {};
 
-  constructor(workflow: Workflow, ports: StepDeps) {
+  constructor(workflow: Workflow, deps: StepDeps) {
     this.workflow = workflow;
-    this.ports = ports;
+    this.deps = deps;
   }
 
   async finish(): Promise<WorkflowResult> {
-    const { clock, signal } = this.ports;
+    const { clock, signal } = this.deps;
     const wake = () => this.wake();
     signal.addEventListener("abort", wake);
     for (;;) {
@@ -72,7 +72,7 @@ class WorkflowRun {
       if (hasWork(step) && !this.jobs.has(step.name)) skipped.push(step.template);
       for (const name of skipped) {
         if (this.template(name).templateType === "Suspend") continue;
-        this.ports.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} had passed` });
+        this.deps.report({ kind: "unproven", reason: `step ${name} never ran, because the deadline of ${step.template} had passed` });
       }
     }
   }
@@ -80,8 +80,8 @@ class WorkflowRun {
   /** Returns whether steps have begun or ended, so that the workflow needs a new plan at once. */
   private carryOut(plan: WorkflowPlan): boolean {
     for (const slot of plan.begin) this.begin(slot);
-    for (const { name } of plan.start) this.start(name);
-    for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)!.stop.abort(end);
+    for (const step of plan.start) this.start(step);
+    for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
     const over = plan.steps.toReversed().filter(({ step, children, end }) => {
       if (!end || step.end || this.jobs.get(step.name)?.isThere || children.some((child) => child.step && !child.step.end)) return false;
@@ -92,19 +92,19 @@ class WorkflowRun {
   }
 
   private begin({ name, template }: StepSlot): void {
-    const { clock, say: progress } = this.ports;
+    const { clock, say: progress } = this.deps;
     const { templateType: type, children = [], deadline } = this.template(template);
     // The deadline of a fault says how long its effect lasts, so `runFault` waits for it.
     const ownDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
-    const deadline_ms = ownDeadline ? clock.monotonic() + parseDuration(ownDeadline)! : undefined;
+    const deadline_ms = ownDeadline ? clock.monotonic() + durationToMs(ownDeadline) : undefined;
     this.steps.set(name, { name, uid: name, template, type, children, deadline_ms, end: undefined });
     if (type === "Suspend") progress(`waiting for ${deadline}`);
   }
 
-  private start(name: string): void {
+  private start({ name, template }: Step): void {
     const job: Job = { isThere: true, stop: new AbortController() };
     this.jobs.set(name, job);
-    const done = this.work(this.template(this.steps.get(name)!.template), { ...this.ports, signal: job.stop.signal });
+    const done = this.work(this.template(template), { ...this.deps, signal: job.stop.signal });
     void done
       .then(
         (next) => void Object.assign(job, { end: "Accomplished", next }),
@@ -119,24 +119,24 @@ class WorkflowRun {
   }
 
   /** Does the work of a step until it is over or aborted. Resolves to the names of the templates that follow. */
-  private async work(template: Template, ports: StepDeps): Promise<string[]> {
+  private async work(template: Template, deps: StepDeps): Promise<string[]> {
     switch (template.templateType) {
       case "Task":
-        return runTask(template, ports);
+        return runTask(template, deps);
       case "StatusCheck":
-        await runStatusCheck(template, ports);
+        await runStatusCheck(template, deps);
         return [];
       case "Schedule":
-        this.addProofs(template, await runSchedule(template.schedule!, template.deadline, ports));
+        this.addProofs(template, await runSchedule(template.schedule!, template.deadline, deps));
         return [];
       default:
-        this.addProofs(template, await runFault(template, ports));
+        this.addProofs(template, await runFault(template, deps));
         return [];
     }
   }
 
   private addProofs({ name }: Template, proofs: RunResult["proofs"]): void {
-    if (proofs.length === 0) this.ports.report({ kind: "unproven", reason: `step ${name} injected no fault` });
+    if (proofs.length === 0) this.deps.report({ kind: "unproven", reason: `step ${name} injected no fault` });
     this.proofs.push(...proofs);
   }
 
@@ -146,7 +146,7 @@ class WorkflowRun {
 
   /** Waits for the next deadline, or until something changes. */
   private pause(until_ms: number | undefined): Promise<void> {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     return new Promise((resolve) => {
       const timer = until_ms === undefined ? undefined : clock.setTimeout(resolve, until_ms - clock.monotonic());
       this.wake = () => {

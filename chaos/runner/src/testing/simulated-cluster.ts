@@ -106,7 +106,7 @@ export class SimulatedCluster {
     const machines = ["cp1", "worker1"].map((name) => ({ name, state: "running" }));
     const components = [{ name: "etcd-cp1", component: "etcd", machine: "cp1", state: "running", leader: true }];
     let sinceMs = 0;
-    const fault = () => ({ id: "1", sinceMs, struck: this.faultEffects, effect: "paused" });
+    const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: "paused" });
     const control = {
       status: async () => ({ machines, components }),
       leader: async () => this.etcdLeader,

@@ -15,13 +15,13 @@ export interface HttpCheckResult {
 }
 
 /** Makes one request of a status check. */
-export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock: Clock, ports: RequestDeps): Promise<HttpCheckResult> {
+export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock: Clock, deps: RequestDeps): Promise<HttpCheckResult> {
   const { url, method, body, criteria } = http;
   const headers = Object.fromEntries(Object.entries(http.headers ?? {}).map(([name, values]) => [name, values.join(", ")]));
   const attempt = async (signal: AbortSignal) => {
     const call = httpCaller(
-      { place: await reachableUrl(url, ports, signal), method, headers, ...(body === undefined ? {} : { body }) },
-      ports,
+      { place: await reachableUrl(url, deps, signal), method, headers, ...(body === undefined ? {} : { body }) },
+      deps,
     );
     const { status, text } = await call(signal);
     if (!matchesStatus(status, criteria)) throw new CheckError(`HTTP ${status}, and not ${criteria.statusCode}`, text);

@@ -27,9 +27,9 @@ export class ClusterView {
   /** What `when` waits for. */
   private readonly conditions = new Set<() => void>();
 
-  constructor(ports: { clock: Clock; random: Random; log: Logger; api: ApiClient }) {
-    this.clock = ports.clock;
-    this.factory = createInformerFactory({ ...ports, client: ports.api });
+  constructor(deps: { clock: Clock; random: Random; log: Logger; api: ApiClient }) {
+    this.clock = deps.clock;
+    this.factory = createInformerFactory({ ...deps, client: deps.api });
     this.pods = this.factory.informer(Pods);
     this.nodes = this.factory.informer(Nodes);
     this.services = this.factory.informer(Services);

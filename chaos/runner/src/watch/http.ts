@@ -24,26 +24,26 @@ export interface Destination {
 }
 
 /** Resolves a URL to a destination reachable from the host. Service names only exist in the cluster, so they are translated. */
-export async function reachableUrl(text: string, ports: RequestDeps, signal?: AbortSignal): Promise<Destination> {
+export async function reachableUrl(text: string, deps: RequestDeps, signal?: AbortSignal): Promise<Destination> {
   const url = new URL(text);
   const [, name, namespace] = SERVICE_NAME.exec(url.hostname) ?? [];
   if (!name || !namespace) return { url };
-  const service = await ports.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(ignoreNotFound);
-  return service ? resolveServicePort(service, url, ports) : { url };
+  const service = await deps.api.get(Services, name, { namespace, ...(signal && { signal }) }).catch(ignoreNotFound);
+  return service ? resolveServicePort(service, url, deps) : { url };
 }
 
 /** Resolves a Service port to its node port, or else to a socket that forwards to its cluster IP. */
 async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, reach }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
-  const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
-  const port = ports.find((each) => each.port === number);
+  const deps = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
+  const port = deps.find((each) => each.port === number);
   if (!port) throw new Error(`the service ${namespace}/${name} has no port ${number}`);
   const { clusterIP = "None" } = spec ?? {};
   if (!port.nodePort && clusterIP !== "None") {
     return { url, socketPath: await reach(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
   }
-  const at = (await serviceUrls(namespace, name))[ports.indexOf(port)];
+  const at = (await serviceUrls(namespace, name))[deps.indexOf(port)];
   if (!at) throw new Error(`the service ${namespace}/${name} can't be reached at port ${number}`);
   url.host = new URL(at).host;
   return { url };
@@ -52,13 +52,13 @@ async function resolveServicePort({ metadata, spec }: Service, url: URL, { servi
 /** @throws Error if there is no such Service */
 export async function targetUrl(
   { url, service: wanted }: { url?: string; service?: ServicePort },
-  ports: RequestDeps,
+  deps: RequestDeps,
 ): Promise<Destination> {
-  if (url) return reachableUrl(url, ports);
+  if (url) return reachableUrl(url, deps);
   const { namespace, name, path } = wanted!;
-  const service = await ports.api.get(Services, name, { namespace });
+  const service = await deps.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
-  return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), ports);
+  return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), deps);
 }
 
 /** Repeats the same request over the same connection. Resolves to the status and the body. */
@@ -81,8 +81,8 @@ export function httpCaller(
   };
 }
 
-export async function httpAttempt(target: HttpTarget, ports: RequestDeps): Promise<Attempt> {
-  const call = httpCaller({ place: await targetUrl(target, ports), method: "GET", headers: {} }, ports);
+export async function httpAttempt(target: HttpTarget, deps: RequestDeps): Promise<Attempt> {
+  const call = httpCaller({ place: await targetUrl(target, deps), method: "GET", headers: {} }, deps);
   return async (signal) => {
     const { status, text } = await call(signal);
     if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);

@@ -26,8 +26,8 @@ const holderOf = (component: string, { leases }: ClusterView): string =>
   leases.lister.get(component, "kube-system")?.spec?.holderIdentity ?? "";
 
 /** Resolves to the next leader of a component and when it was seen, or to "never" when `signal` aborts before. @param old the leader before */
-export async function nextLeader(component: string, old: string, ports: LeaderDeps, signal: AbortSignal): Promise<NextLeader | "never"> {
-  const { clock, view } = ports;
+export async function nextLeader(component: string, old: string, deps: LeaderDeps, signal: AbortSignal): Promise<NextLeader | "never"> {
+  const { clock, view } = deps;
   if (component !== "etcd") {
     const identity = () => holderOf(component, view);
     const at_ms = await view.when(view.leases, () => identity() !== "" && identity() !== old, signal);
@@ -37,8 +37,8 @@ export async function nextLeader(component: string, old: string, ports: LeaderDe
   // A request to a hung member may block while the others elect a leader, so polls don't wait for each other.
   const found = Promise.withResolvers<NextLeader>();
   const poll = async () => {
-    const identity = await ports.storeLeader().catch((error) => {
-      ports.log.debug("failed to get the etcd leader", { error: errorMessage(error) });
+    const identity = await deps.storeLeader().catch((error) => {
+      deps.log.debug("failed to get the etcd leader", { error: errorMessage(error) });
       return "";
     });
     if (identity !== "" && identity !== old) found.resolve({ at_ms: clock.monotonic(), identity });

@@ -58,15 +58,15 @@ export async function countingWriter(experiment: string, load: string, client: n
 }
 
 /** Creates the clients of an API or HTTP load. */
-export async function loadClients(load: Load, experiment: string, ports: RequestDeps & { clock: Clock }): Promise<LoadClient[]> {
-  const { api, connectApi } = ports;
+export async function loadClients(load: Load, experiment: string, deps: RequestDeps & { clock: Clock }): Promise<LoadClient[]> {
+  const { api, connectApi } = deps;
   const plain = (attempt: Attempt): LoadClient => ({ attempt, finish: async () => undefined });
   const clients = Array.from({ length: load.clients }, (_, client) => client);
   if (load.api?.verb === "write") return Promise.all(clients.map((client) => countingWriter(experiment, load.name, client, api)));
   if (load.api?.resourceVersion === "0") {
     const labels = { [EXPERIMENT_LABEL]: experiment };
     const objectOf = (client: number) => ({ name: `chaos-${experiment}-${load.name}-${client}`, namespace: NAMESPACE, labels });
-    return Promise.all(clients.map((client) => cachedReads(objectOf(client), ports)));
+    return Promise.all(clients.map((client) => cachedReads(objectOf(client), deps)));
   }
   if (load.api) {
     // Each client has a connection of its own, so that several clients reach several API servers.
@@ -78,5 +78,5 @@ export async function loadClients(load: Load, experiment: string, ports: Request
       };
     });
   }
-  return Promise.all(clients.map(async () => plain(await httpAttempt(load.http!, ports))));
+  return Promise.all(clients.map(async () => plain(await httpAttempt(load.http!, deps))));
 }

@@ -20,14 +20,14 @@ import { httpAttempt } from "./http.ts";
 import { prometheusAttempt } from "./prometheus.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
-export async function probeAttempt(probe: Probe, ports: RequestDeps): Promise<Attempt> {
-  if (probe.http) return httpAttempt(probe.http, ports);
+export async function probeAttempt(probe: Probe, deps: RequestDeps): Promise<Attempt> {
+  if (probe.http) return httpAttempt(probe.http, deps);
   if (probe.tcp) return tcpAttempt(probe.tcp);
-  if (probe.command) return commandAttempt(probe.command, ports.env);
-  if (probe.dns) return dnsAttempt(probe.dns, ports);
-  if (probe.condition) return conditionAttempt(probe.condition, ports.api);
-  if (probe.prometheus) return prometheusAttempt(probe.prometheus, ports);
-  return readyAttempt(probe.ready!, ports.api);
+  if (probe.command) return commandAttempt(probe.command, deps.env);
+  if (probe.dns) return dnsAttempt(probe.dns, deps);
+  if (probe.condition) return conditionAttempt(probe.condition, deps.api);
+  if (probe.prometheus) return prometheusAttempt(probe.prometheus, deps);
+  return readyAttempt(probe.ready!, deps.api);
 }
 
 const tcpAttempt =

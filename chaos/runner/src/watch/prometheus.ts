@@ -23,11 +23,11 @@ interface QueryResponse {
 /** Prometheus writes infinity as "+Inf" and "-Inf". */
 const parseValue = (text: string): number => Number(text.replace(/Inf$/, "Infinity"));
 
-export async function prometheusAttempt(probe: PrometheusProbe, ports: RequestDeps): Promise<Attempt> {
+export async function prometheusAttempt(probe: PrometheusProbe, deps: RequestDeps): Promise<Attempt> {
   const { query, criteria, value } = probe;
-  const base = await targetUrl(probe, ports);
+  const base = await targetUrl(probe, deps);
   const url = new URL(`${base.url.pathname.replace(/\/$/, "")}/api/v1/query?query=${encodeURIComponent(query)}`, base.url);
-  const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} }, ports);
+  const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} }, deps);
   return async (signal) => {
     const { status, text } = await call(signal);
     if (!text.startsWith("{")) throw new Error(`HTTP ${status} without a Prometheus response`);

@@ -32,7 +32,7 @@ type Moment = number | "never" | undefined;
 export class RecoveryObserver {
   /** When the first target was hit. */
   struck_ms: number | undefined;
-  private readonly ports: RecoveryObserverDeps;
+  private readonly deps: RecoveryObserverDeps;
   private readonly replacements = new Replacements();
   private readonly elections: Promise<Election | undefined>[] = [];
   private readonly detections: Promise<Moment>[] = [];
@@ -40,14 +40,14 @@ export class RecoveryObserver {
   private readonly reschedulings: Promise<Moment>[] = [];
   private readonly waited_ms: Observations["waited_ms"] = {};
 
-  constructor(ports: RecoveryObserverDeps) {
-    this.ports = ports;
+  constructor(deps: RecoveryObserverDeps) {
+    this.deps = deps;
   }
 
   /** Starts observing the recovery from a strike. Call just before the strike. */
   async expect({ hits }: Strike): Promise<Watched> {
-    const { clock, view, over } = this.ports;
-    const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.ports) })));
+    const { clock, view, over } = this.deps;
+    const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
     const struck = Promise.withResolvers<number | undefined>();
@@ -98,20 +98,20 @@ export class RecoveryObserver {
 
   /** Names the pods that should replace lost ones and aren't ready. */
   stuck(): string[] {
-    return this.replacements.missing(this.ports.view.pods.lister.list());
+    return this.replacements.missing(this.deps.view.pods.lister.list());
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
   private async moment(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<Moment> {
     const at_ms = await happened;
-    if (at_ms === "never") return this.ports.over.aborted ? at_ms : this.gaveUp(metric, this.struck_ms);
-    this.ports.say(what, at_ms);
+    if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.struck_ms);
+    this.deps.say(what, at_ms);
     return at_ms;
   }
 
   /** Records how long an event had been pending when its fault ended, which may exceed its limit. */
   private gaveUp(metric: AwaitedMetric, since_ms: number | undefined): undefined {
-    if (since_ms !== undefined) this.waited_ms[metric] = Math.max(this.waited_ms[metric] ?? 0, this.ports.clock.monotonic() - since_ms);
+    if (since_ms !== undefined) this.waited_ms[metric] = Math.max(this.waited_ms[metric] ?? 0, this.deps.clock.monotonic() - since_ms);
   }
 
   /** Resolves to undefined if the fault ended before a new leader was needed. */
@@ -121,11 +121,11 @@ export class RecoveryObserver {
     struck: Promise<number | undefined>,
     ended: AbortSignal,
   ): Promise<Election | undefined> {
-    const next = await nextLeader(component, old, this.ports, ended);
+    const next = await nextLeader(component, old, this.deps, ended);
     const hit_ms = await struck;
     if (hit_ms === undefined) return undefined;
-    if (next === "never") return this.ports.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
-    this.ports.say(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
+    if (next === "never") return this.deps.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
+    this.deps.say(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
     return { component, hit_ms, elected_ms: next.at_ms };
   }
 }

@@ -67,13 +67,13 @@ export class Replacements {
 
   /** Whether no Service sends requests to what was lost. @param slices of all Services */
   areUnlisted(slices: readonly EndpointSlice[], pods: readonly Pod[]): boolean {
-    const lost = new Set([...this.lost, ...pods.filter((pod) => this.isLost(pod)).map(({ metadata }) => metadata.uid!)]);
+    const lost = new Set([...this.lost, ...pods.filter((pod) => this.isLost(pod)).map(({ metadata }) => metadata.uid)]);
     return !slices.some(({ endpoints }) =>
       (endpoints ?? []).some(({ targetRef, conditions }) => lost.has(targetRef?.uid ?? "") && conditions?.ready !== false),
     );
   }
 
   private isLost({ metadata, spec }: Pod): boolean {
-    return this.lost.has(metadata.uid!) || this.machines.has(spec?.nodeName ?? "");
+    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.machines.has(spec?.nodeName ?? "");
   }
 }

@@ -42,18 +42,18 @@ test("each sending host delays packets on the interface that routes to the peer"
   const hosts = { run: async (host: string) => JSON.stringify([{ dev: `card-of-${host}` }]) } as unknown as Hosts;
   const fault = NetworkFault.create({ flows: [flow("berlin", "madrid"), flow("madrid", "berlin", [6443])], delayMs: 100 });
   const faultCommands = await degradedLinkCommands(hosts, "x", fault, addresses);
-  const cards = faultCommands.map(({ host, input }) => [host, JSON.parse(input).kind.value.cards]);
+  const interfaces = faultCommands.map(({ host, input }) => [host, JSON.parse(input).kind.value.interfaces]);
   const network = "/proc/self/ns/net";
-  assert.deepEqual(cards, [
+  assert.deepEqual(interfaces, [
     ["berlin", [{ network, device: "card-of-berlin", matches: ["ip daddr 10.61.2.2"] }]],
     ["madrid", [{ network, device: "card-of-madrid", matches: ["ip daddr 10.61.1.2 tcp dport { 6443 }"] }]],
   ]);
   const [{ isActive, effect }] = faultCommands as [(typeof faultCommands)[0]];
-  assert.equal(isActive('\n{"id":"x","struck"'), false, "half a line says nothing");
-  assert.equal(isActive('\n{"id":"x","struck":0}\n'), true);
+  assert.equal(isActive('\n{"id":"x","hits"'), false, "half a line says nothing");
+  assert.equal(isActive('\n{"id":"x","hits":0}\n'), true);
   assert.throws(() => isActive('\n{"id":"x","problem":"nft is needed"}\n'), /nft is needed/);
-  const reports = '{"id":"x","struck":0,"text":""}\n{"id":"x","struck":3,"text":"packets: 3 delayed"}\n';
-  assert.deepEqual(await effect(reports), { struck: 3, text: "packets: 3 delayed" });
+  const reports = '{"id":"x","hits":0,"text":""}\n{"id":"x","hits":3,"text":"packets: 3 delayed"}\n';
+  assert.deepEqual(await effect(reports), { hits: 3, text: "packets: 3 delayed" });
 });
 
 const node = (name: string, ready: string, labels = {}): Node =>
@@ -114,7 +114,7 @@ test("a fault stays active although its process prints a terminal warning", asyn
     closeStdin: () => void calls.push("end"),
   };
   const hosts = { start: async () => program } as unknown as Hosts;
-  const effect = async () => ({ struck: 0, text: "" });
+  const effect = async () => ({ hits: 0, text: "" });
   const faultCommand = {
     host: "madrid",
     command: ["nft", "-i"],

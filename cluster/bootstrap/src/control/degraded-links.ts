@@ -25,8 +25,8 @@ export async function degradedLinkCommands(
   const senders = [...Map.groupBy(fault.flows, ({ from }) => from)];
   return Promise.all(
     senders.map(async ([host, flows]) => {
-      const cards = await egressInterfaces(hosts, host, flows, addresses);
-      const task: AgentTask = { id, kind: { $case: "link", value: { cards, fault } } };
+      const interfaces = await egressInterfaces(hosts, host, flows, addresses);
+      const task: AgentTask = { id, kind: { $case: "link", value: { interfaces, fault } } };
       return { host, command: inHostMountNamespace(agent), input: `${JSON.stringify(task)}\n`, isActive, effect };
     }),
   );
@@ -66,6 +66,6 @@ function isActive(output: string): boolean {
 }
 
 async function effect(output: string) {
-  const { struck = 0, text = "no packet yet" } = reportsIn(output).at(-1) ?? {};
-  return { struck, text };
+  const { hits = 0, text = "no packet yet" } = reportsIn(output).at(-1) ?? {};
+  return { hits, text };
 }

@@ -45,8 +45,8 @@ function lossCommand(hosts: Hosts, id: string, fault: NetworkFault, addresses: R
     input: `${linkTable(id, fault, host, addresses)}\nlist table inet ${name}\n`,
     isActive: (output) => /^\s+flags owner$/m.test(output),
     async effect(output) {
-      const struck = output ? droppedPackets(await hosts.run(host, ["nft", "-j", "list", "table", "inet", name])) : 0;
-      return { struck, text: struck > 0 ? `${struck} packets lost` : "no packet yet" };
+      const hits = output ? droppedPackets(await hosts.run(host, ["nft", "-j", "list", "table", "inet", name])) : 0;
+      return { hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" };
     },
   };
 }

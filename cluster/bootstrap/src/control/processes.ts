@@ -98,7 +98,7 @@ export function processFaultCommand(component: Component, { state }: ProcessFaul
     async effect(output) {
       const pids = [...new Set(output.split("\n").filter((line) => /^\d+$/.test(line)))];
       const processes = pids.length === 1 ? `pid ${pids[0]}` : `${pids.length} processes`;
-      return { struck: pids.length, text: pids.length > 0 ? `${word} ${name} (${processes})` : `${word} nothing yet` };
+      return { hits: pids.length, text: pids.length > 0 ? `${word} ${name} (${processes})` : `${word} nothing yet` };
     },
   };
 }

@@ -92,8 +92,8 @@ export class RemoteFaultGroup implements InjectedFault {
 
   async effect(): Promise<Effect> {
     const effects = await Promise.all(this.faults.map(async ({ host, fault }) => ({ host, ...(await fault.effect()) })));
-    const struck = effects.reduce((sum, { struck }) => sum + struck, 0);
-    return { struck, text: effects.map(({ host, text }) => (effects.length > 1 ? `${host}: ${text}` : text)).join("; ") };
+    const hits = effects.reduce((sum, { hits }) => sum + hits, 0);
+    return { hits, text: effects.map(({ host, text }) => (effects.length > 1 ? `${host}: ${text}` : text)).join("; ") };
   }
 
   async heal(): Promise<void> {

@@ -21,11 +21,11 @@ function fakeActor(done: string[]) {
   for (const [at, name] of ["berlin", "madrid"].entries())
     api.seed(Nodes, { metadata: { name }, status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] } } as never);
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
-  const effect = async () => ({ struck: 3, text: "3 packets lost" });
+  const effect = async () => ({ hits: 3, text: "3 packets lost" });
   const leases = new FaultLeases({
     ...deps,
     prepare: async () => ({
-      apply: async () => void done.push("struck"),
+      apply: async () => void done.push("hits"),
       heal: async () => void done.push("healed"),
       effect,
       since_ms: 1,
@@ -83,5 +83,5 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
     /do it on the host itself/,
   );
   await request("DELETE", "faults");
-  assert.deepEqual([...new Set(done)], ["struck", "healed"]);
+  assert.deepEqual([...new Set(done)], ["hits", "healed"]);
 });

@@ -26,9 +26,9 @@ export function inspectCommands(program: Command, context: Context): void {
     .option("--print", "only print the URL")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
-        const { url } = await control.call(ControlService.page, { once: false });
+        const { url } = await control.call(ControlService.dashboard, { once: false });
         context.print(settings.output === "json" ? `${JSON.stringify({ url })}\n` : `${url}\n`);
-        if (!options.print) await openBrowser((await control.call(ControlService.page, { once: true })).url);
+        if (!options.print) await openBrowser((await control.call(ControlService.dashboard, { once: true })).url);
       }),
     );
   serviceCommand(program, context);

@@ -26,7 +26,7 @@ export function timelineCommand(program: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         const since_ms = parseDuration(options.since);
         if (since_ms === undefined || since_ms <= 0) throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
-        const { url } = await control.call(ControlService.page, { once: true });
+        const { url } = await control.call(ControlService.dashboard, { once: true });
         const from = context.clock.now() - since_ms;
         if (options.save) {
           writeOutputFile(options.save, await fetchDashboard(url, `file?from=${from}`), SAVED_TIMELINE);

@@ -122,7 +122,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
         if (!(error instanceof ControlError)) throw error;
         return { urls: [] };
       });
-      const { url: page, servicesUrl: services } = await control.call(ControlService.page, { once: false });
+      const { url: page, servicesUrl: services } = await control.call(ControlService.dashboard, { once: false });
       if (settings.output === "json") {
         const result = {
           name: settings.name,

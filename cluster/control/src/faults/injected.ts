@@ -1,7 +1,7 @@
 /** What a fault has done so far. It proves that the fault took effect, so that an experiment doesn't pass because nothing happened. */
 export interface Effect {
   /** How often the fault took effect; 0 if it has done nothing yet. */
-  struck: number;
+  hits: number;
   /** A human-readable description, such as "stopped etcd-cp1 (pid 4711)". */
   text: string;
 }

@@ -16,7 +16,7 @@ function target(heals: boolean[] = []) {
     async apply() {
       seen.applied += 1;
     },
-    effect: async () => ({ struck: seen.applied, text: `${seen.applied} applied` }),
+    effect: async () => ({ hits: seen.applied, text: `${seen.applied} applied` }),
     async heal() {
       if (heals.shift() === false) throw new Error("the target is unreachable");
       seen.healed = true;
@@ -124,7 +124,7 @@ test("the lease doesn't expire while a request from the owner is in flight", asy
   const injecting = leases.inject(FAULT, "a test", 1000);
   await clock.advanceAsync(10_000);
   assert.equal(seen.healed, false);
-  effect.resolve({ struck: 1, text: "applied once" });
+  effect.resolve({ hits: 1, text: "applied once" });
   await injecting;
   await clock.advanceAsync(900);
   assert.equal(seen.healed, false);

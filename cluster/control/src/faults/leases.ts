@@ -265,9 +265,9 @@ export class FaultLeases {
     this.deps.save([...this.entries.values()].map(({ id, fault }) => ({ id, fault })));
   }
 
-  private describe({ id, fault, owner, since_ms }: Entry, { struck, text }: Effect, expires_ms: number): ActiveFault {
+  private describe({ id, fault, owner, since_ms }: Entry, { hits, text }: Effect, expires_ms: number): ActiveFault {
     const { clock } = this.deps;
     const left_ms = Math.max(0, expires_ms - clock.monotonic());
-    return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + left_ms, struck, effect: text };
+    return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + left_ms, hits, effect: text };
   }
 }

@@ -14,7 +14,7 @@ export class OrphanedFault implements InjectedFault {
   async apply(): Promise<void> {}
 
   async effect(): Promise<Effect> {
-    return { struck: 0, text: "left by an earlier flotillad, and not healed yet" };
+    return { hits: 0, text: "left by an earlier flotillad, and not healed yet" };
   }
 
   async heal(): Promise<void> {

@@ -10,7 +10,7 @@ const agentThat = (reports: string) => `echo; while read -r task; do case "$task
   *kind*) echo '{"id":"x",${reports}}' ;;
   *) echo '{"id":"x","struck":2,"text":"hit twice","ended":true}' ;;
 esac; done`;
-const AGENT = agentThat('"struck":2,"text":"hit twice"');
+const AGENT = agentThat('"hits":2,"text":"hit twice"');
 
 function setup(script: string) {
   const clock = new FakeClock();
@@ -20,7 +20,7 @@ function setup(script: string) {
     identity: target.identity,
     task: async () => {
       target.starts += 1;
-      return { $case: "dns" as const, value: { questions: undefined, answers: undefined, fault: undefined } };
+      return { $case: "dns" as const, value: { queries: undefined, responses: undefined, fault: undefined } };
     },
   });
   const command = () => {
@@ -34,7 +34,7 @@ function setup(script: string) {
 test("a fault is reinjected when its target restarts, and keeps its count", async () => {
   const { clock, target, fault } = setup(AGENT);
   await fault.apply();
-  assert.deepEqual(await fault.effect(), { struck: 2, text: "hit twice" });
+  assert.deepEqual(await fault.effect(), { hits: 2, text: "hit twice" });
   clock.advance(1000);
   await fault.apply();
   assert.equal(target.starts, 1, "the target is the same");
@@ -42,15 +42,15 @@ test("a fault is reinjected when its target restarts, and keeps its count", asyn
   clock.advance(1000);
   await fault.apply();
   assert.equal(target.starts, 2);
-  assert.equal((await fault.effect()).struck, 4);
+  assert.equal((await fault.effect()).hits, 4);
   await fault.heal();
   await fault.heal();
-  assert.equal((await fault.effect()).struck, 4);
+  assert.equal((await fault.effect()).hits, 4);
   clock.advance(60_000);
 });
 
 test("if the agent crashes, a new one takes over", async () => {
-  const { clock, target, fault } = setup(`read -r task; echo '{"id":"x","struck":1,"text":"hit"}'`);
+  const { clock, target, fault } = setup(`read -r task; echo '{"id":"x","hits":1,"text":"hit"}'`);
   await fault.apply();
   const deadline_ms = systemClock.monotonic() + 180_000;
   while (target.starts < 2 && systemClock.monotonic() < deadline_ms) {

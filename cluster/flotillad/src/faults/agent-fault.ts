@@ -28,7 +28,7 @@ export class AgentFault implements InjectedFault {
   private running: { identity: string; fault: RunningFault } | undefined;
   private polled_ms = Number.NEGATIVE_INFINITY;
   /** How often the fault took effect before it was last reinjected. */
-  private struckBefore = 0;
+  private hitsBefore = 0;
   since_ms: number | undefined;
 
   /** @param find resolves the targets, and throws UsageError if there are none */
@@ -50,15 +50,15 @@ export class AgentFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const { struck, text } = this.running?.fault.report ?? { struck: 0, text: "" };
-    return { struck: this.struckBefore + struck, text: text || "nothing yet" };
+    const { hits, text } = this.running?.fault.report ?? { hits: 0, text: "" };
+    return { hits: this.hitsBefore + hits, text: text || "nothing yet" };
   }
 
   async heal(): Promise<void> {
     const { running } = this;
     if (!running) return;
     await running.fault.stop();
-    this.struckBefore += running.fault.report.struck;
+    this.hitsBefore += running.fault.report.hits;
     this.running = undefined;
   }
 }

@@ -64,7 +64,7 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
         );
         const interfaces = await interfacesOf({ ...fault, podFlows }, findVethPairs(cluster, driver, holder));
         requireAlive(pods);
-        return { $case: "link", value: { cards: interfaces, fault } };
+        return { $case: "link", value: { interfaces, fault } };
       };
       return { identity: identify([...pods, ...networks]), task };
     }
@@ -86,9 +86,9 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       const pod = fault.pod!;
       const task = async (): Promise<Task> => {
         const { inside, outside } = await findVethPairs(cluster, driver, holder).pod(pod);
-        const questions = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
+        const queries = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
         requireAlive([await holder(pod)]);
-        return { $case: "dns", value: { questions, answers: { ...outside, matches: [] }, fault } };
+        return { $case: "dns", value: { queries, responses: { ...outside, matches: [] }, fault } };
       };
       return { identity: identify([await holder(pod)]), task };
     }

@@ -18,8 +18,8 @@ export async function cloudFault(cluster: Cluster, id: string, fault: CloudFault
       last = await client.put("faults", id, described);
     },
     async effect() {
-      const struck = last?.struck ?? 0;
-      return { struck, text: isThrottled ? `the cloud throttled ${struck} requests` : `volumes failed to detach ${struck} times` };
+      const hits = last?.hits ?? 0;
+      return { hits, text: isThrottled ? `the cloud throttled ${hits} requests` : `volumes failed to detach ${hits} times` };
     },
     async heal() {
       await client.delete("faults", id);

@@ -16,20 +16,20 @@ const HEALTHY: FaultSet = {
 test("two faults on one member each report only their own effect, and are each reapplied after a restart", async () => {
   const clock = new FakeClock();
   let faults = HEALTHY;
-  const struck = { "sync-delayed": 0 };
+  const hits = { "sync-delayed": 0 };
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
     const given = Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined);
     faults = { ...faults, ...Object.fromEntries(given) };
-    return { faults, struck: { ...struck } };
+    return { faults, hits: { ...hits } };
   };
   const channel = { call } as unknown as Channel;
   const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
   const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
   await slow.apply();
   await skewed.apply();
-  struck["sync-delayed"] = 3;
-  assert.deepEqual(await slow.effect(), { struck: 3, text: "sync-delayed 3 times" });
-  assert.deepEqual(await skewed.effect(), { struck: 1, text: "clock off by 1000 ms" });
+  hits["sync-delayed"] = 3;
+  assert.deepEqual(await slow.effect(), { hits: 3, text: "sync-delayed 3 times" });
+  assert.deepEqual(await skewed.effect(), { hits: 1, text: "clock off by 1000 ms" });
 
   faults = HEALTHY; // the member has restarted
   clock.advance(1000);
@@ -47,14 +47,14 @@ test("a member that exits on a full disk counts as an effect, and is healed when
   const call = async (_method: unknown, request: Partial<SetFaultsRequest>) => {
     if (!isUp) throw new Error("no connection");
     faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined)) };
-    return { faults, struck: {} };
+    return { faults, hits: {} };
   };
   const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
   await full.apply();
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
   await full.apply();
-  assert.deepEqual(await full.effect(), { struck: 1, text: "member-exited 1 times" });
+  assert.deepEqual(await full.effect(), { hits: 1, text: "member-exited 1 times" });
   isUp = false;
   const healed = full.heal();
   await clock.advanceAsync(500);
@@ -67,13 +67,13 @@ test("a member that exits on a full disk counts as an effect, and is healed when
 test("a member that exits on a disk fault counts as an effect and heals immediately, without waiting for its restart", async () => {
   const clock = new FakeClock();
   let isUp = true;
-  const call = async () => (isUp ? { faults: HEALTHY, struck: {} } : Promise.reject(new Error("no connection")));
+  const call = async () => (isUp ? { faults: HEALTHY, hits: {} } : Promise.reject(new Error("no connection")));
   const disk = { ...HEALTHY.disk!, full: true };
   const full = new EtcdMemberFault({ ...NONE, disk }, { call } as unknown as Channel, clock, async () => isUp);
   await full.apply();
   isUp = false;
   clock.advance(1000);
   await full.apply();
-  assert.deepEqual(await full.effect(), { struck: 1, text: "member-exited 1 times" });
+  assert.deepEqual(await full.effect(), { hits: 1, text: "member-exited 1 times" });
   await full.heal();
 });

@@ -31,7 +31,7 @@ export class EtcdMemberFault implements InjectedFault {
   private polled_ms = Number.NEGATIVE_INFINITY;
   /** The member's counters at the last poll. They reset when it restarts. */
   private seen = new Map<string, number>();
-  private readonly struck = new Map<string, number>();
+  private readonly hits = new Map<string, number>();
   /** Whether the fault made the member exit, and it hasn't restarted yet. */
   private isDown = false;
 
@@ -50,8 +50,8 @@ export class EtcdMemberFault implements InjectedFault {
     if (!hasExited && (first || !(await this.isApplied()))) {
       if (!first) this.countExit();
       this.isDown = false;
-      const { struck } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
-      if (first) this.seen = new Map(Object.entries(struck));
+      const { hits } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
+      if (first) this.seen = new Map(Object.entries(hits));
     }
     this.polled_ms = this.clock.monotonic();
   }
@@ -59,14 +59,14 @@ export class EtcdMemberFault implements InjectedFault {
   async effect(): Promise<Effect> {
     // The fault may have made the member exit. On any error, the previous counts still hold and healing must continue.
     const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
-    if (reply) this.count(reply.struck);
+    if (reply) this.count(reply.hits);
     else await this.hasExited();
-    const parts = [...this.struck].map(([what, times]) => `${what} ${times} times`);
+    const parts = [...this.hits].map(([what, times]) => `${what} ${times} times`);
     const { offsetMs = 0, driftPpm = 0 } = (this.faults.clock && reply?.faults?.clock) ?? {};
     const skewed = offsetMs !== 0 || driftPpm !== 0;
     if (skewed) parts.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
-    const struck = [...this.struck.values()].reduce((sum, times) => sum + times, skewed ? 1 : 0);
-    return { struck, text: parts.join(", ") || "nothing yet" };
+    const hits = [...this.hits.values()].reduce((sum, times) => sum + times, skewed ? 1 : 0);
+    return { hits, text: parts.join(", ") || "nothing yet" };
   }
 
   async heal(): Promise<void> {
@@ -101,12 +101,12 @@ export class EtcdMemberFault implements InjectedFault {
   /** A full or failing disk makes the member exit before its counters can be read, so the exit counts as the effect. */
   private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
-    if (isFatal && !this.isDown) this.struck.set("member-exited", (this.struck.get("member-exited") ?? 0) + 1);
+    if (isFatal && !this.isDown) this.hits.set("member-exited", (this.hits.get("member-exited") ?? 0) + 1);
   }
 
   private async isApplied(): Promise<boolean> {
-    const { faults, struck } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
-    this.count(struck);
+    const { faults, hits } = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS });
+    this.count(hits);
     return SUBSYSTEMS.some(
       (subsystem) => this.faults[subsystem] && JSON.stringify(faults?.[subsystem]) !== JSON.stringify(HEALTHY[subsystem]),
     );
@@ -117,7 +117,7 @@ export class EtcdMemberFault implements InjectedFault {
       if (!this.faults[DISK_COUNTERS.has(what) ? "disk" : "network"]) continue; // counted for another fault of the same member
       const before = this.seen.get(what) ?? 0;
       const more = times >= before ? times - before : times;
-      if (more > 0) this.struck.set(what, (this.struck.get(what) ?? 0) + more);
+      if (more > 0) this.hits.set(what, (this.hits.get(what) ?? 0) + more);
     }
     this.seen = new Map(Object.entries(now));
   }

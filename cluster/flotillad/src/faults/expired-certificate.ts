@@ -71,12 +71,12 @@ export class ExpiredCertificate implements InjectedFault {
     try {
       notAfter_ms = await this.servedUntil();
     } catch (error) {
-      return { struck: 0, text: `the component is not responding: ${errorMessage(error)}` };
+      return { hits: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
     const day = new Date(notAfter_ms).toISOString().slice(0, 10);
     return notAfter_ms < this.deps.clock.now()
-      ? { struck: 1, text: `the certificate expired on ${day}` }
-      : { struck: 0, text: `still serves the certificate that is valid until ${day}` };
+      ? { hits: 1, text: `the certificate expired on ${day}` }
+      : { hits: 0, text: `still serves the certificate that is valid until ${day}` };
   }
 
   async heal(): Promise<void> {

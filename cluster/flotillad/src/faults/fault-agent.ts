@@ -14,7 +14,7 @@ export interface FaultAgentDeps {
 
 /** A fault that is running in the agent. */
 export interface RunningFault {
-  readonly report: Pick<AgentReport, "struck" | "text">;
+  readonly report: Pick<AgentReport, "hits" | "text">;
   /** Whether the fault has stopped, for example because the agent crashed. */
   readonly isStopped: boolean;
   /** Resolves when the fault has been reverted. */
@@ -122,7 +122,7 @@ export class FaultAgent {
 class TrackedFault implements RunningFault {
   readonly started = Promise.withResolvers<void>();
   readonly stopped = Promise.withResolvers<void>();
-  report: RunningFault["report"] = { struck: 0, text: "" };
+  report: RunningFault["report"] = { hits: 0, text: "" };
   isStopped = false;
   readonly stop: () => Promise<void>;
 

@@ -27,9 +27,9 @@ export class PacketLoss implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const struck = this.since_ms !== undefined ? droppedPackets(await this.nft(["-j", "list", "table", "bridge", tableOf(this.id)])) : 0;
+    const hits = this.since_ms !== undefined ? droppedPackets(await this.nft(["-j", "list", "table", "bridge", tableOf(this.id)])) : 0;
     // An idle link drops nothing, even though it is partitioned.
-    return { struck, text: struck > 0 ? `${struck} packets lost` : "no packet yet" };
+    return { hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" };
   }
 
   async heal(): Promise<void> {

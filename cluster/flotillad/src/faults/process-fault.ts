@@ -47,7 +47,7 @@ export class ProcessesFault implements InjectedFault {
     const list = [...byName]
       .map(([name, hits]) => `${name} (${hits.length === 1 ? `pid ${hits[0]!.id.pid}` : `${hits.length} processes`})`)
       .join(", ");
-    return { struck: this.hit.size, text: list ? `${word} ${list}` : `${word} nothing yet` };
+    return { hits: this.hit.size, text: list ? `${word} ${list}` : `${word} nothing yet` };
   }
 
   async heal(): Promise<void> {
@@ -70,7 +70,7 @@ export class MachineFault implements InjectedFault {
   private readonly cluster: Cluster;
   private readonly machine: Machine;
   private readonly state: ProcessFault_State;
-  private struck = 0;
+  private hits = 0;
 
   constructor(cluster: Cluster, machine: Machine, state: ProcessFault_State) {
     this.cluster = cluster;
@@ -85,12 +85,12 @@ export class MachineFault implements InjectedFault {
       this.cluster.setDown(this.machine.name, true);
       await this.machine.power.kill();
     }
-    this.struck += 1;
+    this.hits += 1;
   }
 
   async effect(): Promise<Effect> {
     const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
-    return { struck: this.struck, text: this.struck > 0 ? `${done} ${this.machine.name}` : `${this.machine.name} was not running` };
+    return { hits: this.hits, text: this.hits > 0 ? `${done} ${this.machine.name}` : `${this.machine.name} was not running` };
   }
 
   async heal(): Promise<void> {

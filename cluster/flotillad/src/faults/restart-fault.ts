@@ -26,7 +26,7 @@ export class RestartFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    return { struck: 1, text: `containers on ${this.machine} restart without backoff` };
+    return { hits: 1, text: `containers on ${this.machine} restart without backoff` };
   }
 
   async heal(): Promise<void> {

@@ -13,7 +13,7 @@ export interface Revisions {
 export class StaleReads implements InjectedFault {
   private readonly holding: InjectedFault;
   private readonly revisions: Revisions;
-  private last: Effect = { struck: 0, text: "nothing has changed in etcd yet" };
+  private last: Effect = { hits: 0, text: "nothing has changed in etcd yet" };
 
   constructor(holding: InjectedFault, revisions: Revisions) {
     this.holding = holding;
@@ -33,10 +33,10 @@ export class StaleReads implements InjectedFault {
       // In this order, a write between the two requests can't make a healthy server look stale.
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
-      if (served < stored) this.last = { struck: stored - served, text: `serving revision ${served}, and etcd is at ${stored}` };
+      if (served < stored) this.last = { hits: stored - served, text: `serving revision ${served}, and etcd is at ${stored}` };
     } catch (error) {
       // The API server or etcd is unavailable. The last observation still counts.
-      if (this.last.struck === 0) return { struck: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };
+      if (this.last.hits === 0) return { hits: 0, text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}` };
     }
     return this.last;
   }

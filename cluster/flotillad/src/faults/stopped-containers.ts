@@ -44,8 +44,8 @@ export class StoppedContainers implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const { struck, text } = await this.killing.effect();
-    return { struck, text: `${text}, and prevented restarts` };
+    const { hits, text } = await this.killing.effect();
+    return { hits, text: `${text}, and prevented restarts` };
   }
 
   async heal(): Promise<void> {

@@ -61,7 +61,7 @@ export class DashboardProxy {
     if (open >= CONNECTIONS_PER_CLUSTER_MAX) return { code: 429, message: "Too many connections to this cluster\n" };
     this.connections.set(cluster, open + 1);
     client.once("close", () => {
-      const left = this.connections.get(cluster)! - 1;
+      const left = (this.connections.get(cluster) ?? 1) - 1;
       if (left > 0) this.connections.set(cluster, left);
       else this.connections.delete(cluster);
     });
@@ -82,7 +82,7 @@ export class DashboardProxy {
         outgoing.on("response", resolve).on("error", reject);
         pipeline(request, outgoing).catch(reject);
       });
-      response.writeHead(upstream.statusCode!, forwardedHeaders(upstream));
+      response.writeHead(upstream.statusCode ?? 502, forwardedHeaders(upstream));
       await pipeline(upstream, response);
     } catch (error) {
       // The student controls the pod, so no error from it may affect more than this request.
@@ -143,7 +143,7 @@ const forwardedHeaders = ({ headers }: IncomingMessage) =>
 function requestTo(server: string, { method, url }: IncomingMessage, headers: IncomingMessage["headers"]): ClientRequest {
   const outgoing = httpRequest(`http://${server}`, { method, path: url, headers, agent: false });
   outgoing.on("socket", (socket) => {
-    socket.setTimeout(CONNECT_MS, () => outgoing.destroy(new Error("it doesn't answer")));
+    socket.setTimeout(CONNECT_MS, () => outgoing.destroy(new Error("connection timed out")));
     // Only connecting is limited, because some responses are slow, such as that of an experiment.
     socket.once("connect", () => socket.setTimeout(0));
   });

@@ -106,7 +106,7 @@ export interface NewVolume {
 export type CloudFault = FaultDescription & {
   id: string;
   /** How often it has taken effect. */
-  struck: number;
+  hits: number;
 };
 
 export type FaultDescription =

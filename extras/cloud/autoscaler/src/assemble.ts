@@ -62,7 +62,7 @@ class Autoscaler {
   private readonly queue: WorkQueue;
   private grown_ms = Number.NEGATIVE_INFINITY;
   /** Since when each node has been unneeded, on the monotonic clock. */
-  private unneeded = new Map<string, number>();
+  private unneeded = new Map<string | undefined, number>();
 
   constructor(deps: AutoscalerDeps, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
     this.ports = deps;
@@ -96,9 +96,9 @@ class Autoscaler {
   private async scaleDown(view: View): Promise<void> {
     const now_ms = this.ports.clock.monotonic();
     const found = unneededNodes(view, this.config.scaleDownUtilizationThreshold);
-    this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid!, this.unneeded.get(metadata.uid!) ?? now_ms]));
+    this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid, this.unneeded.get(metadata.uid) ?? now_ms]));
     if (now_ms - this.grown_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isMarkedForDeletion)) return;
-    const due = found.find(({ node }) => now_ms - this.unneeded.get(node.metadata.uid!)! >= this.config.scaleDownUnneededTime_ms);
+    const due = found.find(({ node }) => now_ms - (this.unneeded.get(node.metadata.uid) ?? now_ms) >= this.config.scaleDownUnneededTime_ms);
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
     const mark = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.ports.clock.now() / 1000)), effect: "NoSchedule" };

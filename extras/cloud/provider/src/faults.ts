@@ -20,7 +20,7 @@ export class Faults {
     const { kind } = fault;
     if (kind === "throttled" && !(fault.requestsPerMinute >= 0)) throw new CloudError("BadRequest", "requestsPerMinute must be 0 or more");
     if (kind !== "throttled" && kind !== "stuck-detach") throw new CloudError("BadRequest", `there is no fault "${kind}"`);
-    const stored = { ...fault, id, struck: this.faults.get(id)?.struck ?? 0 };
+    const stored = { ...fault, id, hits: this.faults.get(id)?.hits ?? 0 };
     this.faults.set(id, stored);
     return stored;
   }
@@ -32,7 +32,7 @@ export class Faults {
   /** Whether detaching this volume is blocked. Each blocked call counts as an effect of the fault. */
   detachIsStuck(volume: string): boolean {
     const found = this.list().find((fault) => fault.kind === "stuck-detach" && (fault.volume === "" || fault.volume === volume));
-    if (found) found.struck += 1;
+    if (found) found.hits += 1;
     return found !== undefined;
   }
 
@@ -47,7 +47,7 @@ export class Faults {
     this.answered_ms = this.answered_ms.filter((at_ms) => now_ms - at_ms < MINUTE_MS);
     const limit = Math.min(...throttles.map(({ requestsPerMinute }) => requestsPerMinute));
     if (this.answered_ms.length >= limit) {
-      for (const fault of throttles) fault.struck += 1;
+      for (const fault of throttles) fault.hits += 1;
       return limit;
     }
     this.answered_ms.push(now_ms);

@@ -63,7 +63,7 @@ export class Instances {
     } finally {
       this.making.delete(chosen);
     }
-    return (await this.list()).find((instance) => instance.name === chosen)!;
+    return this.find(chosen);
   }
 
   /** Deletes an instance and its data, but not its Node object. */

@@ -20,7 +20,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
         const key: Key<"fault"> = `fault/${fault.id}`;
         const before = live.get(key);
         // A fault that targets a leader keeps its initial target.
-        const entry = before ? { ...before, struck: fault.struck } : entryOf(fault, live);
+        const entry = before ? { ...before, hits: fault.hits } : entryOf(fault, live);
         live.set(key, entry);
         if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
       }
@@ -33,9 +33,9 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
   };
 }
 
-function entryOf({ fault, sinceMs: since, struck }: ActiveFault, live: LiveTable): FaultEntry {
+function entryOf({ fault, sinceMs: since, hits }: ActiveFault, live: LiveTable): FaultEntry {
   const { kind } = fault!;
-  return { kind: kind!.$case, since, struck, ...describe(kind!, live) };
+  return { kind: kind!.$case, since, hits, ...describe(kind!, live) };
 }
 
 function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<FaultEntry, "action" | "targets" | "flows"> {

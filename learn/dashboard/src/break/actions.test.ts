@@ -8,8 +8,8 @@ const table = new Map<Key, Entry>([
   ["machine/cp1", { role: "control-plane", address: "", state: "running" }],
   ["machine/cp2", { role: "control-plane", address: "", state: "dead" }],
   ["process/cp1/etcd", { state: "paused", pid: 1, restarts: 0 }],
-  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "cp2" }], action: "cut", since: 0, struck: 0 }],
-  ["fault/2", { kind: "process", targets: ["process/cp1/etcd"], action: "pause", since: 0, struck: 0 }],
+  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "cp2" }], action: "cut", since: 0, hits: 0 }],
+  ["fault/2", { kind: "process", targets: ["process/cp1/etcd"], action: "pause", since: 0, hits: 0 }],
 ]);
 const offered = (selected: Selected) =>
   actionsFor(selected, table).map(({ label, act, inject }) => `${label} ${act?.target ?? inject?.targets.join("-")}`);

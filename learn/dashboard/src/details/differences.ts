@@ -12,7 +12,7 @@ export interface Difference {
 /** Entry types that change constantly, so that their differences are noise. */
 const RESTLESS: string[] = ["traffic", "cluster"];
 /** Fields that change constantly. */
-const RESTLESS_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "struck"];
+const RESTLESS_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "hits"];
 
 /** Returns the entries that differ between two tables. */
 export function differencesOf(before: Table, after: Table, texts: Texts): Difference[] {

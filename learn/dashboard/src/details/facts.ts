@@ -71,7 +71,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["action", e.action],
     ["targets", e.targets],
     ["started", clockTime(e.since, t.locale)],
-    ["struck", e.struck],
+    ["hits", e.hits],
   ],
   pod: (e, t) => [
     ["state", e.status],

@@ -34,7 +34,7 @@ export function Overview() {
                   )}
                   <small>
                     {" "}
-                    {details.since(texts.duration(Math.max(0, now - fault.since)))}, {details.struck(fault.struck)}
+                    {details.since(texts.duration(Math.max(0, now - fault.since)))}, {details.hits(fault.hits)}
                   </small>
                 </span>
                 {live && (

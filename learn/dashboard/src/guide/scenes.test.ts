@@ -13,7 +13,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
     table.set(`machine/${name}`, { role: "control-plane", address: "", state: off.includes(name) ? "dead" : "running" });
     table.set(`member/${name}`, { ...member, role: name === leader ? "leader" : "follower" } as Entry);
   }
-  if (cut) table.set("fault/1", { action: "cut", targets: [`machine/${cut}`], since: 0, struck: 1 } as unknown as Entry);
+  if (cut) table.set("fault/1", { action: "cut", targets: [`machine/${cut}`], since: 0, hits: 1 } as unknown as Entry);
   return fleetOf(table as Table);
 }
 

@@ -26,7 +26,7 @@ const table: Table = new Map<Key, Entry>([
   ["member/cp1", member("leader", 3, 10)],
   ["member/cp2", member("leader", 4, 12)],
   ["leader/kube-scheduler", { machine: "cp2", transitions: 1 }],
-  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "worker2" }], action: "cut", since: 0, struck: 0 }],
+  ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "worker2" }], action: "cut", since: 0, hits: 0 }],
 ]);
 
 test("nodes are sorted numerically, with their processes and pods", () => {

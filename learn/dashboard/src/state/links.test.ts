@@ -8,7 +8,7 @@ const broken = (flows: FaultEntry["flows"]) => {
     `machine/${name}`,
     { role: "worker", address: "", state: "running" },
   ]);
-  const fault: FaultEntry = { kind: "network", targets: [], flows: flows!, action: "cut", since: 0, struck: 0 };
+  const fault: FaultEntry = { kind: "network", targets: [], flows: flows!, action: "cut", since: 0, hits: 0 };
   return linkFaults(new Map<Key, Entry>([...machines, ["fault/1", fault]])).map(
     ({ a, b, onlyFrom }) => `${a}-${b}${onlyFrom ? ` from ${onlyFrom}` : ""}`,
   );

@@ -87,7 +87,7 @@ export class FakeCluster {
     const hit: Key[] = b ? [`machine/${a}`, `machine/${b}`] : [machine ? `process/${machine}/${component}` : `machine/${a}`];
     const flows = b ? [{ from: a, to: b }, ...(oneWay ? [] : [{ from: b, to: a }])] : [];
     const kind = b ? "network" : "process";
-    this.world.set(fault, { kind, targets: b ? [] : hit, flows, action: does, since: this.world.now, struck: 1 });
+    this.world.set(fault, { kind, targets: b ? [] : hit, flows, action: does, since: this.world.now, hits: 1 });
     this.world.happened({ type: "fault-started", fault, action: does, targets: hit });
     this.world.later(durationMs, () => this.heal(fault));
   }

@@ -21,7 +21,7 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
-  const struck = new Set<string>();
+  const hits = new Set<string>();
   if (target.kind === "machine") {
     const machine = cluster.machine(target.name)!;
     return {
@@ -29,9 +29,9 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
         if (machine.state !== "running") return;
         if (isPause) machine.pause();
         else machine.switchOff();
-        struck.add(target.name);
+        hits.add(target.name);
       },
-      effect: async () => effectOf(struck, isPause ? "paused" : "switched off"),
+      effect: async () => effectOf(hits, isPause ? "paused" : "switched off"),
       async heal() {
         if (isPause) machine.resume();
         else machine.switchOn();
@@ -44,21 +44,21 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
     async apply() {
       for (const part of parts) {
         if (part.state !== "running") continue;
-        struck.add(`${part.component}-${part.machine} (start ${part.starts})`);
+        hits.add(`${part.component}-${part.machine} (start ${part.starts})`);
         if (isPause) part.pause();
         else part.kill();
       }
     },
-    effect: async () => effectOf(struck, isPause ? "paused" : "killed"),
+    effect: async () => effectOf(hits, isPause ? "paused" : "killed"),
     async heal() {
       if (isPause) for (const part of parts) part.resume();
     },
   };
 }
 
-const effectOf = (struck: ReadonlySet<string>, did: string): Effect => ({
-  struck: struck.size,
-  text: struck.size > 0 ? `${did} ${[...struck].join(", ")}` : `${did} nothing yet`,
+const effectOf = (hits: ReadonlySet<string>, did: string): Effect => ({
+  hits: hits.size,
+  text: hits.size > 0 ? `${did} ${[...hits].join(", ")}` : `${did} nothing yet`,
 });
 
 /** Partitions the network between nodes. */
@@ -75,7 +75,7 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
     async apply() {
       for (const [from, to] of pairs) if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
     },
-    effect: async () => ({ struck: 1, text: `cut ${text}` }),
+    effect: async () => ({ hits: 1, text: `cut ${text}` }),
     async heal() {
       for (const [from, to] of pairs) cluster.network.uncut(from, to);
     },
@@ -90,7 +90,7 @@ function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): I
     async apply() {
       disk.slowness = delay_ms;
     },
-    effect: async () => ({ struck: 1, text: `slowed down the disk of ${machine}` }),
+    effect: async () => ({ hits: 1, text: `slowed down the disk of ${machine}` }),
     async heal() {
       disk.slowness = 1;
     },

@@ -20,7 +20,7 @@ function setUp(ranges: string[] = []) {
   const kernel = { fail: false };
   const nft = async (script: string) => {
     scripts.push(script);
-    if (kernel.fail) throw new Error("the program nft (nftables) is missing");
+    if (kernel.fail) throw new Error("nft (nftables) is not installed");
   };
   const aliases = new ClientAliases({ clock, log, nft, makeLocal: async () => {} }, { ranges });
   const of = (client: string) => new Promise<string | undefined>((resolve) => aliases.of(client, resolve));

@@ -176,7 +176,7 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
       await assert.rejects(guarded.call(KVService.range, request("a")), {
         code: Code.UNAVAILABLE,
-        message: "no answer to a ping within 50 ms",
+        message: "keepalive ping not acknowledged within 50 ms",
       });
       const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
       const waiting = patient.call(KVService.range, request("wait"), { timeout_ms: 300 });

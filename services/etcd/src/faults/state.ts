@@ -63,7 +63,7 @@ export class Faults {
     return this.now;
   }
 
-  get struck(): ReadonlyMap<FaultKind, number> {
+  get hits(): ReadonlyMap<FaultKind, number> {
     return this.counts;
   }
 

@@ -87,11 +87,11 @@ test("the first policy is applied at once, cuts open connections, and its deleti
 test("a policy that the kernel can't enforce has an event, and is tried again", async (t) => {
   const { api, clock, enforcer, scripts, events, broken, pass } = await setUp(t);
   await api.create(NetworkPolicies, DENY);
-  broken.message = "the program nft (nftables) is missing";
+  broken.message = "nft (nftables) is not installed";
   await enforcer.start();
   await pass();
   assert.deepEqual(events, [
-    "Warning NotEnforced deny: node n1 can't enforce this policy between pods, only for Services: the program nft (nftables) is missing",
+    "Warning NotEnforced deny: node n1 can't enforce this policy between pods, only for Services: nft (nftables) is not installed",
   ]);
   broken.message = "";
   await clock.advanceAsync(6_000);

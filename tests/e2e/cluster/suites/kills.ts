@@ -55,9 +55,9 @@ export function killsSuite(cluster: TestCluster): void {
     {
       name: "etcd-leader",
       proof: /killed etcd-cp\d \(pid \d+\), the leader/,
-      judged: /store: linearizable, watches complete and in order/,
+      judged: /etcd: linearizable, watches complete and in order/,
     },
-    { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /store: linearizable/ },
+    { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /etcd: linearizable/ },
     { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {

@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import type { Flow, NetworkFault, PodFlow } from "@flotilla/rpc/control";
 import type { Peer } from "./peers.ts";
 
@@ -23,10 +24,12 @@ export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, 
   if (source.kind === "pod") {
     // Peers with the same ports share a flow. Pods have none.
     const byPorts = Map.groupBy(peers, (peer) => (peer.kind === "pod" ? "" : portsOf(peer).join()));
-    const groups = [...byPorts.values()].map((group) => ({
-      addresses: group.flatMap(({ addresses }) => addresses),
-      ports: [...portsOf(group[0]!)],
-    }));
+    const groups = [...byPorts.values()]
+      .filter((group) => isNonEmpty(group))
+      .map((group) => ({
+        addresses: group.flatMap(({ addresses }) => addresses),
+        ports: [...portsOf(group[0])],
+      }));
     return { flows: [], podFlows: groups.flatMap((group) => podFlows(source, group, direction)) };
   }
   return {
@@ -40,7 +43,7 @@ export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, 
 
 /** An API server also opens connections to pods, to webhooks for example. These have no known port. */
 const portsOf = (peer: Peer): readonly number[] =>
-  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.ports;
+  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.deps;
 
 export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
@@ -53,7 +56,7 @@ function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, dir
   const [from, to] = [source.component.machine, target?.component.machine ?? ""];
   if (from === to) return [];
   // Without a target, the component's outgoing connections can't be distinguished from others on its node.
-  const [own, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
+  const [own, other] = target ? [[...source.deps], [...target.deps]] : [[], []];
   const there = { from, to, fromPorts: own, toPorts: other };
   const back = { from: to, to: from, fromPorts: other, toPorts: own };
   return { to: [there], from: [back], both: [there, back] }[direction];

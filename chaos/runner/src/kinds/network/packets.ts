@@ -1,6 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
-import { parseDuration } from "@flotilla/base";
 import type { NetworkFault, PacketFaults } from "@flotilla/rpc/control";
+import { durationToMs } from "../duration.ts";
 import { forbids, requires } from "../rules.ts";
 import { choice, described, duration, object } from "../schema.ts";
 
@@ -122,11 +122,12 @@ export const PACKET_RULES: Rule[] = [
 ];
 
 const permille = (text = "0"): number => Math.round(Number(text) * 10);
-const millis = (text: string): number => Math.round(parseDuration(text)!);
+const millis = (text: string): number => Math.round(durationToMs(text));
 
 function bytesPerSecond(text: string): number {
-  const [, amount, unit] = /^(\d+) ?(\w+)$/.exec(text)!;
-  return Math.max(1, Math.round(Number(amount) * BYTES[unit!.toLowerCase()]!));
+  const unit_bytes = BYTES[text.replace(/^\d+ ?/, "").toLowerCase()];
+  if (unit_bytes === undefined) throw new Error(`invalid rate "${text}"`);
+  return Math.max(1, Math.round(Number.parseInt(text, 10) * unit_bytes));
 }
 
 /** Converts a spec to the control API's format. */

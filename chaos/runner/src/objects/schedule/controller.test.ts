@@ -42,10 +42,10 @@ async function rig(spec: object) {
     started,
     /** Starts the controller, as after downtime. */
     run() {
-      const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestDeps };
-      const informers = createInformerFactory({ client: api, ...ports });
+      const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestDeps };
+      const informers = createInformerFactory({ client: api, ...deps });
       const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
-      new ScheduleController({ ...ports, informers, events }).start(over.signal);
+      new ScheduleController({ ...deps, informers, events }).start(over.signal);
       informers.start(over.signal);
     },
     /** Advances time, and marks expired faults as finished, as their controller would. */

@@ -5,12 +5,13 @@ import { controllerKey, controllerRef, MutationCache, ownKey, Reconciler, type R
 import { planSchedule, type SchedulePlan } from "../../flow/plan-schedule.ts";
 import { shortHash } from "../../flow/short-hash.ts";
 import { validateSchedule } from "../../flow/validate.ts";
-import { FAULT_KINDS } from "../../kinds/index.ts";
+import { faultKind } from "../../kinds/index.ts";
 import type { ControllerDeps } from "../deps.ts";
 import { isFaultFinished, isWorkflowFinished } from "../finished.ts";
 import {
   CHAOS_TYPES,
   type ChaosObject,
+  chaosType,
   PAUSE,
   type Reference,
   type ScheduleObject,
@@ -24,25 +25,25 @@ const POLL_INTERVAL_MS = 1000;
 /** Label with the name of the Schedule that created the object. */
 const MANAGED_BY = "managed-by";
 
-type Child = ChaosObject | WorkflowObject;
+type Child = Stored<ChaosObject> | Stored<WorkflowObject>;
 
 /** Creates faults and workflows on a cron schedule. */
 export class ScheduleController {
-  private readonly ports: ControllerDeps;
+  private readonly deps: ControllerDeps;
   private readonly own: MutationCache<ScheduleObject>;
   /** The start time of the last warning, by Schedule UID and reason, to deduplicate events. */
   private readonly told = new Map<string, Map<string, number>>();
 
-  constructor(ports: ControllerDeps) {
-    this.ports = ports;
-    this.own = new MutationCache(ports.informers.informer(Schedules));
+  constructor(deps: ControllerDeps) {
+    this.deps = deps;
+    this.own = new MutationCache(deps.informers.informer(Schedules));
   }
 
   start(signal: AbortSignal): Reconciler {
-    const { informers } = this.ports;
+    const { informers } = this.deps;
     const schedules = informers.informer(Schedules);
     const children = [...CHAOS_TYPES.values(), Workflows].map((type) => informers.informer<KubeObject>(type as ResourceType));
-    const reconciler = new Reconciler(this.ports, {
+    const reconciler = new Reconciler(this.deps, {
       name: Schedules.resource,
       workers: 2,
       reads: [schedules, ...children],
@@ -60,7 +61,7 @@ export class ScheduleController {
   }
 
   private async reconcile(schedule: Stored<ScheduleObject>): Promise<Result> {
-    const { clock, events } = this.ports;
+    const { clock, events } = this.deps;
     const { spec, metadata, status } = schedule;
     const errors = new FieldErrors();
     validateSchedule(spec, "spec", errors);
@@ -87,7 +88,9 @@ export class ScheduleController {
   /** Starts the due run, unless the concurrency policy forbids it. */
   private async startDue(schedule: Stored<ScheduleObject>, plan: SchedulePlan, active: readonly Child[]): Promise<Child | undefined> {
     const { due_ms, late_ms, tooMany } = plan;
-    if (tooMany) this.tell(schedule, due_ms ?? late_ms!, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
+    const latest_ms = due_ms ?? late_ms;
+    if (tooMany && latest_ms !== undefined)
+      this.tell(schedule, latest_ms, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
     if (late_ms !== undefined) {
       const limit = `${schedule.spec.startingDeadlineSeconds} s, the startingDeadlineSeconds`;
       this.tell(
@@ -106,7 +109,7 @@ export class ScheduleController {
   }
 
   private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Child | undefined> {
-    const { api, events } = this.ports;
+    const { api, events } = this.deps;
     const { spec, metadata } = schedule;
     // The name is derived from the scheduled time, which makes creation idempotent.
     const name = `${metadata.name}-${shortHash(`${metadata.uid} ${due_ms}`)}`;
@@ -135,7 +138,7 @@ export class ScheduleController {
    * ones are never deleted.
    */
   private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Child[]; expired: Child[] } {
-    const { lister } = this.ports.informers.informer(typeOf(spec.type));
+    const { lister } = this.deps.informers.informer(typeOf(spec.type));
     const all = lister.list({ namespace: metadata.namespace }).filter((child) => controllerOf(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
     const isFinished = (child: Child) =>
@@ -147,7 +150,7 @@ export class ScheduleController {
 
   /** Propagates the schedule's pause annotation to its active faults. Workflows can't be paused. */
   private async pause(schedule: ScheduleObject, active: readonly Child[], paused: boolean): Promise<void> {
-    const { api, events } = this.ports;
+    const { api, events } = this.deps;
     const { type } = schedule.spec;
     if (type === Workflows.kind) {
       if (paused && active.length > 0) events.event(schedule, "Warning", "NotSupported", "a running workflow can't be paused");
@@ -156,13 +159,13 @@ export class ScheduleController {
     for (const { metadata } of active) {
       if ((metadata.annotations?.[PAUSE] === "true") === paused) continue;
       const body = { metadata: { annotations: { [PAUSE]: String(paused) } } };
-      await api.patch(typeOf(type), metadata.name!, { type: "merge", body }, { namespace: metadata.namespace! });
+      await api.patch(typeOf(type), metadata.name, { type: "merge", body }, { namespace: metadata.namespace });
     }
   }
 
   private async remove(type: string, { metadata }: Child): Promise<void> {
     if (metadata.deletionTimestamp) return;
-    await this.ports.api.delete(typeOf(type), metadata.name!, { namespace: metadata.namespace! }).catch((error) => {
+    await this.deps.api.delete(typeOf(type), metadata.name, { namespace: metadata.namespace }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
   }
@@ -171,12 +174,12 @@ export class ScheduleController {
     const { kind, group, version } = typeOf(schedule.spec.type);
     const active = children.map(({ metadata }): Reference => {
       const { name, namespace, uid } = metadata;
-      return { apiVersion: `${group}/${version}`, kind, namespace: namespace!, name: name!, uid: uid! };
+      return { apiVersion: `${group}/${version}`, kind, namespace, name, uid };
     });
     const status = { active, ...(time ? { time } : {}) };
     if (semanticEqual(status, schedule.status ?? { active: [] })) return undefined;
     const { name, namespace } = schedule.metadata;
-    this.own.wrote(await this.ports.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
+    this.own.wrote(await this.deps.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
     return undefined;
   }
 
@@ -185,10 +188,10 @@ export class ScheduleController {
     const told = this.told.get(schedule.metadata.uid) ?? new Map<string, number>();
     if (told.get(reason) === start_ms) return;
     this.told.set(schedule.metadata.uid, told.set(reason, start_ms));
-    this.ports.events.event(schedule, "Warning", reason, message);
+    this.deps.events.event(schedule, "Warning", reason, message);
   }
 }
 
-const typeOf = (kind: string): ResourceType<Child> => (kind === Workflows.kind ? Workflows : CHAOS_TYPES.get(kind)!) as ResourceType<Child>;
+const typeOf = (kind: string): ResourceType<Child> => (kind === Workflows.kind ? Workflows : chaosType(kind)) as ResourceType<Child>;
 
-const fieldOf = (kind: string): string => (kind === Workflows.kind ? "workflow" : FAULT_KINDS.find(({ name }) => name === kind)!.field);
+const fieldOf = (kind: string): string => (kind === Workflows.kind ? "workflow" : faultKind(kind).field);

@@ -1,14 +1,14 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, Reconciler, type Result } from "@flotilla/controller";
-import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
+import { advance, begin, durationEnd_ms, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ControllerDeps } from "../deps.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
 
 /** Runs StatusChecks and records their outcomes. */
-export function startStatusChecks(ports: ControllerDeps, signal: AbortSignal): Reconciler {
-  const { clock, api, informers, requests, events } = ports;
+export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Reconciler {
+  const { clock, api, informers, requests, events } = deps;
   const checks = informers.informer(StatusChecks);
   const own = new MutationCache(checks);
 
@@ -32,15 +32,16 @@ export function startStatusChecks(ports: ControllerDeps, signal: AbortSignal): R
     const result = now_ms < end_ms ? await checkHttp(spec, clock, requests) : undefined;
     const next = advance(spec, status, result && { outcome: result.outcome, started_ms: now_ms }, clock.now());
     if (result?.why) events.event(check, "Warning", "StatusCheckExecutionFailed", result.why);
-    if (isTrue(next, "Completed")) {
-      events.event(check, "Normal", "StatusCheckCompleted", next.conditions.find(({ type }) => type === "Completed")!.reason);
+    const completed = next.conditions.find(({ type }) => type === "Completed");
+    if (completed?.status === "True") {
+      events.event(check, "Normal", "StatusCheckCompleted", completed.reason);
     }
     await write(check, next);
     const again_ms = nextCheck_ms(spec, next);
     return again_ms === undefined ? undefined : { requeueAfter_ms: Math.min(again_ms, end_ms) - clock.now() };
   };
 
-  const reconciler = new Reconciler(ports, {
+  const reconciler = new Reconciler(deps, {
     name: StatusChecks.resource,
     workers: 4,
     reads: [checks],

@@ -17,11 +17,11 @@ const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 async function rig(templates: Template[], requests: Partial<RequestDeps> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestDeps };
-  const informers = createInformerFactory({ client: api, ...ports });
+  const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestDeps };
+  const informers = createInformerFactory({ client: api, ...deps });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
   const over = new AbortController();
-  new WorkflowController({ ...ports, informers, events }).start(over.signal);
+  new WorkflowController({ ...deps, informers, events }).start(over.signal);
   informers.start(over.signal);
   await api.create(Workflows, { metadata: { name: "w", namespace: NAMESPACE }, spec: { entry: templates[0]!.name, templates } });
   const pass = async (seconds: number) => {

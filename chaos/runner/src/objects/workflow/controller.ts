@@ -9,14 +9,14 @@ import {
   type ResourceType,
   type Stored,
 } from "@flotilla/api";
-import { errorMessage, rfc3339 } from "@flotilla/base";
+import { assert, errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
 import { controllerRef, MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import type { TaskResult } from "../../flow/branches.ts";
 import { planWorkflow, type Step, type WorkflowPlan } from "../../flow/plan.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
 import { validateWorkflow } from "../../flow/validate.ts";
-import { FAULT_KINDS } from "../../kinds/index.ts";
+import { faultKind } from "../../kinds/index.ts";
 import type { ControllerDeps } from "../deps.ts";
 import {
   CHAOS_TYPES,
@@ -45,22 +45,22 @@ const KINDS: readonly ResourceType[] = [...CHAOS_TYPES.values(), Schedules, Stat
 
 /** Applies the plans of `planWorkflow`. It stores steps as WorkflowNodes, and creates objects for their work. */
 export class WorkflowController {
-  private readonly ports: ControllerDeps;
+  private readonly deps: ControllerDeps;
   private readonly ownNodes: MutationCache<WorkflowNodeObject>;
   /** The exit code and output of each task, by node name. */
   private readonly results = new Map<string, TaskResult>();
 
-  constructor(ports: ControllerDeps) {
-    this.ports = ports;
-    this.ownNodes = new MutationCache(ports.informers.informer(WorkflowNodes));
+  constructor(deps: ControllerDeps) {
+    this.deps = deps;
+    this.ownNodes = new MutationCache(deps.informers.informer(WorkflowNodes));
   }
 
   start(signal: AbortSignal): Reconciler {
-    const { informers } = this.ports;
+    const { informers } = this.deps;
     const workflows = informers.informer(Workflows);
     const states = [...KINDS, WorkflowNodes as ResourceType].map((type) => informers.informer(type));
     const pods = this.pods();
-    const reconciler = new Reconciler(this.ports, {
+    const reconciler = new Reconciler(this.deps, {
       name: Workflows.resource,
       workers: 2,
       reads: [workflows, ...states, pods],
@@ -81,11 +81,11 @@ export class WorkflowController {
   }
 
   private pods() {
-    return this.ports.informers.informer(Pods, { labelSelector: WORKFLOW_LABEL });
+    return this.deps.informers.informer(Pods, { labelSelector: WORKFLOW_LABEL });
   }
 
   private async reconcile(workflow: Stored<WorkflowObject>): Promise<Result> {
-    const { informers, clock, events, api } = this.ports;
+    const { informers, clock, events, api } = this.deps;
     const errors = new FieldErrors();
     validateWorkflow(workflow.spec, "spec", errors, { faultsNeedEnd: false });
     if (!errors.empty) {
@@ -96,7 +96,7 @@ export class WorkflowController {
     const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
     const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace, selector });
     const pods = this.pods().lister.list({ namespace, selector });
-    const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels![CONTROLLED_BY]!, object as Stored]));
+    const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels?.[CONTROLLED_BY], object as Stored]));
     const hasAllResults = await this.readResults(pods);
     const states = new Map(
       list(WorkflowNodes).map((listed): [string, NodeState] => {
@@ -127,11 +127,11 @@ export class WorkflowController {
   private async markAborted({ metadata: { name, namespace, annotations } }: Stored<WorkflowObject>): Promise<void> {
     if (annotations?.[ABORT] === "true") return;
     const body = { metadata: { annotations: { [ABORT]: "true" } } };
-    await this.ports.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
+    await this.deps.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
   }
 
   private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, states: ReadonlyMap<string, NodeState>): Promise<void> {
-    const { api, clock } = this.ports;
+    const { api, clock } = this.deps;
     const stateOf = ({ name }: Step) => states.get(name)!;
     for (const planned of plan.steps) {
       if (planned.step.end) continue;
@@ -149,25 +149,27 @@ export class WorkflowController {
     for (const step of plan.start) await this.make(workflow, stateOf(step).node);
     for (const step of plan.stop) {
       const { node, made } = stateOf(step);
-      const { kind, metadata } = made!;
+      if (!made) continue;
+      const { kind, metadata } = made;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
-      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace! }).catch(ignoreMissing);
+      if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace }).catch(ignoreMissing);
     }
   }
 
   /** Creates the fault, schedule, status check or pod of a node. It has the name of the node, so that there is only one. */
   private async make(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
-    const { api, events } = this.ports;
+    const { api, events } = this.deps;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
     const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
     if (type === "Task") {
-      const pod = { metadata: { ...metadata, labels: { ...task!.labels, ...metadata.labels } }, spec: taskPodSpec(task!) } as Pod;
+      assert(task, "a validated step of type Task has a task");
+      const pod = { metadata: { ...metadata, labels: { ...task.labels, ...metadata.labels } }, spec: taskPodSpec(task) } as Pod;
       await api.create(Pods, pod).catch(ignoreExisting);
       return;
     }
     const resource = KINDS.find(({ kind }) => kind === type)!;
-    const spec = statusCheck ?? schedule ?? node.spec[FAULT_KINDS.find((kind) => kind.name === type)!.field];
+    const spec = statusCheck ?? schedule ?? node.spec[faultKind(type).field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
     events.event(node, "Normal", "ChaosCustomResourceCreated", `Create CustomResource ${resource.kind} ${name}`);
     await this.writeNode(node, { ...node.status, chaosResource: { apiGroup: apiVersionOf(resource), kind: resource.kind, name } });
@@ -181,7 +183,7 @@ export class WorkflowController {
   private async writeNode(node: Stored<WorkflowNodeObject>, status: WorkflowNodeStatus): Promise<void> {
     const { name, namespace } = node.metadata;
     const options = { namespace, subresource: "status" };
-    const written = await this.ports.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
+    const written = await this.deps.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
     if (written) this.ownNodes.wrote(written);
   }
 
@@ -192,8 +194,9 @@ export class WorkflowController {
   private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;
     for (const { metadata, status, spec } of pods) {
-      const node = metadata.labels![CONTROLLED_BY]!;
-      if (this.results.has(node)) continue;
+      const node = metadata.labels?.[CONTROLLED_BY];
+      const [container] = spec.containers;
+      if (node === undefined || !container || this.results.has(node)) continue;
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode === undefined) {
         // The pod was rejected or evicted before its container ran.
@@ -201,10 +204,10 @@ export class WorkflowController {
         continue;
       }
       try {
-        const log = await this.ports.requests.readLog(metadata.namespace, metadata.name, spec.containers[0]!.name);
+        const log = await this.deps.requests.readLog(metadata.namespace, metadata.name, container.name);
         this.results.set(node, { exitCode, stdout: log.trim() });
       } catch (error) {
-        this.ports.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });
+        this.deps.log.warn("can't read the log of a task", { pod: objectKey(metadata), error: errorMessage(error) });
         isComplete = false;
       }
     }

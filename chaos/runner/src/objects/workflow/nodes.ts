@@ -1,9 +1,10 @@
 import type { KubeObject, Stored } from "@flotilla/api";
-import { parseDuration, rfc3339 } from "@flotilla/base";
+import { rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
 import type { End, Step, StepSlot, Work, WorkflowPlan } from "../../flow/plan.ts";
 import { isTrue } from "../../flow/status-check.ts";
 import type { Workflow } from "../../flow/types.ts";
+import { durationToMs } from "../../kinds/duration.ts";
 import type { ChaosObject, NodeCondition, StatusCheckObject, WorkflowNodeObject, WorkflowNodeStatus } from "../types.ts";
 
 const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExceed" } as const;
@@ -47,8 +48,9 @@ export function workOf({ node: { spec, status }, made, branches }: NodeState): W
 }
 
 function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; failed: boolean } {
-  const completed = check?.status?.conditions !== undefined && isTrue(check.status, "Completed");
-  return { completed, failed: completed && !isTrue(check.status!, "SuccessThresholdExceed") };
+  if (check?.status?.conditions === undefined) return { completed: false, failed: false };
+  const completed = isTrue(check.status, "Completed");
+  return { completed, failed: completed && !isTrue(check.status, "SuccessThresholdExceed") };
 }
 
 /** Returns which steps follow a task; undefined if it hasn't ended. */
@@ -110,7 +112,7 @@ function withEnd(conditions: NodeCondition[], end: End | undefined): NodeConditi
 /** The spec of a new node. Its deadline is never later than its parent's. */
 export function nodeSpec({ templates }: Workflow, workflowName: string, { template, parent }: StepSlot, now_ms: number) {
   const { name, templateType, deadline, ...fields } = templates.find((each) => each.name === template)!;
-  const ends = [deadline ? now_ms + parseDuration(deadline)! : [], parent?.deadline_ms ?? []].flat();
+  const ends = [deadline ? now_ms + durationToMs(deadline) : [], parent?.deadline_ms ?? []].flat();
   return {
     ...fields,
     templateName: name,

@@ -1,7 +1,8 @@
-import { parseDuration, sleep } from "@flotilla/base";
+import { sleep } from "@flotilla/base";
 import type { Template } from "../../flow/types.ts";
+import { durationToMs } from "../../kinds/duration.ts";
 import { type FaultKind, NoTargetError, type Strike } from "../../kinds/fault-kind.ts";
-import { FAULT_KINDS } from "../../kinds/index.ts";
+import { faultKind } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
 import { HeldFault } from "../held-fault.ts";
 import type { StepDeps } from "./deps.ts";
@@ -10,16 +11,16 @@ const SEARCH_MS = 5000;
 const SEARCH_PAUSE_MS = 200;
 
 /** Hits the targets of a fault, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
-export async function runFault(template: Template, ports: StepDeps): Promise<RunResult["proofs"]> {
-  const kind = FAULT_KINDS.find(({ name }) => name === template.templateType)!;
-  const start_ms = ports.clock.monotonic();
-  const strikes = await findTargets(kind, template[kind.field], ports);
+export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
+  const kind = faultKind(template.templateType);
+  const start_ms = deps.clock.monotonic();
+  const strikes = await findTargets(kind, template[kind.field], deps);
   // Wait for all injections even if some fail, so that the successful ones are healed.
-  const begun = await Promise.allSettled(strikes.map((strike) => begin(strike, start_ms, ports)));
+  const begun = await Promise.allSettled(strikes.map((strike) => begin(strike, start_ms, deps)));
   const held = begun.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = begun.find((each) => each.status === "rejected");
   const stopped = AbortSignal.any(held.flatMap((fault) => fault.stopped ?? []));
-  if (template.deadline && !failure) await sleep(ports.clock, parseDuration(template.deadline)!, AbortSignal.any([ports.signal, stopped]));
+  if (template.deadline && !failure) await sleep(deps.clock, durationToMs(template.deadline), AbortSignal.any([deps.signal, stopped]));
   const proofs = await Promise.all(held.map(({ end }) => end()));
   if (failure) throw failure.reason;
   if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
@@ -45,10 +46,10 @@ interface Begun {
 }
 
 /** Hits one target. @param start_ms when the step began */
-async function begin(strike: Strike, start_ms: number, ports: StepDeps): Promise<Begun> {
-  const { control, clock, owner, say: progress } = ports;
+async function begin(strike: Strike, start_ms: number, deps: StepDeps): Promise<Begun> {
+  const { control, clock, owner, say: progress } = deps;
   const { what } = strike;
-  const watched = await ports.onStrike(strike);
+  const watched = await deps.onStrike(strike);
   if (strike.kind === "once") {
     const { message: effect, atMs } = await strike.run();
     const at_ms = watched.struck(atMs);
@@ -61,7 +62,7 @@ async function begin(strike: Strike, start_ms: number, ports: StepDeps): Promise
   const end = async () => {
     const end_ms = clock.monotonic();
     const { effect, struck, lostBecause } = await fault.release();
-    if (lostBecause) ports.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
+    if (lostBecause) deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const heal_ms = clock.monotonic() - end_ms;
     watched.healed();
     progress(`healed ${what}: ${effect}`);

@@ -1,15 +1,15 @@
 import { sleep } from "@flotilla/base";
 import { planSchedule } from "../../flow/plan-schedule.ts";
 import type { ScheduleSpec } from "../../flow/types.ts";
-import { FAULT_KINDS } from "../../kinds/index.ts";
+import { faultKind } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
 import type { StepDeps } from "./deps.ts";
 import { runFault } from "./fault.ts";
 
 /** Injects a fault on a schedule until the step ends. Resolves to the proofs of all injections. */
-export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, ports: StepDeps): Promise<RunResult["proofs"]> {
-  const { clock, signal, say: progress } = ports;
-  const kind = FAULT_KINDS.find(({ name }) => name === spec.type)!;
+export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, deps: StepDeps): Promise<RunResult["proofs"]> {
+  const { clock, signal, say: progress } = deps;
+  const kind = faultKind(spec.type);
   const { field } = kind;
   const { duration: ownDuration, ...fault } = spec[field] as { duration?: string };
   // As in Chaos Mesh, a fault without a duration lasts as long as its schedule, whose end also ends the fault.
@@ -31,7 +31,7 @@ export async function runSchedule(spec: ScheduleSpec, deadline: string | undefin
       progress(`${spec.type} is not started, because the previous one is still running`);
       continue;
     }
-    const run = runFault(template, ports)
+    const run = runFault(template, deps)
       .then(
         (found) => void proofs.push(...found),
         (error) => {

@@ -1,4 +1,4 @@
-import { sleep } from "@flotilla/base";
+import { assert, sleep } from "@flotilla/base";
 import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
 import type { Template } from "../../flow/types.ts";
 import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
@@ -8,9 +8,9 @@ import { hasTimedOut, type StepDeps } from "./deps.ts";
  * Checks until the status check is completed or its step ends. A check that fails also fails the experiment.
  * @throws Error if it completed without success and has `abortWithStatusCheck`. As in Chaos Mesh, a deadline never aborts the workflow
  */
-export async function runStatusCheck({ name, statusCheck, abortWithStatusCheck }: Template, ports: StepDeps): Promise<void> {
-  const { clock, signal, say: progress, report, requests } = ports;
-  const spec = statusCheck!;
+export async function runStatusCheck({ name, statusCheck: spec, abortWithStatusCheck }: Template, deps: StepDeps): Promise<void> {
+  const { clock, signal, say: progress, report, requests } = deps;
+  assert(spec, "a validated step of type StatusCheck has a statusCheck");
   let status = begin(clock.now());
   const end_ms = durationEnd_ms(spec, status);
   let lastFailure: HttpCheckResult | undefined;

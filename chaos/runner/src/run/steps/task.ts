@@ -21,21 +21,21 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
  *  A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch without an expression follows any result, so
  *  it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
  */
-export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, ports: StepDeps): Promise<string[]> {
-  const { requests, say: progress, report, clock, signal } = ports;
+export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, deps: StepDeps): Promise<string[]> {
+  const { requests, say: progress, report, clock, signal } = deps;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   assert(task, "a validated step of type Task has a task");
   const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
-    const end = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, ports);
+    const end = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
     if (end.state !== "exited") {
       if (end.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${end.why}` });
       else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${end.lastSeen}` });
       return [];
     }
     const { exitCode } = end;
-    const log = await readLog(pod, task.container.name, ports);
+    const log = await readLog(pod, task.container.name, deps);
     if ("error" in log) {
       const reason = `task ${name} exited with code ${exitCode}, and its log can't be read: ${log.error}`;
       report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });
@@ -78,8 +78,8 @@ async function waitForTask(name: string, startMinutes: number, { requests, clock
   return { state: "stopped", lastSeen };
 }
 
-async function readLog(pod: string, container: string, ports: StepDeps): Promise<{ stdout: string } | { error: string }> {
-  const { requests, clock, signal } = ports;
+async function readLog(pod: string, container: string, deps: StepDeps): Promise<{ stdout: string } | { error: string }> {
+  const { requests, clock, signal } = deps;
   for (const end_ms = clock.monotonic() + LOG_TIMEOUT_MS; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {
       return { stdout: (await requests.readLog(NAMESPACE, pod, container)).trim() };

@@ -25,7 +25,8 @@ export function startRouteController(context: CloudContext): Reconciler {
         await cloud.create("routes", { instance, destination }).catch((error: Error) => {
           failed.set(node, error.message);
           const message = `Could not create route ${destination} for node ${node}: ${error.message}`;
-          recorder.event(nodes.lister.get(node)!, "Warning", "FailedToCreateRoute", message);
+          const object = nodes.lister.get(node);
+          if (object) recorder.event(object, "Warning", "FailedToCreateRoute", message);
         });
       }
       for (const node of withoutCondition(present)) await report(node, failed.get(node.metadata.name));

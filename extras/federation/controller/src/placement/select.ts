@@ -24,9 +24,11 @@ export function matchesCluster({ metadata, spec }: Stored<Cluster>, affinity: Cl
   };
   return (affinity.fieldSelector?.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
     const found = fields[key] ?? [];
+    const selectorOperator = OPERATORS[operator];
+    if (!selectorOperator) return false;
     // A cluster may have several zones. All of them have to be in the list.
-    if (found.length === 0) return matchesRequirement({ key, operator: OPERATORS[operator]!, values }, {});
-    return found.every((value) => matchesRequirement({ key, operator: OPERATORS[operator]!, values }, { [key]: value }));
+    if (found.length === 0) return matchesRequirement({ key, operator: selectorOperator, values }, {});
+    return found.every((value) => matchesRequirement({ key, operator: selectorOperator, values }, { [key]: value }));
   });
 }
 

@@ -12,11 +12,13 @@ type Status = NonNullable<ResourceBinding["status"]>;
 /** Collects the status of an object from its Works, with one entry per cluster. */
 export function aggregated(works: readonly Work[]): AggregatedStatusItem[] {
   return works
-    .map((work) => {
+    .flatMap((work) => {
+      const clusterName = clusterOfWorks(work.metadata.namespace);
+      if (clusterName === undefined) return [];
       const [manifest] = work.status?.manifestStatuses ?? [];
       const applied = work.status?.conditions?.find(({ type }) => type === "Applied");
       return {
-        clusterName: clusterOfWorks(work.metadata.namespace)!,
+        clusterName,
         ...(manifest?.status ? { status: manifest.status } : {}),
         applied: applied?.status === "True",
         ...(applied?.status === "False" ? { appliedMessage: applied.message ?? "" } : {}),

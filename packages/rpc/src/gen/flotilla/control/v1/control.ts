@@ -469,11 +469,11 @@ export interface LogsReply {
   data: Buffer;
 }
 
-export interface PageRequest {
+export interface DashboardRequest {
   once: boolean;
 }
 
-export interface PageReply {
+export interface DashboardReply {
   url: string;
   servicesUrl: string;
 }
@@ -6270,19 +6270,19 @@ export const LogsReply: MessageFns<LogsReply> = {
   },
 };
 
-function createBasePageRequest(): PageRequest {
+function createBaseDashboardRequest(): DashboardRequest {
   return { once: false };
 }
 
-export const PageRequest: MessageFns<PageRequest> = {
-  encode(message: PageRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const DashboardRequest: MessageFns<DashboardRequest> = {
+  encode(message: DashboardRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.once !== false) {
       writer.uint32(8).bool(message.once);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): PageRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): DashboardRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -6291,7 +6291,7 @@ export const PageRequest: MessageFns<PageRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePageRequest();
+      const message = createBaseDashboardRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -6315,22 +6315,22 @@ export const PageRequest: MessageFns<PageRequest> = {
     }
   },
 
-  create(base?: DeepPartial<PageRequest>): PageRequest {
-    return PageRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<DashboardRequest>): DashboardRequest {
+    return DashboardRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<PageRequest>): PageRequest {
-    const message = createBasePageRequest();
+  fromPartial(object: DeepPartial<DashboardRequest>): DashboardRequest {
+    const message = createBaseDashboardRequest();
     message.once = object.once ?? false;
     return message;
   },
 };
 
-function createBasePageReply(): PageReply {
+function createBaseDashboardReply(): DashboardReply {
   return { url: "", servicesUrl: "" };
 }
 
-export const PageReply: MessageFns<PageReply> = {
-  encode(message: PageReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const DashboardReply: MessageFns<DashboardReply> = {
+  encode(message: DashboardReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.url !== "") {
       writer.uint32(10).string(message.url);
     }
@@ -6340,7 +6340,7 @@ export const PageReply: MessageFns<PageReply> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): PageReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): DashboardReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -6349,7 +6349,7 @@ export const PageReply: MessageFns<PageReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePageReply();
+      const message = createBaseDashboardReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -6381,11 +6381,11 @@ export const PageReply: MessageFns<PageReply> = {
     }
   },
 
-  create(base?: DeepPartial<PageReply>): PageReply {
-    return PageReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<DashboardReply>): DashboardReply {
+    return DashboardReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<PageReply>): PageReply {
-    const message = createBasePageReply();
+  fromPartial(object: DeepPartial<DashboardReply>): DashboardReply {
+    const message = createBaseDashboardReply();
     message.url = object.url ?? "";
     message.servicesUrl = object.servicesUrl ?? "";
     return message;
@@ -7861,14 +7861,14 @@ export const ControlService = {
     responseSerialize: (value: LogsReply): Buffer => Buffer.from(LogsReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): LogsReply => LogsReply.decode(value),
   },
-  page: {
-    path: "/flotilla.control.v1.Control/Page" as const,
+  dashboard: {
+    path: "/flotilla.control.v1.Control/Dashboard" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: PageRequest): Buffer => Buffer.from(PageRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): PageRequest => PageRequest.decode(value),
-    responseSerialize: (value: PageReply): Buffer => Buffer.from(PageReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): PageReply => PageReply.decode(value),
+    requestSerialize: (value: DashboardRequest): Buffer => Buffer.from(DashboardRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DashboardRequest => DashboardRequest.decode(value),
+    responseSerialize: (value: DashboardReply): Buffer => Buffer.from(DashboardReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DashboardReply => DashboardReply.decode(value),
   },
   enter: {
     path: "/flotilla.control.v1.Control/Enter" as const,
@@ -8007,7 +8007,7 @@ export interface ControlServer extends UntypedServiceImplementation {
   etcdAccess: handleUnaryCall<EtcdAccessRequest, EtcdAccessReply>;
   kubeconfig: handleUnaryCall<KubeconfigRequest, KubeconfigReply>;
   logs: handleServerStreamingCall<LogsRequest, LogsReply>;
-  page: handleUnaryCall<PageRequest, PageReply>;
+  dashboard: handleUnaryCall<DashboardRequest, DashboardReply>;
   enter: handleUnaryCall<EnterRequest, EnterReply>;
   serviceUrl: handleUnaryCall<ServiceUrlRequest, ServiceUrlReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
