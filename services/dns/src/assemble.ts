@@ -1,13 +1,13 @@
 import { basename } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { type ClusterInformers, createClusterFacts } from "./cluster-facts.ts";
 import { type CorefileContext, readCorefile } from "./corefile/settings.ts";
 import { createHandler, type Handler } from "./handler.ts";
+import { type ClusterInformers, createClusterState } from "./informers.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import { ServerBlock } from "./server-block.ts";
 import type { Exchange } from "./upstream.ts";
 
-export interface DnsPorts {
+export interface DnsDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -20,18 +20,18 @@ export interface DnsPorts {
 export interface DnsConfig {
   domain: string;
   ttl_seconds: number;
-  /** Addresses (host:port) of the servers for names outside of the cluster. */
+  /** Upstream nameservers (host:port) for names outside the cluster. */
   upstreams: string[];
 }
 
 export interface Dns {
   handle: Handler;
-  /** Whether all services have been read. Before that, a name that seems to be missing may exist. */
+  /** Whether the informers have synced. Until then, a name that seems to be missing may exist. */
   ready(): boolean;
   synced(): Promise<void>;
   /**
-   * Answers as a Corefile says; undefined means the default. Returns what it contains that isn't supported. @throws CorefileError
-   * @param files the texts of further files that it may name, by their names without the folder
+   * Applies a Corefile, or the default one if undefined. Returns the unsupported directives. @throws CorefileError
+   * @param files contents of other files that it may reference, by base name
    */
   configure(corefile: string | undefined, files?: Readonly<Record<string, string>>): string[];
 }
@@ -49,28 +49,28 @@ const defaultCorefile = ({ domain, ttl_seconds }: DnsConfig): string => `
     loadbalance
 }`;
 
-export function createDns(ports: DnsPorts, config: DnsConfig): Dns {
-  const { namespaces, services, slices } = ports.informers;
+export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
+  const { namespaces, services, slices } = deps.informers;
   const all = [namespaces, services, slices] as { synced(): Promise<void>; hasSynced(): boolean; subscribe: unknown }[];
-  let serial = Math.floor(ports.clock.now() / 1000);
+  let serial = Math.floor(deps.clock.now() / 1000);
   const changed = () => {
-    serial = Math.floor(ports.clock.now() / 1000);
+    serial = Math.floor(deps.clock.now() / 1000);
   };
   const handler = { add: changed, update: changed, delete: changed };
   services.subscribe(handler);
   slices.subscribe(handler);
-  const facts = createClusterFacts(ports.informers);
+  const cluster = createClusterState(deps.informers);
   let blocks: ServerBlock[] = [];
   const configure: Dns["configure"] = (corefile, files = {}) => {
-    const readFile = (path: string) => files[basename(path)] ?? ports.readFile(path);
+    const readFile = (path: string) => files[basename(path)] ?? deps.readFile(path);
     const context = { readFile, systemServers: config.upstreams };
     const { servers, unsupported } = readCorefile(corefile ?? defaultCorefile(config), context);
-    blocks = servers.map((settings) => new ServerBlock({ ...ports, facts, serial: () => serial }, settings));
+    blocks = servers.map((settings) => new ServerBlock({ ...deps, facts: cluster, serial: () => serial }, settings));
     return unsupported;
   };
   configure(undefined);
   return {
-    handle: createHandler({ ...ports, blocks: () => blocks }),
+    handle: createHandler({ ...deps, blocks: () => blocks }),
     ready: () => all.every((i) => i.hasSynced()),
     async synced() {
       await Promise.all(all.map((i) => i.synced()));

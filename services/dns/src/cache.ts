@@ -2,13 +2,13 @@ import { type Clock, deleteOldest } from "@flotilla/base";
 
 interface Entry {
   reply: Buffer;
-  /** Where the TTLs of the records are in the reply. */
+  /** Offsets of the records' TTL fields in the reply. */
   ttls: readonly number[];
   since_ms: number;
   until_ms: number;
 }
 
-/** Keeps replies of upstream servers for a while. If it is full, a new reply replaces the oldest one. */
+/** Caches upstream replies. When it is full, the oldest entry is evicted. */
 export class ReplyCache {
   private readonly entries = new Map<string, Entry>();
   private readonly clock: Clock;
@@ -23,7 +23,7 @@ export class ReplyCache {
     return this.entries.size;
   }
 
-  /** Returns a copy of the reply whose TTLs are shorter by the time for which it was kept. */
+  /** Returns a copy of the reply with its TTLs reduced by its age. */
   get(key: string): Buffer | undefined {
     const entry = this.entries.get(key);
     if (!entry) return undefined;
@@ -49,7 +49,7 @@ export class ReplyCache {
 
 const OPT = 41; // its TTL field contains flags
 
-/** Returns where the TTLs are in a message. The message must be valid. */
+/** Returns the offsets of the TTL fields in a message, which must be valid. */
 function ttlOffsets(message: Buffer): number[] {
   let at = 12;
   const skipName = () => {

@@ -1,4 +1,5 @@
 // Resolves the names of the cluster's zone, without a server or sockets.
-export { clusterInformers, createClusterFacts } from "./cluster-facts.ts";
-export type { ClusterFacts } from "./facts.ts";
+
+export type { ClusterState } from "./cluster-state.ts";
+export { clusterInformers, createClusterState } from "./informers.ts";
 export { answerZone } from "./zone.ts";

@@ -1,17 +1,17 @@
-import type { ClusterFacts } from "./facts.ts";
+import type { ClusterState } from "./cluster-state.ts";
 import type { Answer, Question } from "./records.ts";
 import { answerZone, type ZoneConfig } from "./zone.ts";
 
-/** The domain of Services that several clusters offer together (KEP-1645, Multi-Cluster Services). */
+/** The domain of multicluster Services (KEP-1645). */
 const DOMAIN = "clusterset.local";
 
 /**
- * Answers for names such as web.default.svc.clusterset.local. Behind an imported Service there is an ordinary one with another name, whose
- * address is the answer. Returns undefined for all other names.
+ * Resolves names such as web.default.svc.clusterset.local to the address of the derived Service behind the import. Returns undefined for
+ * all other names.
  */
-export function answerClusterSet(question: Question, facts: ClusterFacts, config: ZoneConfig): Answer | undefined {
+export function answerClusterSet(question: Question, cluster: ClusterState, config: ZoneConfig): Answer | undefined {
   const name = question.name.toLowerCase().replace(/\.$/, "");
   if (name !== DOMAIN && !name.endsWith(`.${DOMAIN}`)) return undefined;
-  const imported: ClusterFacts = { ...facts, service: facts.importedService, endpoints: () => [] };
+  const imported: ClusterState = { ...cluster, service: cluster.importedService, endpoints: () => [] };
   return answerZone(question, imported, { ...config, domain: DOMAIN, pods: false });
 }

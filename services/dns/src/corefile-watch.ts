@@ -5,7 +5,7 @@ import type { EventRecorder, Informer } from "@flotilla/client";
 import type { Dns } from "./assemble.ts";
 import type { DnsMetrics } from "./metrics.ts";
 
-interface Ports {
+interface CorefileWatchDeps {
   log: Logger;
   events: Pick<EventRecorder, "event">;
   metrics: Pick<DnsMetrics, "reloadFailed">;
@@ -14,24 +14,23 @@ interface Ports {
 }
 
 /**
- * Uses the Corefile in the ConfigMap and the files beside it, and follows their changes. If it is invalid, the one before stays in use, as in CoreDNS. People
- * find out by the log and the events of the ConfigMap.
+ * Loads the Corefile and related files from the ConfigMap, and reloads them on changes. As in CoreDNS, an invalid Corefile leaves the
+ * previous one in effect. The error is logged and recorded as an event on the ConfigMap.
  */
-export function watchCorefile({ log, events, metrics, configMaps }: Ports, dns: Pick<Dns, "configure">): void {
+export function watchCorefile({ log, events, metrics, configMaps }: CorefileWatchDeps, dns: Pick<Dns, "configure">): void {
   let current: ConfigMap["data"];
-  const use = (map: ConfigMap | undefined) => {
+  const reload = (map: ConfigMap | undefined) => {
     if (isDeepStrictEqual(map?.data, current)) return;
     current = map?.data;
     try {
       const unsupported = dns.configure(current?.["Corefile"], current);
       log.info("configured", { resourceVersion: map?.metadata.resourceVersion, unsupported });
-      if (map && unsupported.length > 0)
-        events.event(map, "Warning", "NotSupported", `left out of the Corefile: ${unsupported.join(", ")}`);
+      if (map && unsupported.length > 0) events.event(map, "Warning", "NotSupported", `ignored in the Corefile: ${unsupported.join(", ")}`);
     } catch (error) {
       metrics.reloadFailed.inc();
-      log.error("the Corefile is invalid, the one before stays in use", { error: (error as Error).message });
-      if (map) events.event(map, "Warning", "InvalidCorefile", `${(error as Error).message}; the one before stays in use`);
+      log.error("invalid Corefile, keeping the previous one", { error: (error as Error).message });
+      if (map) events.event(map, "Warning", "InvalidCorefile", `${(error as Error).message}; keeping the previous Corefile`);
     }
   };
-  configMaps.subscribe({ add: use, update: use, delete: () => use(undefined) });
+  configMaps.subscribe({ add: reload, update: reload, delete: () => reload(undefined) });
 }

@@ -45,7 +45,7 @@ test("an independent decoder reads back what is written", () => {
   assert.deepEqual(got, RECORDS);
 });
 
-test("names that repeat cost two bytes", () => {
+test("repeated names are compressed to two bytes", () => {
   const name = "many.default.svc.cluster.local";
   const answers = Array.from({ length: 28 }, (_, i): Record => ({ type: "A", name, ttl: 30, data: `10.244.1.${i}` }));
   const query = queryFor(name);

@@ -1,7 +1,7 @@
 import { ipToBytes, parseIp } from "@flotilla/base";
 import type { Record } from "./records.ts";
 
-/** Numbers of the types we answer with (IANA DNS parameters). */
+/** Codes of the supported record types (IANA DNS parameters). */
 const TYPES: { [type in Record["type"]]: number } = { A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, TXT: 16, AAAA: 28, SRV: 33 };
 const CLASS_IN = 1;
 const POINTER_LIMIT = 0x4000;
@@ -12,7 +12,7 @@ export interface Message {
   /** The question's bytes exactly as they were received. Some clients check that upper and lower case come back unchanged. */
   question: Buffer;
   sections: [answers: readonly Record[], authorities: readonly Record[], additionals: readonly Record[]];
-  /** Payload size for an OPT record. Undefined if the client has sent none, and must get none then. */
+  /** UDP payload size for the OPT record. Undefined if the query had no OPT record, in which case the response must have none. */
   ednsSize_bytes: number | undefined;
 }
 

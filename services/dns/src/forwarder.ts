@@ -7,12 +7,12 @@ import type { Exchange, Transport } from "./upstream.ts";
 const CACHE_ENTRIES = 10_000;
 /** A query and its reply are only cached up to this size together, so the cache holds 40 MB at most. */
 const CACHE_ENTRY_BYTES_MAX = 4_096;
-/** Longest time in which one query is tried at all upstream servers together, as in CoreDNS's forward plug-in. */
+/** Total timeout for a query across all upstreams, as in CoreDNS's forward plugin. */
 const QUERY_LIMIT_MS = 5_000;
-/** After a failure a server is asked only after all others, for this time. */
+/** How long an upstream is deprioritized after a failure. */
 const SUSPECT_MS = 2_000;
 
-export interface ForwarderPorts {
+export interface ForwarderDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -23,39 +23,39 @@ export interface ForwarderPorts {
 export interface ForwarderOptions {
   servers: readonly string[];
   policy: "random" | "round_robin" | "sequential";
-  /** Whether servers are asked over TCP, even if the client used UDP. */
+  /** Whether upstreams are queried over TCP, even if the client used UDP. */
   forceTcp: boolean;
-  /** The name in the certificates of servers that are asked over TLS. */
+  /** Server name to verify for DNS over TLS. */
   tlsName?: string;
-  /** Most queries that may wait for the servers at the same time. Further ones are refused. */
+  /** Maximum number of in-flight upstream queries. Further ones are rejected. */
   concurrent_max: number;
-  /** Longest times for which replies are kept, with and without an answer. 0 keeps none. */
+  /** Maximum cache TTLs for positive and negative responses. 0 disables caching. */
   cache: { success_seconds: number; denial_seconds: number };
 }
 
-/** Asks upstream servers, one after another until one answers, and caches the replies. */
+/** Forwards queries to the upstreams, trying each until one responds, and caches the replies. */
 export class Forwarder {
   private readonly cache: ReplyCache;
   private readonly suspects = new Map<string, number>();
   private pending = 0;
-  private readonly ports: ForwarderPorts;
+  private readonly ports: ForwarderDeps;
   private readonly options: ForwarderOptions;
   private turn = 0;
 
-  constructor(ports: ForwarderPorts, options: ForwarderOptions) {
-    this.ports = ports;
+  constructor(deps: ForwarderDeps, options: ForwarderOptions) {
+    this.ports = deps;
     this.options = options;
-    this.cache = new ReplyCache(ports.clock, CACHE_ENTRIES);
+    this.cache = new ReplyCache(deps.clock, CACHE_ENTRIES);
   }
 
-  /** Resolves to the upstream server's reply, unchanged except for its id. Resolves to undefined if no server has answered. */
+  /** Resolves to the upstream's reply, unchanged except for its ID, or to undefined if no upstream responded. */
   async ask(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
     const key = `${transport} ${query.toString("latin1", 2)}`;
-    const known = this.cache.get(key);
+    const cached = this.cache.get(key);
     const { cache } = this.ports.metrics;
-    if (known) {
-      cache.hit((known.readUInt8(3) & 15) === 3);
-      return withId(known, query);
+    if (cached) {
+      cache.hit((cached.readUInt8(3) & 15) === 3);
+      return withId(cached, query);
     }
     cache.miss();
     if (this.options.servers.length === 0 || this.pending >= this.options.concurrent_max) return undefined;
@@ -79,18 +79,18 @@ export class Forwarder {
   }
 
   private async askServers(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
-    const end_ms = this.ports.clock.monotonic() + QUERY_LIMIT_MS;
-    // A new random id for each question makes it hard to forge a reply.
+    const deadline_ms = this.ports.clock.monotonic() + QUERY_LIMIT_MS;
+    // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.ports.random, 65_536), 0);
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
-        const left_ms = end_ms - this.ports.clock.monotonic();
+        const left_ms = deadline_ms - this.ports.clock.monotonic();
         if (left_ms <= 0) return undefined;
-        const begun_ms = this.ports.clock.monotonic();
+        const start_ms = this.ports.clock.monotonic();
         try {
           const reply = await this.ports.exchange(server, sent, transport, left_ms, this.options.tlsName);
-          this.ports.metrics.forwarded(server, rcodeOf(reply), (this.ports.clock.monotonic() - begun_ms) / 1000);
+          this.ports.metrics.forwarded(server, rcodeOf(reply), (this.ports.clock.monotonic() - start_ms) / 1000);
           this.suspects.delete(server);
           return reply;
         } catch (error) {
@@ -122,8 +122,8 @@ const rcodeOf = (reply: Buffer): string =>
   ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"][reply.readUInt8(3) & 15] ?? "other";
 
 /**
- * How long a reply may be kept: the smallest TTL in it. For negative answers the SOA record says
- * it (RFC 2308). Failures and truncated replies aren't kept.
+ * How long a reply may be cached: its smallest TTL, or the SOA minimum for negative answers (RFC 2308). Errors and truncated replies aren't
+ * cached.
  */
 function ttlOf_ms(reply: Buffer): number {
   try {

@@ -8,31 +8,31 @@ import { blockFor, type ServerBlock } from "./server-block.ts";
 import type { Transport } from "./upstream.ts";
 import { decodeQuery, encodeError, encodeReply, type Query, replyLimit, withoutRecords } from "./wire.ts";
 
-/** Most aliases that are followed for one answer. */
+/** Maximum length of a CNAME chain. */
 const ALIAS_LIMIT = 8;
 
-export interface HandlerPorts {
+export interface HandlerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   metrics: DnsMetrics;
-  /** Returns the server blocks as they are now. */
+  /** Returns the current server blocks. */
   blocks: () => readonly ServerBlock[];
 }
 
-/** Answers one message. Resolves to undefined if the message must be ignored. `family` is 1 for IPv4 and 2 for IPv6. */
+/** Handles one message. Resolves to undefined if it must be dropped. `family` is 1 for IPv4 and 2 for IPv6. */
 export type Handler = (message: Buffer, transport: Transport, family?: "1" | "2") => Promise<Buffer | undefined>;
 
-export function createHandler(ports: HandlerPorts): Handler {
-  const { clock, metrics, log } = ports;
+export function createHandler(deps: HandlerDeps): Handler {
+  const { clock, metrics, log } = deps;
   return async (message, transport, family = "1") => {
     const query = decodeQuery(message);
     if (!query) return undefined;
     if ("malformed" in query) return encodeError(query.malformed, "FORMERR");
-    const begun_ms = clock.monotonic();
-    const block = blockFor(ports.blocks(), query.question.name);
-    const reply = await answer(ports, block, query, message, transport);
-    const seconds = (clock.monotonic() - begun_ms) / 1000;
+    const start_ms = clock.monotonic();
+    const block = blockFor(deps.blocks(), query.question.name);
+    const reply = await answer(deps, block, query, message, transport);
+    const seconds = (clock.monotonic() - start_ms) / 1000;
     const { type, name } = query.question;
     metrics.handled({ transport, family, type, zone: `${block?.zones[0] ?? "dropped"}.`, rcode: reply.readUInt8(3) & 15, seconds });
     if (block?.settings.log) log.info("query", { name, type, transport, rcode: reply.readUInt8(3) & 15, bytes: reply.length, seconds });
@@ -41,7 +41,7 @@ export function createHandler(ports: HandlerPorts): Handler {
 }
 
 async function answer(
-  ports: HandlerPorts,
+  deps: HandlerDeps,
   block: ServerBlock | undefined,
   query: Query,
   message: Buffer,
@@ -49,42 +49,42 @@ async function answer(
 ): Promise<Buffer> {
   if (query.opcode !== 0) return encodeError(query.id, "NOTIMP", query);
   if (!block) return encodeError(query.id, "REFUSED", query);
-  const asked = query.question.name;
-  const name = block.settings.rewrites.length > 0 ? rewriteName(block.settings.rewrites, asked) : asked;
-  const renamed = normalize(name) !== normalize(asked);
+  const original = query.question.name;
+  const name = block.settings.rewrites.length > 0 ? rewriteName(block.settings.rewrites, original) : original;
+  const renamed = normalize(name) !== normalize(original);
   const question = renamed ? { ...query.question, name } : query.question;
-  const own = block.answer(question);
-  if (!own) {
+  const local = block.answer(question);
+  if (!local) {
     const reply = await block.forwarder(name)?.ask(renamed ? encodeQuestion(question, query) : message, transport);
-    if (!reply) return encodeError(query.id, unansweredCode(name), query);
-    const whole = renamed ? renameReply(reply, query, normalize(name)) : reply;
-    // A server that was asked over TCP or TLS may answer more than the client takes in a datagram.
-    return whole.length > replyLimit(query, transport) ? withoutRecords(whole, query) : whole;
+    if (!reply) return encodeError(query.id, failureRcode(name), query);
+    const restored = renamed ? renameReply(reply, query, normalize(name)) : reply;
+    // A reply received over TCP or TLS may exceed the client's UDP payload size.
+    return restored.length > replyLimit(query, transport) ? withoutRecords(restored, query) : restored;
   }
-  if (own.follow !== undefined) await follow(ports, question, own, own.follow);
-  if (renamed) own.answers = restoreNames(own.answers, normalize(name), asked);
-  if (block.settings.shuffle) shuffle(own.answers, ports.random);
-  return encodeReply(query, own, replyLimit(query, transport));
+  if (local.follow !== undefined) await resolveCname(deps, question, local, local.follow);
+  if (renamed) local.answers = restoreNames(local.answers, normalize(name), original);
+  if (block.settings.shuffle) shuffle(local.answers, deps.random);
+  return encodeReply(query, local, replyLimit(query, transport));
 }
 
-/** Reverse lookups of private addresses fail upstream, because no public server knows them. They are answered with "no such name" instead. */
-function unansweredCode(name: string): "NXDOMAIN" | "SERVFAIL" {
+/** Reverse lookups of private addresses fail upstream, because no public server knows them. They get NXDOMAIN instead of SERVFAIL. */
+function failureRcode(name: string): "NXDOMAIN" | "SERVFAIL" {
   return /\.(10|127|168\.192|(1[6-9]|2\d|3[01])\.172)\.in-addr\.arpa\.?$/i.test(name) ? "NXDOMAIN" : "SERVFAIL";
 }
 
 /** Adds the addresses of an ExternalName's target to the answer, if they can be resolved. */
-async function follow(ports: HandlerPorts, asked: Question, into: Answer, target: string): Promise<void> {
+async function resolveCname(deps: HandlerDeps, original: Question, into: Answer, target: string): Promise<void> {
   let next: string | undefined = target;
   for (let hops = 0; next !== undefined && hops < ALIAS_LIMIT; hops++) {
-    const question: Question = { ...asked, name: next };
-    const block = blockFor(ports.blocks(), next);
+    const question: Question = { ...original, name: next };
+    const block = blockFor(deps.blocks(), next);
     const local = block?.answer(question);
     next = local?.follow;
-    into.answers.push(...(local ? local.answers : await askUpstream(block, question)));
+    into.answers.push(...(local ? local.answers : await queryUpstream(block, question)));
   }
 }
 
-async function askUpstream(block: ServerBlock | undefined, question: Question): Promise<Record[]> {
+async function queryUpstream(block: ServerBlock | undefined, question: Question): Promise<Record[]> {
   const reply = await block?.forwarder(question.name)?.ask(encodeQuestion(question), "udp");
   if (!reply) return [];
   const records = packet.decode(reply).answers as Record[] | undefined;
@@ -98,17 +98,17 @@ function encodeQuestion({ type, name }: Question, { id, ednsSize_bytes }: { id: 
   return packet.encode({ type: "query", id, flags: packet.RECURSION_DESIRED, questions, additionals: ednsSize_bytes ? [opt] : [] });
 }
 
-/** Gives an upstream server's reply the name that the client asked for. */
+/** Restores the original query name in an upstream reply. */
 function renameReply(reply: Buffer, query: Query, rewritten: string): Buffer {
   const message = packet.decode(reply);
   const answers = restoreNames((message.answers ?? []) as Record[], rewritten, query.question.name) as packet.Answer[];
   const questions = [{ type: query.question.type as "A", name: query.question.name }];
   const encoded = packet.encode({ ...message, questions, answers });
-  reply.copy(encoded, 2, 2, 4); // the flags and the response code, which dns-packet doesn't take over completely
+  reply.copy(encoded, 2, 2, 4); // the flags and the response code, which dns-packet doesn't fully preserve
   return encoded;
 }
 
-/** Shuffles the address records, because many clients use the first one. Aliases stay in front of them. */
+/** Shuffles the address records, because many clients use the first one. CNAMEs stay in front. */
 function shuffle(records: Record[], random: Random): void {
   const start = records.findLastIndex((r) => r.type === "CNAME") + 1;
   for (let i = records.length - 1; i > start; i--) {

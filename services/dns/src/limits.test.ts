@@ -27,7 +27,7 @@ function connection() {
   return { clock, socket, unread, handled };
 }
 
-test("queries of a client that doesn't read its replies wait", async () => {
+test("a client that doesn't read its replies gets backpressure", async () => {
   const { socket, unread, handled } = connection();
   socket.push(Buffer.concat(Array.from({ length: 20 }, () => frame(QUERY))));
   await setImmediate();
@@ -53,7 +53,7 @@ test("a connection is closed if its query is too large, or arrives too slowly", 
   assert.equal(slow.socket.destroyed, true);
 });
 
-test("a query with many records is refused before they are decoded", () => {
+test("a query with many records is rejected before they are decoded", () => {
   const additionals = Array.from({ length: 3 }, () => ({ type: "A" as const, name: "a", data: "10.0.0.1" }));
   assert.deepEqual(decodeQuery(packet.encode({ type: "query", id: 7, questions, additionals })), { malformed: 7 });
 });

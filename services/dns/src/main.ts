@@ -11,8 +11,8 @@ import {
 } from "@flotilla/client";
 import { type FlagSpecs, type Page, runMain, servePages } from "@flotilla/process";
 import { createDns } from "./assemble.ts";
-import { clusterInformers } from "./cluster-facts.ts";
 import { watchCorefile } from "./corefile-watch.ts";
+import { clusterInformers } from "./informers.ts";
 import { createMetrics } from "./metrics.ts";
 import { nameServersOf, withPort } from "./resolv-conf.ts";
 import { listen } from "./server.ts";
@@ -20,13 +20,17 @@ import { createExchange } from "./upstream.ts";
 
 const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig; empty: the pod's own service account" },
-  server: { type: "string", default: "https://10.96.0.1", help: "API server, where no kubeconfig is given" },
+  server: { type: "string", default: "https://10.96.0.1", help: "API server URL, used if no kubeconfig is given" },
   domain: { type: "string", default: "cluster.local", help: "the cluster's domain" },
   ttl: { type: "int", default: 30, help: "TTL of the cluster's records in seconds" },
   "bind-address": { type: "list", default: ["0.0.0.0"], help: "addresses to listen on" },
   port: { type: "int", default: 53, help: "port to listen on, UDP and TCP" },
-  upstream: { type: "list", default: [], help: "servers for all other names, host or host:port; default: those of --resolv-conf" },
-  "resolv-conf": { type: "string", default: "/etc/resolv.conf", help: "where the upstream servers are read from" },
+  upstream: {
+    type: "list",
+    default: [],
+    help: "upstream nameservers for external names, host or host:port; default: those of --resolv-conf",
+  },
+  "resolv-conf": { type: "string", default: "/etc/resolv.conf", help: "file that lists the upstream nameservers" },
   "health-port": { type: "int", default: 8080, help: "port of /health; 0: none" },
   "ready-port": { type: "int", default: 8181, help: "port of /ready; 0: none" },
   "metrics-port": { type: "int", default: 9153, help: "port of /metrics; 0: none" },
@@ -37,24 +41,26 @@ const CONFIG_WAIT_MS = 2_000;
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("dns", "Answers DNS for the cluster's services and pods, and forwards every other name.", FLAGS, async (flags, ports) => {
-  const { log, clock } = ports;
-  const client = createClient({ ...ports, readFile }, { ...clientConfig(flags.kubeconfig, flags.server), userAgent: "dns" });
-  const factory = createInformerFactory({ ...ports, client });
+await runMain("dns", "Serves DNS for the cluster's Services and pods, and forwards all other queries.", FLAGS, async (flags, deps) => {
+  const { log, clock } = deps;
+  const client = createClient({ ...deps, readFile }, { ...clientConfig(flags.kubeconfig, flags.server), userAgent: "dns" });
+  const factory = createInformerFactory({ ...deps, client });
   const informers = clusterInformers(factory);
   const metrics = createMetrics();
   const addresses = [...new Set(flags["bind-address"])];
   const upstreams = flags.upstream.length > 0 ? flags.upstream.map(withPort) : systemServers(flags["resolv-conf"], addresses);
   const config = { domain: flags.domain, ttl_seconds: flags.ttl, upstreams };
-  const dns = createDns({ ...ports, informers, metrics, exchange: createExchange(clock), readFile }, config);
+  const dns = createDns({ ...deps, informers, metrics, exchange: createExchange(clock), readFile }, config);
   const configMaps = factory.informer(ConfigMaps, { namespace: "kube-system", fieldSelector: "metadata.name=coredns" });
-  watchCorefile({ log, metrics, configMaps, events: createEventRecorder({ ...ports, client }, { component: "kube-dns" }) }, dns);
+  watchCorefile({ log, metrics, configMaps, events: createEventRecorder({ ...deps, client }, { component: "kube-dns" }) }, dns);
   const stopped = new AbortController();
   factory.start(stopped.signal);
   const closers: (() => unknown)[] = [
-    await page(flags["health-port"], "/health", async () => ({ code: 200, body: "OK" })),
-    await page(flags["ready-port"], "/ready", async () => (dns.ready() ? { code: 200, body: "OK" } : { code: 503, body: "kubernetes" })),
-    await page(flags["metrics-port"], "/metrics", async () => ({ code: 200, body: await metrics.registry.metrics() })),
+    await serveEndpoint(flags["health-port"], "/health", async () => ({ code: 200, body: "OK" })),
+    await serveEndpoint(flags["ready-port"], "/ready", async () =>
+      dns.ready() ? { code: 200, body: "OK" } : { code: 503, body: "kubernetes" },
+    ),
+    await serveEndpoint(flags["metrics-port"], "/metrics", async () => ({ code: 200, body: await metrics.registry.metrics() })),
   ];
   // Listen only once all services are known. Otherwise the answer for an existing name could be NXDOMAIN.
   const configured = raceTimeout(clock, CONFIG_WAIT_MS, configMaps.synced());
@@ -77,14 +83,14 @@ function clientConfig(kubeconfig: string, server: string): ClientConfig {
   return inClusterConfig({ readFile }, { server, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` });
 }
 
-function systemServers(path: string, own: string[]): string[] {
-  // Without the file, every foreign name is SERVFAIL.
-  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", own);
+function systemServers(path: string, ownAddresses: string[]): string[] {
+  // Without the file, every external name gets SERVFAIL.
+  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", ownAddresses);
 }
 
-/** Serves one page on a port of its own, unless the port is 0. Returns how to close it. */
-async function page(port: number, only: string, answer: () => Promise<Page>): Promise<() => void> {
+/** Serves one HTTP endpoint on its own port, unless the port is 0. Returns a function that closes it. */
+async function serveEndpoint(port: number, only: string, respond: () => Promise<Page>): Promise<() => void> {
   if (port === 0) return () => {};
-  const server = await servePages(undefined, port, async (path) => (path === only ? answer() : undefined));
+  const server = await servePages(undefined, port, async (path) => (path === only ? respond() : undefined));
   return server.close;
 }

@@ -1,7 +1,7 @@
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 
-/** What is known of an answered question. */
+/** The labels and duration of a handled query. */
 export interface Handled {
   transport: "udp" | "tcp";
   family: "1" | "2";
@@ -20,7 +20,7 @@ export interface DnsMetrics {
 }
 
 const RCODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
-/** Types with a label of their own. Clients could send any number, and each would be a new time series. */
+/** Query types with their own label value. The list bounds cardinality, since clients can send any type. */
 const TYPES = new Set(["A", "AAAA", "CNAME", "DNSKEY", "DS", "MX", "NS", "PTR", "SOA", "SRV", "TXT", "HTTPS", "ANY"]);
 const SERVER = { server: "dns://:53", view: "" };
 const BUCKETS = [0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.064, 0.256, 1.024, 4.096];
@@ -40,14 +40,14 @@ export function createMetrics(): DnsMetrics {
   const responses = new Counter({ name: "coredns_dns_responses_total", help: "DNS responses", labelNames: [...where, "rcode"], registers });
   const duration = new Histogram({
     name: "coredns_dns_request_duration_seconds",
-    help: "time to answer",
+    help: "time to handle a request",
     labelNames: where,
     buckets: BUCKETS,
     registers,
   });
   const labelNames = ["server", "type", "zones", "view"];
   const hits = new Counter({ name: "coredns_cache_hits_total", help: "replies from the cache", labelNames, registers });
-  const misses = new Counter({ name: "coredns_cache_misses_total", help: "questions whose reply was not in the cache", registers });
+  const misses = new Counter({ name: "coredns_cache_misses_total", help: "cache misses", registers });
   const forwards = new Histogram({
     name: "coredns_proxy_request_duration_seconds",
     help: "time of requests to upstream servers",
@@ -55,7 +55,7 @@ export function createMetrics(): DnsMetrics {
     buckets: BUCKETS,
     registers,
   });
-  // Looking up a series by its labels costs more than answering a question, so each is kept.
+  // Looking up a series by its labels costs more than answering a query, so the series are cached.
   const series = new Map<string, { request: Counter.Internal; response: Counter.Internal; duration: Histogram.Internal<string> }>();
   return {
     registry,

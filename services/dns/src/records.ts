@@ -1,4 +1,4 @@
-/** Resource records in the form of the package dns-packet. Names have no dot at the end. */
+/** Resource records as the dns-packet package represents them. Names have no trailing dot. */
 export type Record =
   | { type: "A" | "AAAA" | "CNAME" | "PTR" | "NS"; name: string; ttl: number; data: string }
   | { type: "TXT"; name: string; ttl: number; data: string }

@@ -1,4 +1,6 @@
-/** The name servers in a resolv.conf, as "host:port". @param except this server's own addresses: asking itself would never end */
+/**
+ * Returns the nameservers in a resolv.conf as "host:port". @param except this server's own addresses, which would cause a forwarding loop
+ */
 export function nameServersOf(text: string, except: readonly string[] = []): string[] {
   return text
     .split("\n")

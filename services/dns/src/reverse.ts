@@ -12,7 +12,7 @@ export function addressOfReverse(name: string): string | undefined {
   return formatIp({ bits: 128, value: BigInt(`0x${nibbles.join("")}`) });
 }
 
-/** Reads an address written with dashes: "10-244-1-5" is 10.244.1.5 and "fd00--5" is fd00::5. Returns undefined if it is none. */
+/** Parses a dashed IP: "10-244-1-5" is 10.244.1.5 and "fd00--5" is fd00::5. Returns undefined if it is invalid. */
 export function addressOfDashed(label: string): string | undefined {
   if (!/^[0-9a-f-]+$/.test(label)) return undefined;
   const ip = parseIp(label.replaceAll("-", ".")) ?? parseIp(label.replaceAll("-", ":"));

@@ -1,31 +1,31 @@
+import type { ClusterState } from "./cluster-state.ts";
 import { answerClusterSet } from "./clusterset.ts";
 import { answerHosts } from "./corefile/hosts.ts";
 import { isWithin, normalize } from "./corefile/names.ts";
 import { type ForwardSettings, type ServerSettings, serverFor } from "./corefile/settings.ts";
 import { answerTemplate } from "./corefile/template.ts";
 import { answerZoneFile } from "./corefile/zone-file.ts";
-import type { ClusterFacts } from "./facts.ts";
-import { Forwarder, type ForwarderPorts } from "./forwarder.ts";
+import { Forwarder, type ForwarderDeps } from "./forwarder.ts";
 import type { Answer, Question } from "./records.ts";
 import { answerZone, type ZoneConfig } from "./zone.ts";
 
-/** A server block of the Corefile, ready to answer. */
+/** The plugin chain of one Corefile server block. */
 export class ServerBlock {
   readonly settings: ServerSettings;
   readonly zones: string[];
-  private readonly facts: ClusterFacts;
+  private readonly facts: ClusterState;
   private readonly zone: ZoneConfig | undefined;
   private readonly forwards: { settings: ForwardSettings; forwarder: Forwarder }[];
 
-  constructor(ports: ForwarderPorts & { facts: ClusterFacts; serial: () => number }, settings: ServerSettings) {
+  constructor(deps: ForwarderDeps & { facts: ClusterState; serial: () => number }, settings: ServerSettings) {
     this.settings = settings;
     this.zones = settings.zones;
-    this.facts = ports.facts;
-    this.zone = settings.kubernetes && { ...settings.kubernetes, serial: ports.serial };
-    this.forwards = settings.forwards.map((f) => ({ settings: f, forwarder: new Forwarder(ports, f) }));
+    this.facts = deps.facts;
+    this.zone = settings.kubernetes && { ...settings.kubernetes, serial: deps.serial };
+    this.forwards = settings.forwards.map((f) => ({ settings: f, forwarder: new Forwarder(deps, f) }));
   }
 
-  /** Answers from what is known here. Returns undefined if other servers must be asked. */
+  /** Answers from local data. Returns undefined if the query must be forwarded. */
   answer(question: Question): Answer | undefined {
     if (question.class !== "IN" && question.class !== undefined) return undefined;
     for (const template of this.settings.templates) {

@@ -17,8 +17,8 @@ import { FakeClock } from "@flotilla/testing";
 import packet, { type DecodedPacket } from "dns-packet";
 import { createDns } from "./assemble.ts";
 import { ReplyCache } from "./cache.ts";
-import { clusterInformers } from "./cluster-facts.ts";
 import { watchCorefile } from "./corefile-watch.ts";
+import { clusterInformers } from "./informers.ts";
 import { createMetrics } from "./metrics.ts";
 import { listen } from "./server.ts";
 import { createExchange, frame } from "./upstream.ts";
@@ -47,7 +47,7 @@ class SharedMap {
 
 type Reply = DecodedPacket & { rcode: string; flag_tc: boolean; flag_aa: boolean };
 
-/** A whole server on loopback, its cluster an API server in memory. */
+/** Starts a complete server on loopback, backed by an in-memory API server. */
 async function setUp(t: TestContext, upstreams: string[] = []) {
   const api = new FakeApiClient(systemClock);
   api.seed(Namespaces, { metadata: { name: "default" } });
@@ -63,17 +63,17 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
     endpoints: Array.from({ length: 60 }, (_, i) => ({ addresses: [`10.244.1.${i + 1}`] })),
   });
   api.seed(Services, { metadata: { namespace: "default", name: "away" }, spec: { type: "ExternalName", externalName: "far.example" } });
-  const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger };
-  const factory = createInformerFactory({ ...ports, client: api });
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
+  const factory = createInformerFactory({ ...deps, client: api });
   const informers = clusterInformers(factory);
   const dns = createDns(
-    { ...ports, informers, exchange: createExchange(systemClock), metrics: createMetrics(), readFile: () => "" },
+    { ...deps, informers, exchange: createExchange(systemClock), metrics: createMetrics(), readFile: () => "" },
     { domain: "cluster.local", ttl_seconds: 30, upstreams },
   );
   const stop = new AbortController();
   factory.start(stop.signal);
   await dns.synced();
-  const server = await listen(dns.handle, "127.0.0.1", 0, ports);
+  const server = await listen(dns.handle, "127.0.0.1", 0, deps);
   let closing: Promise<void> | undefined;
   const close = () => (closing ??= server.close());
   t.after(() => {
@@ -83,7 +83,7 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
   return { api, dns, port: server.port, server: { close } };
 }
 
-async function ask(port: number, type: packet.RecordType, name: string, size_bytes?: number): Promise<Reply> {
+async function lookup(port: number, type: packet.RecordType, name: string, size_bytes?: number): Promise<Reply> {
   const socket = dgram.createSocket("udp4");
   const opt = { type: "OPT", name: ".", udpPayloadSize: size_bytes, flags: 0, options: [] } as unknown as packet.Answer;
   const query = packet.encode({
@@ -100,7 +100,7 @@ async function ask(port: number, type: packet.RecordType, name: string, size_byt
   return packet.decode(reply) as Reply;
 }
 
-async function askTcp(port: number, type: packet.RecordType, name: string): Promise<Reply> {
+async function lookupTcp(port: number, type: packet.RecordType, name: string): Promise<Reply> {
   const socket = net.connect(port, "127.0.0.1");
   socket.write(packet.streamEncode({ type: "query", id: 7, questions: [{ type, name }] }));
   let got = Buffer.alloc(0);
@@ -113,27 +113,27 @@ async function askTcp(port: number, type: packet.RecordType, name: string): Prom
 
 const addresses = (reply: Reply) => (reply.answers ?? []).flatMap((a) => (a.type === "A" ? [a.data] : []));
 
-test("a service resolves, and follows changes", async (t) => {
+test("a Service resolves, and reflects updates", async (t) => {
   const { api, port } = await setUp(t);
-  const reply = await ask(port, "A", "web.default.svc.cluster.local");
+  const reply = await lookup(port, "A", "web.default.svc.cluster.local");
   assert.deepEqual([reply.rcode, reply.flag_aa, addresses(reply)], ["NOERROR", true, ["10.96.0.7"]]);
-  assert.equal((await ask(port, "A", "new.default.svc.cluster.local")).rcode, "NXDOMAIN");
+  assert.equal((await lookup(port, "A", "new.default.svc.cluster.local")).rcode, "NXDOMAIN");
   await api.create(Services, { metadata: { namespace: "default", name: "new" }, spec: { clusterIP: "10.96.0.8", ports: [{ port: 1 }] } });
   await new Promise((resolve) => setImmediate(resolve));
-  assert.deepEqual(addresses(await ask(port, "A", "new.default.svc.cluster.local")), ["10.96.0.8"]);
+  assert.deepEqual(addresses(await lookup(port, "A", "new.default.svc.cluster.local")), ["10.96.0.8"]);
 });
 
-test("an answer too long for a datagram is cut, and whole over TCP", async (t) => {
+test("an answer too large for UDP is truncated, and complete over TCP", async (t) => {
   const { port } = await setUp(t);
-  const cut = await ask(port, "A", "many.default.svc.cluster.local");
+  const cut = await lookup(port, "A", "many.default.svc.cluster.local");
   assert.equal(cut.flag_tc, true);
   assert.ok(addresses(cut).length > 0 && addresses(cut).length < 60);
-  const whole = await ask(port, "A", "many.default.svc.cluster.local", 4096);
+  const whole = await lookup(port, "A", "many.default.svc.cluster.local", 4096);
   assert.deepEqual([whole.flag_tc, addresses(whole).length], [false, 60]);
-  assert.equal(addresses(await askTcp(port, "A", "many.default.svc.cluster.local")).length, 60);
+  assert.equal(addresses(await lookupTcp(port, "A", "many.default.svc.cluster.local")).length, 60);
 });
 
-test("foreign names go upstream past a dead server, are remembered, and complete ExternalNames", async (t) => {
+test("external names fail over past a dead upstream, are cached, and resolve ExternalName targets", async (t) => {
   const asked: string[] = [];
   const upstream = dgram.createSocket("udp4");
   upstream.on("message", (data, from) => {
@@ -151,17 +151,17 @@ test("foreign names go upstream past a dead server, are remembered, and complete
   const deadPort = dead.address().port;
   dead.close();
   const { port } = await setUp(t, [`127.0.0.1:${deadPort}`, `127.0.0.1:${upstream.address().port}`]);
-  assert.deepEqual(addresses(await ask(port, "A", "www.example")), ["192.0.2.1"]);
-  assert.deepEqual(addresses(await ask(port, "A", "www.example")), ["192.0.2.1"]);
+  assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
+  assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(asked, ["www.example"]);
-  const away = await ask(port, "A", "away.default.svc.cluster.local");
+  const away = await lookup(port, "A", "away.default.svc.cluster.local");
   assert.deepEqual(
     away.answers!.map((a) => `${a.type} ${(a as { data: string }).data}`),
     ["CNAME far.example", "A 192.0.2.1"],
   );
 });
 
-test("a Corefile changes the answers at once, and an invalid one changes nothing", async (t) => {
+test("a new Corefile takes effect immediately, and an invalid one is ignored", async (t) => {
   const asked: string[] = [];
   const upstream = dgram.createSocket("udp4");
   upstream.on("message", (data, from) => {
@@ -191,43 +191,43 @@ test("a Corefile changes the answers at once, and an invalid one changes nothing
     minimal
   }
   refused.example { template ANY ANY { rcode REFUSED } }`);
-  assert.deepEqual(addresses(await ask(port, "A", "fixed.example")), ["10.9.9.9"]);
-  const short = await ask(port, "A", "web.short");
+  assert.deepEqual(addresses(await lookup(port, "A", "fixed.example")), ["10.9.9.9"]);
+  const short = await lookup(port, "A", "web.short");
   assert.deepEqual([short.answers![0]!.name, addresses(short)], ["web.short", ["10.96.0.7"]]);
-  const mail = await ask(port, "MX", "mail.short.example", 1232);
+  const mail = await lookup(port, "MX", "mail.short.example", 1232);
   assert.deepEqual(
     [mail.questions![0]!.name, mail.answers![0]!.name, asked],
     ["mail.short.example", "mail.short.example", ["other.example"]],
   );
-  assert.equal((await ask(port, "A", "x.refused.example")).rcode, "REFUSED");
-  assert.equal((await ask(port, "A", "example.org")).rcode, "SERVFAIL");
+  assert.equal((await lookup(port, "A", "x.refused.example")).rcode, "REFUSED");
+  assert.equal((await lookup(port, "A", "example.org")).rcode, "SERVFAIL");
   configMaps.set("nonsense");
-  assert.deepEqual(addresses(await ask(port, "A", "fixed.example")), ["10.9.9.9"]);
+  assert.deepEqual(addresses(await lookup(port, "A", "fixed.example")), ["10.9.9.9"]);
   assert.deepEqual(events, [
-    "Warning NotSupported left out of the Corefile: plug-in minimal",
+    "Warning NotSupported ignored in the Corefile: plugin minimal",
     'Warning InvalidCorefile Corefile:1: server block "nonsense" has no braces; the one before stays in use',
   ]);
   assert.match(await metrics.registry.metrics(), /coredns_reload_failed_total 1/);
 });
 
-test("a Corefile can name further files of its ConfigMap, which also take effect at once", async (t) => {
+test("a Corefile can reference other files in its ConfigMap, which are reloaded too", async (t) => {
   const { dns, port } = await setUp(t);
   const configMaps = new SharedMap();
   watchCorefile({ log: silentLogger, metrics: createMetrics(), configMaps, events: { event() {} } }, dns);
   for (const address of ["10.0.0.1", "10.0.0.22"]) {
     configMaps.set(". {\n hosts /etc/coredns/own.hosts\n}", { "own.hosts": `${address} db.example # ours` });
-    assert.deepEqual(addresses(await ask(port, "A", "db.example")), [address]);
+    assert.deepEqual(addresses(await lookup(port, "A", "db.example")), [address]);
   }
 });
 
-test("names can be forwarded over TLS, and a long answer makes clients ask again over TCP", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "dns-tls-"));
-  const [keyFile, certFile] = [join(folder, "key"), join(folder, "cert")];
+test("queries can be forwarded over TLS, and a large answer makes clients retry over TCP", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "dns-tls-"));
+  const [keyFile, certFile] = [join(dir, "key"), join(dir, "cert")];
   const names = ["-subj", "/CN=dns", "-addext", "subjectAltName=DNS:dns.example"];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   execFileSync("openssl", ["req", "-x509", ...curve, "-keyout", keyFile, "-out", certFile, ...names], { stdio: "pipe" });
   const [key, cert] = [readFileSync(keyFile, "utf8"), readFileSync(certFile, "utf8")];
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
   const trusted = tls.getCACertificates("default");
   tls.setDefaultCACertificates([cert]);
   const upstream = tls.createServer({ cert, key }, (socket) => {
@@ -253,11 +253,11 @@ test("names can be forwarded over TLS, and a long answer makes clients ask again
   const server = `tls://127.0.0.1:${(upstream.address() as net.AddressInfo).port}`;
   const configure = (name: string) => dns.configure(`. {\n forward . ${server} {\n tls_servername ${name}\n }\n}`);
   configure("other.example"); // the certificate isn't for this name
-  assert.equal((await ask(port, "A", "www.example")).rcode, "SERVFAIL");
+  assert.equal((await lookup(port, "A", "www.example")).rcode, "SERVFAIL");
   configure("dns.example");
-  const cut = await ask(port, "A", "www.example");
+  const cut = await lookup(port, "A", "www.example");
   assert.deepEqual([cut.flag_tc, addresses(cut)], [true, []]);
-  assert.equal(addresses(await askTcp(port, "A", "www.example")).length, 50);
+  assert.equal(addresses(await lookupTcp(port, "A", "www.example")).length, 50);
 });
 
 test("a cached reply has shorter TTLs", () => {
@@ -271,9 +271,9 @@ test("a cached reply has shorter TTLs", () => {
   assert.equal(cache.get("k"), undefined);
 });
 
-test("no upstream: SERVFAIL; rubbish: FORMERR or silence", async (t) => {
+test("returns SERVFAIL without an upstream, and FORMERR or nothing for garbage", async (t) => {
   const { port } = await setUp(t);
-  assert.equal((await ask(port, "A", "www.example")).rcode, "SERVFAIL");
+  assert.equal((await lookup(port, "A", "www.example")).rcode, "SERVFAIL");
   const socket = dgram.createSocket("udp4");
   t.after(() => socket.close());
   socket.send(Buffer.from([1, 2, 3]), port, "127.0.0.1");

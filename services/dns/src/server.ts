@@ -6,15 +6,15 @@ import type { Handler } from "./handler.ts";
 import { frame } from "./upstream.ts";
 import { QUERY_BYTES_MAX } from "./wire.ts";
 
-/** Most TCP connections at the same time, and the idle time after which one is closed (RFC 7766 section 6.2.3). */
+/** Maximum number of concurrent TCP connections, and their idle timeout (RFC 7766 section 6.2.3). */
 const TCP_LIMIT = 512;
 const TCP_IDLE_MS = 10_000;
-/** Most queries of one connection that are in progress at the same time. */
+/** Maximum number of in-flight queries per connection. */
 const TCP_PENDING_MAX = 4;
 
 /**
- * Sockets for datagrams on the same port, among which the kernel distributes the clients. By default the kernel keeps only about 250
- * waiting questions for a socket, which at 10,000 a second arrive in 25 ms. On a busy machine this process may pause for longer.
+ * Number of SO_REUSEPORT sockets, across which the kernel distributes clients. By default a socket buffers only about 250 queries, which is
+ * 25 ms at 10,000 per second. On a busy node this process may stall for longer.
  */
 const UDP_SOCKETS = 8;
 
@@ -31,30 +31,31 @@ export async function listen(
   handler: Handler,
   address: string,
   port: number,
-  ports: { clock: Clock; log: Logger },
+  deps: { clock: Clock; log: Logger },
   tries = FREE_PORT_TRIES,
 ): Promise<DnsServer> {
   const family = net.isIPv6(address) ? "2" : "1";
   const receive = (socket: dgram.Socket) => {
-    socket.on("error", (error) => ports.log.warn("datagram socket failed", { error }));
+    socket.on("error", (error) => deps.log.warn("datagram socket failed", { error }));
     socket.on("message", (message, from) => {
       if (from.port === 0) return; // a raw socket can send from this port, but nothing can be sent to it
       handler(message, "udp", family)
         .then((reply) => {
           if (reply) socket.send(reply, from.port, from.address);
         })
-        .catch((error) => ports.log.error("query failed", { error }));
+        .catch((error) => deps.log.error("query failed", { error }));
     });
   };
-  const udp = [await bindUdp(address, port)];
-  const actual = udp[0]!.address().port;
+  const first = await bindUdp(address, port);
+  const udp = [first];
+  const actual = first.address().port;
   while (udp.length < UDP_SOCKETS) udp.push(await bindUdp(address, actual));
   for (const socket of udp) receive(socket);
   const streams = new Set<net.Socket>();
   const tcp = net.createServer((socket) => {
     streams.add(socket);
     socket.on("close", () => streams.delete(socket));
-    serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, ports);
+    serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, deps);
   });
   tcp.maxConnections = TCP_LIMIT;
   try {
@@ -65,7 +66,7 @@ export async function listen(
   } catch (error) {
     for (const socket of udp) socket.close();
     if (port === 0 && tries > 1 && (error as NodeJS.ErrnoException).code === "EADDRINUSE") {
-      return listen(handler, address, port, ports, tries - 1);
+      return listen(handler, address, port, deps, tries - 1);
     }
     throw error;
   }
@@ -93,17 +94,17 @@ async function bindUdp(address: string, port: number): Promise<dgram.Socket> {
   return socket;
 }
 
-/** Replaces Node's lookup of host names. Clients are always addresses, for which the lookup costs more than the answer. */
+/** Replaces Node's hostname lookup. Clients are always IP addresses, for which the lookup costs more than the query. */
 function literal(host: string, _options: unknown, callback: (error: null, address: string, family: number) => void): void {
   callback(null, host, net.isIPv6(host) ? 6 : 4);
 }
 
 /**
- * Answers the queries of a TCP connection. It reads no more while TCP_PENDING_MAX replies are being prepared or haven't been sent, and
- * closes the connection after TCP_IDLE_MS without a complete query. So a client that never reads, or sends byte by byte, holds little.
+ * Serves the queries of a TCP connection. Reading pauses while TCP_PENDING_MAX replies are in flight or unsent, and the connection is
+ * closed after TCP_IDLE_MS without a complete query. This bounds what a client that never reads, or sends byte by byte, can hold.
  */
 export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler, { clock, log }: { clock: Clock; log: Logger }): void {
-  let got: Buffer = Buffer.alloc(0);
+  let buffered: Buffer = Buffer.alloc(0);
   let pending = 0;
   const closeWhenIdle = () => clock.setTimeout(() => socket.destroy(), TCP_IDLE_MS);
   let idle = closeWhenIdle();
@@ -111,13 +112,13 @@ export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler,
     const reply = await handler(message, "tcp", family);
     if (reply && socket.writable) await new Promise((sent) => socket.write(frame(reply), sent));
   };
-  const takeQueries = () => {
-    while (!socket.destroyed && pending < TCP_PENDING_MAX && got.length >= 2) {
-      const size = got.readUInt16BE(0);
+  const readQueries = () => {
+    while (!socket.destroyed && pending < TCP_PENDING_MAX && buffered.length >= 2) {
+      const size = buffered.readUInt16BE(0);
       if (size > QUERY_BYTES_MAX) return void socket.destroy();
-      if (got.length < 2 + size) break;
-      const message = got.subarray(2, 2 + size);
-      got = got.subarray(2 + size);
+      if (buffered.length < 2 + size) break;
+      const message = buffered.subarray(2, 2 + size);
+      buffered = buffered.subarray(2 + size);
       idle.cancel();
       idle = closeWhenIdle();
       pending++;
@@ -125,7 +126,7 @@ export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler,
         .catch((error) => log.error("query failed", { error }))
         .finally(() => {
           pending--;
-          takeQueries();
+          readQueries();
         });
     }
     if (pending < TCP_PENDING_MAX) socket.resume();
@@ -134,7 +135,7 @@ export function serveStream(socket: Duplex, family: "1" | "2", handler: Handler,
   socket.on("error", () => socket.destroy());
   socket.on("close", () => idle.cancel());
   socket.on("data", (chunk: Buffer) => {
-    got = got.length === 0 ? chunk : Buffer.concat([got, chunk]);
-    takeQueries();
+    buffered = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk]);
+    readQueries();
   });
 }

@@ -2,7 +2,7 @@ import packet from "dns-packet";
 import { encodeMessage, questionBytes } from "./encode.ts";
 import type { Answer, Question, Rcode } from "./records.ts";
 
-/** Largest datagram that this server accepts, as it tells clients. Such a datagram fits into one Ethernet frame (DNS flag day 2020). */
+/** The advertised EDNS UDP payload size, which fits into one Ethernet frame (DNS flag day 2020). */
 export const EDNS_SIZE_BYTES = 1232;
 const PLAIN_SIZE_BYTES = 512; // RFC 1035
 /** Real queries have a few hundred bytes, even with padding and a signature. */
@@ -21,10 +21,7 @@ export interface Query {
   opcode: number;
 }
 
-/**
- * Decodes a query. Returns undefined if the message can't be answered at all, and only its id as `malformed` if the answer
- * must be the error FORMERR.
- */
+/** Decodes a query. Returns undefined if the message must be dropped, and only its ID as `malformed` if it gets a FORMERR. */
 export function decodeQuery(data: Buffer): Query | { malformed: number } | undefined {
   if (data.length < 12 || (data.readUInt8(2) & 0x80) !== 0) return undefined; // too short, or a reply
   const id = data.readUInt16BE(0);
@@ -58,8 +55,8 @@ const hasPlausibleCounts = (data: Buffer): boolean =>
 /** Encodes a reply. If it is longer than `limit_bytes`, records are left out and the flag TC is set (RFC 2181 section 9). */
 export function encodeReply(query: Query, answer: Answer, limit_bytes: number): Buffer {
   const parts = { answers: answer.answers, authorities: answer.authorities, additionals: answer.additionals };
-  const whole = encode(query, answer, parts, false);
-  if (whole.length <= limit_bytes) return whole;
+  const full = encode(query, answer, parts, false);
+  if (full.length <= limit_bytes) return full;
   const bare = encode(query, answer, { ...parts, additionals: [] }, false);
   if (bare.length <= limit_bytes) return bare; // a reply without additional records doesn't count as truncated
   if (parts.answers.length === 0) return bare;
@@ -81,7 +78,7 @@ export function replyLimit(query: Query, transport: "udp" | "tcp"): number {
   return Math.min(query.ednsSize_bytes ?? PLAIN_SIZE_BYTES, 4_096);
 }
 
-/** Returns a reply without its records, and with the flag TC. The client asks again over TCP then. */
+/** Returns a reply without its records and with the TC flag set, so that the client retries over TCP. */
 export function withoutRecords(reply: Buffer, query: Query): Buffer {
   const header = Buffer.from(reply.subarray(0, 12)).fill(0, 6);
   header[2] = header.readUInt8(2) | 2;

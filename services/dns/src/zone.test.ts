@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EndpointSlice, Service } from "@flotilla/api";
+import { type ClusterState, endpointsOf, serviceIPs } from "./cluster-state.ts";
 import { answerClusterSet } from "./clusterset.ts";
-import { type ClusterFacts, endpointsOf, serviceIPs } from "./facts.ts";
 import type { Record } from "./records.ts";
 import { answerZone } from "./zone.ts";
 
@@ -40,7 +40,7 @@ const slices = [
 ];
 
 const of = (name: string) => endpointsOf(slices.filter((s) => s.metadata.name === name));
-const facts: ClusterFacts = {
+const cluster: ClusterState = {
   namespaceExists: (name) => name === "d",
   service: (namespace, name) => (namespace === "d" ? services.find((s) => s.metadata.name === name) : undefined),
   importedService: (_, name) => (name === "shop" ? service("derived-shop", { clusterIP: "10.96.0.9", ports: [{ port: 80 }] }) : undefined),
@@ -101,21 +101,21 @@ const table: [query: string, expected: string][] = [
 for (const [query, expected] of table) {
   test(`${query} → ${expected}`, () => {
     const [type, name] = query.split(" ") as [string, string];
-    const answer = answerZone({ type, name }, facts, { domain: "cluster.local", ttl_seconds: 30, serial: () => 1, pods: true });
+    const answer = answerZone({ type, name }, cluster, { domain: "cluster.local", ttl_seconds: 30, serial: () => 1, pods: true });
     const parts = answer && [answer.answers, answer.authorities, answer.additionals].map((list) => list.map(show).join(", "));
     const got = parts ? `${answer.rcode} ${parts.join(" | ")}`.replace(/[ |]+$/, "") : "upstream";
     assert.equal(got.replace(/\s+/g, " "), expected);
   });
 }
 
-test("Services of several clusters have names in clusterset.local", () => {
-  const ask = (name: string) => {
+test("multicluster Services resolve in clusterset.local", () => {
+  const lookup = (name: string) => {
     const config = { domain: "cluster.local", ttl_seconds: 30, serial: () => 7, pods: true };
-    const answer = answerClusterSet({ name, type: "A", class: "IN" } as Parameters<typeof answerClusterSet>[0], facts, config);
+    const answer = answerClusterSet({ name, type: "A", class: "IN" } as Parameters<typeof answerClusterSet>[0], cluster, config);
     return answer && `${answer.rcode} ${answer.answers.map(show).join()}`;
   };
-  assert.equal(ask("shop.d.svc.clusterset.local"), "NOERROR A 10.96.0.9");
-  assert.equal(ask("SHOP.d.svc.clusterset.local."), "NOERROR A 10.96.0.9");
-  assert.equal(ask("web.d.svc.clusterset.local"), "NXDOMAIN ", "a Service of this cluster alone");
-  assert.equal(ask("shop.d.svc.cluster.local"), undefined);
+  assert.equal(lookup("shop.d.svc.clusterset.local"), "NOERROR A 10.96.0.9");
+  assert.equal(lookup("SHOP.d.svc.clusterset.local."), "NOERROR A 10.96.0.9");
+  assert.equal(lookup("web.d.svc.clusterset.local"), "NXDOMAIN ", "a Service of this cluster alone");
+  assert.equal(lookup("shop.d.svc.cluster.local"), undefined);
 });

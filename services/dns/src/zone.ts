@@ -1,6 +1,6 @@
 import type { Service } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
-import { type ClusterFacts, type Endpoint, isHeadless, serviceIPs } from "./facts.ts";
+import { type ClusterState, type Endpoint, isHeadless, serviceIPs } from "./cluster-state.ts";
 import type { Answer, Question, Record } from "./records.ts";
 import { addressOfDashed, addressOfReverse } from "./reverse.ts";
 
@@ -20,7 +20,7 @@ const REFRESH_SECONDS = 7_200;
 const RETRY_SECONDS = 1_800;
 const EXPIRE_SECONDS = 86_400;
 
-/** What a name stands for. A "branch" has names below it, but no records of its own. */
+/** The result of a lookup. A "branch" is an empty non-terminal: it has subdomains but no records. */
 type Found =
   | { kind: "hosts"; hosts: Host[] }
   | { kind: "alias"; target: string }
@@ -37,64 +37,65 @@ interface Host {
 }
 
 /**
- * Answers questions about the cluster's domain, as the Kubernetes DNS specification and CoreDNS's plug-in "kubernetes" do.
- * Returns undefined for other names, which must be asked upstream.
+ * Answers queries for the cluster domain, following the Kubernetes DNS specification and CoreDNS's kubernetes plugin. Returns undefined for
+ * other names, which must be forwarded.
  */
-export function answerZone(question: Question, facts: ClusterFacts, config: ZoneConfig): Answer | undefined {
+export function answerZone(question: Question, cluster: ClusterState, config: ZoneConfig): Answer | undefined {
   const name = question.name.toLowerCase().replace(/\.$/, "");
   const reverse = addressOfReverse(name);
-  if (reverse !== undefined) return answerReverse(question, reverse, facts, config);
-  if (name === config.domain) return answerApex(question, config, facts);
+  if (reverse !== undefined) return answerReverse(question, reverse, cluster, config);
+  if (name === config.domain) return answerApex(question, config, cluster);
   if (!name.endsWith(`.${config.domain}`)) return undefined;
   const labels = name.slice(0, -config.domain.length - 1).split(".");
   const isPod = labels.at(-1) === "pod" && labels.length > 1;
-  return render(question, isPod && !config.pods ? { kind: "none" } : find(labels, facts, config.domain), config);
+  return render(question, isPod && !config.pods ? { kind: "none" } : find(labels, cluster, config.domain), config);
 }
 
-function find(labels: string[], facts: ClusterFacts, domain: string): Found {
+function find(labels: string[], cluster: ClusterState, domain: string): Found {
   const last = labels.at(-1);
   if (labels.length === 1 && last === "dns-version") return { kind: "text", text: SPEC_VERSION };
   if (last === "dns" && labels.length <= 2) {
     if (labels.length === 1) return { kind: "branch" };
-    return labels[0] === "ns" ? { kind: "hosts", hosts: nameServers(facts, domain) } : { kind: "none" };
+    return labels[0] === "ns" ? { kind: "hosts", hosts: nameServers(cluster, domain) } : { kind: "none" };
   }
-  if (labels.length === 1) return last === "svc" || last === "pod" ? { kind: "branch" } : { kind: "none" };
-  const namespace = labels.at(-2)!;
-  if (last === "pod") return findPod(labels.slice(0, -2), namespace, facts, domain);
+  const namespace = labels.at(-2);
+  if (namespace === undefined) return last === "svc" || last === "pod" ? { kind: "branch" } : { kind: "none" };
+  if (last === "pod") return findPod(labels.slice(0, -2), namespace, cluster, domain);
   if (last !== "svc") return { kind: "none" };
-  if (!facts.namespaceExists(namespace)) return { kind: "none" };
-  return labels.length === 2 ? { kind: "branch" } : findService(labels.slice(0, -2), namespace, facts, domain);
+  if (!cluster.namespaceExists(namespace)) return { kind: "none" };
+  return findService(labels.slice(0, -2), namespace, cluster, domain);
 }
 
 /**
  * Finds 10-244-1-5.default.pod.cluster.local. The address is read from the name, without checking that such a pod exists.
  * CoreDNS calls that "pods insecure", and kubeadm configures it so.
  */
-function findPod(labels: string[], namespace: string, facts: ClusterFacts, domain: string): Found {
-  if (!facts.namespaceExists(namespace)) return { kind: "none" };
+function findPod(labels: string[], namespace: string, cluster: ClusterState, domain: string): Found {
+  if (!cluster.namespaceExists(namespace)) return { kind: "none" };
   if (labels.length === 0) return { kind: "branch" };
   const ip = hasLength(labels, 1) ? addressOfDashed(labels[0]) : undefined;
   return ip === undefined ? { kind: "none" } : { kind: "hosts", hosts: [{ name: `${labels[0]}.${namespace}.pod.${domain}`, ip, port: 0 }] };
 }
 
 /** Finds names below a namespace: `service`, `endpoint.service` and `_port._protocol.service`. */
-function findService(labels: string[], namespace: string, facts: ClusterFacts, domain: string): Found {
-  const name = labels.at(-1)!;
+function findService(labels: string[], namespace: string, cluster: ClusterState, domain: string): Found {
+  const name = labels.at(-1);
+  if (name === undefined) return { kind: "branch" };
   const rest = labels.slice(0, -1);
-  const service = facts.service(namespace, name);
+  const service = cluster.service(namespace, name);
   if (!service) return { kind: "none" };
   const base = `${name}.${namespace}.svc.${domain}`;
   if (service.spec?.type === "ExternalName") {
     return rest.length === 0 ? { kind: "alias", target: (service.spec.externalName ?? "").replace(/\.$/, "") } : { kind: "none" };
   }
   if (rest.length > 2) return { kind: "none" };
-  const filter = hasLength(rest, 2) ? { port: unscore(rest[0]), protocol: unscore(rest[1]) } : undefined;
+  const filter = hasLength(rest, 2) ? { port: stripUnderscore(rest[0]), protocol: stripUnderscore(rest[1]) } : undefined;
   const endpoint = rest.length === 1 ? rest[0] : undefined;
   // "_tcp.service" has only the names of ports below it.
   if (endpoint === "_tcp" || endpoint === "_udp") return { kind: "branch" };
   const hosts =
     isHeadless(service) || endpoint !== undefined
-      ? endpointHosts(facts.endpoints(namespace, name), base, endpoint, filter)
+      ? endpointHosts(cluster.endpoints(namespace, name), base, endpoint, filter)
       : clusterIPHosts(service, base, filter);
   return hosts.length > 0 ? { kind: "hosts", hosts } : { kind: "none" };
 }
@@ -123,28 +124,28 @@ function matches(port: { name: string; protocol: string }, filter?: PortFilter):
   return !filter || (port.name.toLowerCase() === filter.port && port.protocol.toLowerCase() === filter.protocol);
 }
 
-const unscore = (label: string) => label.replace(/^_/, "");
+const stripUnderscore = (label: string) => label.replace(/^_/, "");
 
-function nameServers(facts: ClusterFacts, domain: string): Host[] {
-  const service = facts.service("kube-system", "kube-dns");
+function nameServers(cluster: ClusterState, domain: string): Host[] {
+  const service = cluster.service("kube-system", "kube-dns");
   return service ? serviceIPs(service).map((ip) => ({ name: `ns.dns.${domain}`, ip, port: 53 })) : [];
 }
 
-function answerApex(question: Question, config: ZoneConfig, facts: ClusterFacts): Answer {
+function answerApex(question: Question, config: ZoneConfig, cluster: ClusterState): Answer {
   const name = question.name;
   const answer: Answer = { rcode: "NOERROR", authoritative: true, answers: [], authorities: [], additionals: [] };
   if (question.type === "SOA") answer.answers.push(soa(config));
   else if (question.type === "NS") {
     answer.answers.push({ type: "NS", name, ttl: config.ttl_seconds, data: `ns.dns.${config.domain}` });
-    for (const host of nameServers(facts, config.domain)) answer.additionals.push(addressRecord(host.name, host.ip, config));
+    for (const host of nameServers(cluster, config.domain)) answer.additionals.push(addressRecord(host.name, host.ip, config));
   } else answer.authorities.push(soa(config));
   return answer;
 }
 
-function answerReverse(question: Question, ip: string, facts: ClusterFacts, config: ZoneConfig): Answer | undefined {
+function answerReverse(question: Question, ip: string, cluster: ClusterState, config: ZoneConfig): Answer | undefined {
   const names = [
-    ...facts.servicesByIP(ip).map((s) => `${s.metadata.name}.${s.metadata.namespace}.svc.${config.domain}`),
-    ...facts.endpointsByIP(ip).map((e) => `${e.endpoint.hostname}.${e.service}.${e.namespace}.svc.${config.domain}`),
+    ...cluster.servicesByIP(ip).map((s) => `${s.metadata.name}.${s.metadata.namespace}.svc.${config.domain}`),
+    ...cluster.endpointsByIP(ip).map((e) => `${e.endpoint.hostname}.${e.service}.${e.namespace}.svc.${config.domain}`),
   ];
   if (names.length === 0) return undefined; // upstream may know the address: "fallthrough" in kubeadm's Corefile
   const answers: Record[] =
@@ -191,7 +192,7 @@ function addressRecord(name: string, ip: string, config: ZoneConfig): Record {
   return { type: ip.includes(":") ? "AAAA" : "A", name, ttl: config.ttl_seconds, data: ip };
 }
 
-/** The SOA record of the cluster's domain. Its `minimum` lets clients keep negative answers as long as positive ones. */
+/** The SOA record of the cluster domain. Its `minimum` lets clients cache negative answers as long as positive ones. */
 function soa(config: ZoneConfig): Record {
   const data = {
     mname: `ns.dns.${config.domain}`,

@@ -15,20 +15,20 @@ import { type EventSource, Manager, ownKey, Reconciler } from "@flotilla/control
 import { createCa, issue } from "@flotilla/pki";
 import { BY_SERVICE, createEndpoints, serviceOfSlice } from "./endpoints.ts";
 import { GatewayController } from "./gateway/controller.ts";
-import { compileIngresses, type IngressPorts } from "./ingress/compile.ts";
+import { compileIngresses, type PortNumbers } from "./ingress/compile.ts";
 import type { IngressMetrics } from "./metrics.ts";
+import { ProblemReporter } from "./problem-reporter.ts";
 import { Balancer } from "./proxy/balancer.ts";
 import { Forwarder } from "./proxy/forwarder.ts";
 import { createHandler } from "./proxy/handler.ts";
 import { createHttp1 } from "./proxy/http1.ts";
 import { createHttp2 } from "./proxy/http2.ts";
-import { Ports } from "./proxy/ports.ts";
+import { PortServers } from "./proxy/port-servers.ts";
 import { publishedAddresses, sameAddresses } from "./published.ts";
 import type { Certificate } from "./routing/table.ts";
 import type { Sources } from "./sources.ts";
-import { Teller } from "./tell.ts";
 
-export interface ControllerPorts {
+export interface ControllerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -39,30 +39,30 @@ export interface ControllerPorts {
 
 export interface ControllerConfig {
   address: string;
-  ports: IngressPorts;
-  /** "namespace/name" of the service through which clients reach the proxy. Its address becomes that of the Ingresses. */
+  ports: PortNumbers;
+  /** "namespace/name" of the Service in front of the proxy. Its address is published in the status of Ingresses. */
   publishService: string;
   useForwardedHeaders: boolean;
 }
 
 export interface IngressController {
   start(): void;
-  /** Whether the routes of all Ingresses are in use. */
+  /** Whether the routes of all Ingresses have been loaded. */
   ready(): boolean;
-  /** The port at which the proxy listens for one of the configured ports, which can be 0. */
+  /** Returns the actual listening port for a configured port, which may be 0. */
   portOf(port: number): number;
   stop(): Promise<void>;
 }
 
-/** Changes that come within this time lead to a single new table. */
-const SETTLE_MS = 20;
-/** Problems are told after this time, because the objects of a manifest are created one after another. */
-const PATIENCE_MS = 3_000;
+/** Changes within this window cause a single rebuild of the routing table. */
+const DEBOUNCE_MS = 20;
+/** Warning events are delayed by this long, because the objects of a manifest are created one at a time. */
+const EVENT_DELAY_MS = 3_000;
 const TABLE = "table";
 
-export function createIngress(ports: ControllerPorts, config: ControllerConfig): IngressController {
-  const { clock, random, log, client, metrics } = ports;
-  const manager = new Manager(ports);
+export function createIngress(deps: ControllerDeps, config: ControllerConfig): IngressController {
+  const { clock, random, log, client, metrics } = deps;
+  const manager = new Manager(deps);
   const { informers } = manager;
   const base = { clock, random, log };
   const ingresses = informers.informer(Ingresses);
@@ -71,13 +71,14 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
   const secrets = informers.informer(Secrets);
   const slices = informers.informer(EndpointSlices, { indexers: { [BY_SERVICE]: serviceOfSlice } });
   const recorder = manager.eventRecorder({ component: "flotilla-ingress-controller" });
-  const teller = new Teller(recorder);
+  const reporter = new ProblemReporter(recorder);
 
   const balancer = new Balancer(createEndpoints(slices, services), clock);
-  const [one, two] = [createHttp1(clock), createHttp2(clock)];
-  const forwarder = new Forwarder({ clock, random, balancer, transports: { http: one, https: one, h2c: two, h2: two } });
-  const handler = createHandler({ ...ports, forwarder, answered: metrics.answered }, config);
-  const listening = new Ports(handler, ports, config.address);
+  const http1 = createHttp1(clock);
+  const http2 = createHttp2(clock);
+  const forwarder = new Forwarder({ clock, random, balancer, transports: { http: http1, https: http1, h2c: http2, h2: http2 } });
+  const handler = createHandler({ ...deps, forwarder, answered: metrics.answered }, config);
+  const servers = new PortServers(handler, deps, config.address);
 
   const find = <T>(lister: { get(name: string, namespace?: string): T | undefined }, key: string) => {
     const { name, namespace } = splitKey(key);
@@ -94,8 +95,8 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
   const ours = () => ingresses.lister.list().filter(isOurs);
 
   const checkCertificate = (certificate: Certificate) => void createSecureContext(certificate);
-  const changed = () => tables.queue.addAfter(TABLE, SETTLE_MS);
-  const gateways = new GatewayController({ ...ports, informers, sources, checkCertificate, changed }, config.publishService);
+  const changed = () => tables.queue.addAfter(TABLE, DEBOUNCE_MS);
+  const gateways = new GatewayController({ ...deps, informers, sources, checkCertificate, changed }, config.publishService);
 
   let problems: ReadonlyMap<KubeObject, readonly string[]> = new Map();
   let ready = false;
@@ -112,14 +113,14 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
         checkCertificate,
       });
       problems = compiled.problems;
-      await listening.update({ entries: [...compiled.entries, ...gateways.compile()] });
+      await servers.update({ entries: [...compiled.entries, ...gateways.compile()] });
       if (!ready) log.info("serving", { ingresses: ours().length });
       ready = true;
-      telling.queue.addAfter(TABLE, PATIENCE_MS);
+      events.queue.addAfter(TABLE, EVENT_DELAY_MS);
     },
   });
-  const telling = new Reconciler(base, { name: "events", reconcile: async () => teller.tell(problems) });
-  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { settle_ms: SETTLE_MS });
+  const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.tell(problems) });
+  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { settle_ms: DEBOUNCE_MS });
   rebuildOn(ingresses);
   rebuildOn(classes);
   rebuildOn(services);
@@ -142,20 +143,21 @@ export function createIngress(ports: ControllerPorts, config: ControllerConfig):
   status.watch(classes, everyIngress);
   status.watch(services, ({ metadata }) => (`${metadata.namespace}/${metadata.name}` === config.publishService ? everyIngress() : []));
 
-  // Without any object there is no event, but the ports must answer nevertheless.
+  // Without any objects no event triggers a sync, but the ports must be served anyway.
   tables.queue.add(TABLE);
-  for (const [name, controller] of Object.entries({ tables, telling, status, gateways })) manager.addReconciler(name, () => controller);
+  for (const [name, controller] of Object.entries({ tables, telling: events, status, gateways }))
+    manager.addReconciler(name, () => controller);
   let running: ReturnType<Manager["start"]> | undefined;
   return {
     start() {
       running = manager.start();
     },
     ready: () => ready,
-    portOf: (port) => listening.numberOf(port),
+    portOf: (port) => servers.numberOf(port),
     async stop() {
-      await Promise.all([running?.stop(), listening.close()]);
-      one.close();
-      two.close();
+      await Promise.all([running?.stop(), servers.close()]);
+      http1.close();
+      http2.close();
     },
   };
 }

@@ -15,7 +15,7 @@ before(async () => {
 });
 after(() => fixture.stop());
 
-test("the default backend answers in place of errors, and is told what has happened", async () => {
+test("the default backend serves error pages, and gets the error in headers", async () => {
   const annotations = { "custom-http-errors": "404,503", "default-backend": "pages" };
   fixture.ingress("shop", "shop.test", { "/": "web" }, annotations);
   const accept = { accept: "text/html" };
@@ -24,8 +24,8 @@ test("the default backend answers in place of errors, and is told what has happe
     (reply) => reply.echo.pod === "pages",
   );
   assert.deepEqual([code, echo.url, echo.method], [200, "/", "GET"]);
-  const told = Object.entries(echo.headers!).filter(([name]) => /^x-(code|format|original|namespace|ingress|service)/.test(name));
-  assert.deepEqual(Object.fromEntries(told), {
+  const errorHeaders = Object.entries(echo.headers!).filter(([name]) => /^x-(code|format|original|namespace|ingress|service)/.test(name));
+  assert.deepEqual(Object.fromEntries(errorHeaders), {
     "x-code": "404",
     "x-format": "text/html",
     "x-original-uri": "/404?a=b",
@@ -47,7 +47,7 @@ test("the default backend gets the whole request if the service has no pods", as
   assert.deepEqual([echo.url, echo.method, echo.body, echo.headers!["x-code"]], ["/a?b", "POST", "hello", "503"]);
 });
 
-test("without a default backend, errors become the page for unknown hosts", async () => {
+test("without a default backend, errors get the page for unknown hosts", async () => {
   fixture.ingress("plain", "plain.test", { "/": "web" }, { "custom-http-errors": "500" });
   const { text } = await fixture.settled({ host: "plain.test", path: "/500" }, ({ code }) => code === 404);
   assert.equal(text, "default backend - 404\n");

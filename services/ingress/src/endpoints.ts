@@ -14,19 +14,19 @@ export const serviceOfSlice = ({ metadata }: EndpointSlice): string[] => {
 
 /** Returns a function that finds the ready pods behind a port. It returns the same array until the service's endpoints change. */
 export function createEndpoints(slices: Informer<EndpointSlice>, services: Informer<Service>): EndpointsOf {
-  const known = new Map<string, Map<string, readonly string[]>>();
-  const forget = (slice: EndpointSlice) => {
-    for (const key of serviceOfSlice(slice)) known.delete(key);
+  const cache = new Map<string, Map<string, readonly string[]>>();
+  const invalidate = (slice: EndpointSlice) => {
+    for (const key of serviceOfSlice(slice)) cache.delete(key);
   };
-  slices.subscribe({ add: forget, update: forget, delete: forget });
+  slices.subscribe({ add: invalidate, update: invalidate, delete: invalidate });
   return ({ service, portName, port }) => {
     const [namespace, name] = service.split("/") as [string, string];
     const { type, externalName } = services.lister.get(name, namespace)?.spec ?? {};
     if (type === "ExternalName") return externalName ? [`${externalName}:${port}`] : [];
-    let ports = known.get(service);
+    let ports = cache.get(service);
     if (!ports) {
       ports = new Map();
-      known.set(service, ports);
+      cache.set(service, ports);
     }
     let addresses = ports.get(portName);
     if (!addresses) {
@@ -37,10 +37,10 @@ export function createEndpoints(slices: Informer<EndpointSlice>, services: Infor
   };
 }
 
-/** Returns the ready endpoints, or else those that are terminating but still answer. */
+/** Returns the ready endpoints, falling back to those that are terminating but still serving. */
 export function readyAddresses(slices: readonly EndpointSlice[], portName: string): readonly string[] {
   const ready = new Set<string>();
-  const ending = new Set<string>();
+  const terminating = new Set<string>();
   for (const { ports, endpoints } of slices) {
     const port = ports?.find(({ name, protocol }) => (name ?? "") === portName && (protocol ?? "TCP") === "TCP")?.port;
     if (!port) continue;
@@ -49,8 +49,8 @@ export function readyAddresses(slices: readonly EndpointSlice[], portName: strin
       if (ip === undefined) continue;
       const address = joinHostPort(ip, port);
       if (conditions?.ready ?? true) ready.add(address);
-      else if (conditions?.serving && conditions.terminating) ending.add(address);
+      else if (conditions?.serving && conditions.terminating) terminating.add(address);
     }
   }
-  return [...(ready.size > 0 ? ready : ending)].sort();
+  return [...(ready.size > 0 ? ready : terminating)].sort();
 }

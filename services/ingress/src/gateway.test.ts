@@ -18,7 +18,7 @@ before(async () => {
 });
 after(() => fixture.stop());
 
-/** Creates a Gateway whose service has a free port already, because the ports that the proxy chooses itself may be taken here. */
+/** Creates a Gateway whose Service already has a free port, because the ports that the proxy would allocate may be in use on this host. */
 async function createGateway(name: string, listeners: GatewayListener[]): Promise<number> {
   const targetPort = await freePort();
   const { port } = listeners[0]!;
@@ -34,7 +34,7 @@ async function createGateway(name: string, listeners: GatewayListener[]): Promis
 const isTrue = (conditions: readonly { type: string; status: string }[] | undefined, type: string) =>
   conditions?.find((one) => one.type === type)?.status === "True";
 
-test("a Gateway gets a service and an address, and its routes lead to pods", async () => {
+test("a Gateway gets a Service and an address, and routes requests to pods", async () => {
   const copies: string[] = [];
   const mirror = http.createServer((request, response) => {
     copies.push(request.url!);
@@ -96,7 +96,7 @@ test("a Gateway gets a service and an address, and its routes lead to pods", asy
   );
 });
 
-test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has a listener with TLS of its own", async () => {
+test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS listener", async () => {
   const env = { now_ms: Date.now(), random: seededRandom(3) };
   const { cert, key } = issue(
     createCa("test", env),

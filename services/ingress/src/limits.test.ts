@@ -16,7 +16,7 @@ before(async () => {
 });
 after(() => fixture.stop());
 
-test("limit-connections refuses a request while the client has too many others open", async () => {
+test("limit-connections rejects a request while the client has too many in flight", async () => {
   fixture.ingress("few", "few.test", { "/": "slow", "/large": "large" }, { "limit-connections": "2" });
   await fixture.settled({ host: "few.test", path: "/large" }, ({ code }) => code === 200);
   const two = [1, 2].map(() => fixture.ask({ host: "few.test" }));
@@ -30,12 +30,12 @@ test("limit-connections refuses a request while the client has too many others o
   assert.equal((await next).code, 200);
 });
 
-test("limit-rate slows answers down after the first part of them", async () => {
+test("limit-rate throttles responses after limit-rate-after bytes", async () => {
   fixture.ingress("calm", "calm.test", { "/": "large" }, { "limit-rate": "400", "limit-rate-after": "100" });
   await fixture.settled({ host: "calm.test" }, ({ code }) => code === 200);
-  const begun_ms = performance.now();
+  const start_ms = performance.now();
   const { text } = await fixture.ask({ host: "calm.test" });
-  const took_ms = performance.now() - begun_ms;
+  const took_ms = performance.now() - start_ms;
   assert.equal(text.length, 300 * KB);
   assert.ok(took_ms > 400, `200 KB at 400 KB a second took ${took_ms} ms`);
 });

@@ -6,7 +6,7 @@ import { createMetrics } from "./metrics.ts";
 
 const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig; empty: the pod's own service account" },
-  "apiserver-host": { type: "string", default: "https://10.96.0.1", help: "API server, where no kubeconfig is given" },
+  "apiserver-host": { type: "string", default: "https://10.96.0.1", help: "API server URL, used if no kubeconfig is given" },
   "bind-address": { type: "string", default: "0.0.0.0", help: "address to listen on" },
   "http-port": { type: "int", default: 80, help: "port for http" },
   "https-port": { type: "int", default: 443, help: "port for https" },
@@ -16,7 +16,7 @@ const FLAGS = {
     default: "kube-system/ingress",
     help: "namespace/name of the service whose address the Ingresses get",
   },
-  "use-forwarded-headers": { type: "bool", default: false, help: "believe X-Forwarded-* of clients, which are all proxies then" },
+  "use-forwarded-headers": { type: "bool", default: false, help: "trust incoming X-Forwarded-* headers; use only behind another proxy" },
 } satisfies FlagSpecs;
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -24,19 +24,19 @@ const readFile = (path: string) => readFileSync(path, "utf8");
 
 await runMain(
   "ingress",
-  "Leads HTTP requests from outside of the cluster to its services, as Ingresses ask for.",
+  "Routes external HTTP requests to Services, as configured by Ingresses and Gateways.",
   FLAGS,
-  async (flags, ports) => {
+  async (flags, deps) => {
     const access = flags.kubeconfig
       ? loadKubeconfig(flags.kubeconfig, readFile)
       : inClusterConfig(
           { readFile },
           { server: flags["apiserver-host"], caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` },
         );
-    const client = createClient({ ...ports, readFile }, { ...access, userAgent: "flotilla-ingress" });
+    const client = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla-ingress" });
     const metrics = createMetrics();
     const controller = createIngress(
-      { ...ports, client, metrics, accessLog: bufferedLines((text) => void process.stdout.write(text)) },
+      { ...deps, client, metrics, accessLog: bufferedLines((text) => void process.stdout.write(text)) },
       {
         address: flags["bind-address"],
         ports: { http: flags["http-port"], https: flags["https-port"] },
@@ -48,7 +48,7 @@ await runMain(
     const pages = await servePages(flags["bind-address"], flags["healthz-port"], async (path) => {
       if (path === "/metrics") return { code: 200, body: await metrics.registry.metrics() };
       if (path !== "/healthz") return undefined;
-      return controller.ready() ? { code: 200, body: "ok" } : { code: 503, body: "the routes are not known yet" };
+      return controller.ready() ? { code: 200, body: "ok" } : { code: 503, body: "routes are not synced yet" };
     });
     return {
       async stop() {

@@ -9,13 +9,13 @@ export function createMetrics(): IngressMetrics {
   const registry = new Registry();
   const requests = new Counter({
     name: "flotilla_ingress_requests_total",
-    help: "Requests answered, by the object that their route comes from and the status code",
+    help: "Requests handled, by route owner and status code",
     labelNames: ["owner", "status"],
     registers: [registry],
   });
   const duration = new Histogram({
     name: "flotilla_ingress_request_duration_seconds",
-    help: "Time from a request to the end of its answer",
+    help: "Time from a request to the end of its response",
     buckets: [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10],
     registers: [registry],
   });

@@ -25,7 +25,7 @@ function certificate(commonName: string): { "tls.crt": string; "tls.key": string
   return { "tls.crt": cert, "tls.key": key };
 }
 
-/** The name in the certificate that the proxy shows to clients of this host. */
+/** Returns the common name of the certificate that the proxy presents for this host. */
 const shownName = (servername: string) =>
   new Promise<string>((resolve, reject) => {
     const socket = connect({ host: "127.0.0.1", port: fixture.port(true), servername, rejectUnauthorized: false }, () => {
@@ -115,7 +115,7 @@ test("gRPC: HTTP/2 from the client to the pod, with trailers", async () => {
   }
 });
 
-test("an answer is passed on as it comes, and a broken one breaks off", async () => {
+test("responses are streamed, and an upstream failure aborts them", async () => {
   const server = http.createServer((request, response) => {
     response.write("first");
     if (request.url === "/broken") setImmediate(() => response.destroy());
@@ -124,7 +124,7 @@ test("an answer is passed on as it comes, and a broken one breaks off", async ()
   await fixture.serve("slow", [server]);
   fixture.ingress("slow", "slow.test", { "/": "slow" });
   await fixture.settled({ host: "slow.test" }, ({ code }) => code === 200);
-  // The pod only ends its answer when the request has ended, so this would hang if the proxy collected either of them.
+  // The pod only finishes its response after the request body, so this would hang if the proxy buffered either.
   const options = { host: "127.0.0.1", port: fixture.port(), method: "POST", headers: { host: "slow.test" } };
   const text = await new Promise((resolve, reject) => {
     let all = "";
@@ -142,7 +142,7 @@ test("an answer is passed on as it comes, and a broken one breaks off", async ()
   await assert.rejects(fixture.ask({ host: "slow.test", path: "/broken" }), /aborted|hang up|ECONNRESET/);
 });
 
-test("a request that runs while the proxy stops is answered", async () => {
+test("an in-flight request completes during shutdown", async () => {
   const other = new IngressFixture();
   await other.start();
   const asked = Promise.withResolvers<http.ServerResponse>();

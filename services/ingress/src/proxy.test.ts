@@ -15,7 +15,7 @@ after(() => fixture.stop());
 
 const ok = ({ code }: { code: number }) => code === 200;
 
-test("requests are led by host and path, to all pods in turn, and say where they came from", async () => {
+test("requests are routed by host and path, balanced round-robin, and get X-Forwarded headers", async () => {
   fixture.ingress("shop", "shop.test", { "/": "web", "/api": "api" });
   await fixture.settled({ host: "shop.test" }, ok);
   const pods = await Promise.all([1, 2].map(async () => (await fixture.ask({ host: "shop.test", path: "/apis" })).echo.pod));
@@ -42,7 +42,7 @@ test("rewrite-target puts the captured groups into the path", async () => {
   assert.equal((await fixture.ask({ host: "rewrite.test", path: "/OLD" })).echo.url, "/new/");
 });
 
-test("redirects and the start page", async () => {
+test("redirects and app-root", async () => {
   fixture.ingress("moved", "moved.test", { "/": "web" }, { "permanent-redirect": "https://example.com/" });
   const moved = await fixture.settled({ host: "moved.test" }, ({ code }) => code === 301);
   assert.equal(moved.headers.location, "https://example.com/");
@@ -55,7 +55,7 @@ test("redirects and the start page", async () => {
   assert.equal(secure.headers.location, "https://secure.test/a?b");
 });
 
-test("basic authentication takes the hashes of htpasswd, and a missing Secret lets nobody in", async () => {
+test("basic authentication accepts htpasswd hashes, and a missing Secret denies all requests", async () => {
   const users = [
     "md5:$apr1$Aps8wJnv$JAeA6OOLTVaAjJuLMhkKj1", // written by: openssl passwd -apr1 -salt Aps8wJnv secret
     "sha:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=",
@@ -75,7 +75,7 @@ test("basic authentication takes the hashes of htpasswd, and a missing Secret le
   await fixture.settled({ host: "lost.test" }, ({ code }) => code === 401);
 });
 
-test("an authentication server decides about each request, and names the user", async () => {
+test("an external authentication server authorizes each request and supplies the user", async () => {
   const server = http.createServer(({ headers }, response) => {
     if (headers.cookie === "session=ann") response.setHeader("X-User", "ann");
     response.writeHead(headers.cookie ? 200 : 401).end();
@@ -99,7 +99,7 @@ test("an authentication server decides about each request, and names the user", 
   assert.equal((await fixture.ask({ host: "sso.test", headers: { cookie: "session=ann" } })).code, 500);
 });
 
-test("only allowed networks get through, and too large bodies are refused", async () => {
+test("only allowed CIDRs get through, and oversized bodies are rejected", async () => {
   fixture.ingress("closed", "closed.test", { "/": "web" }, { "whitelist-source-range": "10.0.0.0/8, 192.168.0.1" });
   await fixture.settled({ host: "closed.test" }, ({ code }) => code === 403);
   fixture.ingress("small", "small.test", { "/": "web" }, { "proxy-body-size": "1k", "whitelist-source-range": "127.0.0.0/8" });
@@ -116,7 +116,7 @@ test("a client that sends too many requests gets 503", async () => {
   assert.ok(ok(await fixture.ask({ host: "small.test" })));
 });
 
-test("CORS headers, and the answer to a preflight request", async () => {
+test("CORS headers and preflight responses", async () => {
   fixture.ingress("cors", "cors.test", { "/": "web" }, { "enable-cors": "true", "cors-allow-origin": "https://*.example.com" });
   await fixture.settled({ host: "cors.test" }, ok);
   const headers = { origin: "https://a.example.com", "access-control-request-method": "PUT" };
@@ -127,7 +127,7 @@ test("CORS headers, and the answer to a preflight request", async () => {
   assert.equal(other.headers["access-control-allow-origin"], undefined);
 });
 
-test("a cookie leads a client to the same pod again", async () => {
+test("cookie affinity keeps a client on the same pod", async () => {
   fixture.ingress("sticky", "sticky.test", { "/": "web" }, { affinity: "cookie", "session-cookie-name": "route" });
   const first = await fixture.settled({ host: "sticky.test" }, ok);
   const cookie = first.headers["set-cookie"]![0]!.split(";")[0]!;
@@ -139,14 +139,14 @@ test("a cookie leads a client to the same pod again", async () => {
   );
 });
 
-test("a canary gets the requests that ask for it", async () => {
+test("a canary gets the requests that opt in", async () => {
   fixture.ingress("main", "canary.test", { "/": "web" });
   fixture.ingress("next", "canary.test", { "/": "api" }, { canary: "true", "canary-by-header": "X-Canary", "canary-weight": "0" });
   await fixture.settled({ host: "canary.test", headers: { "x-canary": "always" } }, ({ echo }) => echo.pod === "api");
   assert.match((await fixture.ask({ host: "canary.test" })).echo.pod!, /^web/);
 });
 
-test("a pod that doesn't answer is passed over, and without any pod the answer is 503", async () => {
+test("an unreachable pod is skipped, and without any pod the response is 503", async () => {
   const [dead] = await fixture.service("half", ["dead", "alive"]);
   dead!.close();
   fixture.ingress("half", "half.test", { "/": "half", "/gone": "nowhere" });
@@ -159,7 +159,7 @@ test("a pod that doesn't answer is passed over, and without any pod the answer i
   assert.equal((await fixture.ask({ host: "half.test", path: "/gone" })).code, 503);
 });
 
-test("what can't be followed is told by events, and protection that is missing closes the Ingress", async () => {
+test("unsupported annotations cause events, and unsupported access control fails closed", async () => {
   fixture.ingress("odd", "odd.test", { "/": "web" }, { "proxy-next-upstream": "error" });
   fixture.ingress("snippet", "snippet.test", { "/": "web" }, { "configuration-snippet": "deny all;" });
   await fixture.settled({ host: "odd.test" }, ok);

@@ -16,11 +16,12 @@ export const decodeSecret = (secret: Secret, key: string): string | undefined =>
 /** One object for each Secret, so that its certificate is only loaded once. */
 const certificates = new WeakMap<Secret, Certificate | string>();
 
-/** Returns the certificate in a Secret of the type kubernetes.io/tls, or what is wrong with it. */
+/** Returns the certificate in a kubernetes.io/tls Secret, or an error message. */
 export function certificateOf(secret: Secret, check: (certificate: Certificate) => void): Certificate | string {
   const known = certificates.get(secret);
   if (known !== undefined) return known;
-  const [cert, key] = [decodeSecret(secret, "tls.crt"), decodeSecret(secret, "tls.key")];
+  const cert = decodeSecret(secret, "tls.crt");
+  const key = decodeSecret(secret, "tls.key");
   let found: Certificate | string = "it has no tls.crt and tls.key";
   if (cert !== undefined && key !== undefined) {
     try {
@@ -37,7 +38,7 @@ export function certificateOf(secret: Secret, check: (certificate: Certificate) 
 /** Protocols that a service's port names in `appProtocol` (KEP-3726). */
 const APP_PROTOCOLS: Record<string, Protocol> = { "kubernetes.io/h2c": "h2c", https: "https", HTTPS: "https" };
 
-/** Returns the service's port with this number or name, or what is wrong. */
+/** Returns the Service port with this number or name, or an error message. */
 export function targetOf(
   sources: Sources,
   key: string,

@@ -1,6 +1,6 @@
 // Starts the proxy for Ingresses without an API server, with one route from the command line.
 import { silentLogger } from "@flotilla/base";
-import { Balancer, createHandler, createHttp1, createHttp2, Forwarder, HostTable, Ports, type Route } from "@flotilla/ingress/proxy";
+import { Balancer, createHandler, createHttp1, createHttp2, Forwarder, HostTable, PortServers, type Route } from "@flotilla/ingress/proxy";
 import { systemClock, systemRandom } from "@flotilla/process";
 
 const [port, backend] = process.argv.slice(2) as [string, string];
@@ -24,6 +24,6 @@ const routes = new HostTable<readonly Route[]>("one");
 routes.at("", () => [route]);
 const listeners = new HostTable<{ routes: typeof routes }>("one");
 listeners.at("", () => ({ routes }));
-await new Ports(handler, ports, "127.0.0.1").update({
+await new PortServers(handler, ports, "127.0.0.1").update({
   entries: [{ port: Number(port), publicPort: 80, certificates: undefined, listeners, missing: { code: 404, body: "" } }],
 });

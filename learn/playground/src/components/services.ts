@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { createInformerFactory } from "@flotilla/client";
-import { answerZone, type ClusterFacts, clusterInformers, createClusterFacts } from "@flotilla/dns/cluster-zone";
+import { answerZone, type ClusterState, clusterInformers, createClusterState } from "@flotilla/dns/cluster-zone";
 import { type NodeFacts, planRules } from "@flotilla/kube-proxy/rules";
 import { DOMAIN } from "../network/names.ts";
 import type { Place, ServiceRoutes } from "../network/pod-network.ts";
@@ -26,7 +26,7 @@ export class ServiceNetwork implements ServiceRoutes {
   private readonly servers: readonly string[];
   private read = (): [readonly Service[], readonly EndpointSlice[]] => [[], []];
   private readonly policies = new PolicyJudge();
-  private facts: ClusterFacts | undefined;
+  private facts: ClusterState | undefined;
   private readonly rules = new Map<string, Rules>();
   private readonly turns = new Map<string, number>();
 
@@ -44,7 +44,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const changed = () => this.rules.clear();
     for (const informer of [informers.services, informers.slices]) informer.subscribe({ add: changed, update: changed, delete: changed });
     this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
-    this.facts = createClusterFacts(informers);
+    this.facts = createClusterState(informers);
     factory.start(new AbortController().signal);
     this.policies.start(process, client);
   };

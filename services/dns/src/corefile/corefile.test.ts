@@ -53,7 +53,7 @@ consul.local:53 {  # a stub domain
   assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(zoneOf), ["consul.local", "consul.local", "", ""]);
 });
 
-test("hosts answer by name, type and address, and leave other names to the next plug-in only if told so", () => {
+test("hosts resolves by name, type and address, and only falls through if configured to", () => {
   const { servers } = read(`. {
     hosts {
         10.0.1.100 legacy-db.company.com db
@@ -63,14 +63,14 @@ test("hosts answer by name, type and address, and leave other names to the next 
     }
   }
   company.org { hosts company.org { 10.0.0.1 www.company.org } }`);
-  const ask = (type: string, name: string, at = 0) => show(answerHosts(servers[at]!.hosts!, { type, name }));
-  assert.equal(ask("A", "Legacy-DB.company.com"), "NOERROR, Legacy-DB.company.com 60 A 10.0.1.100");
-  assert.equal(ask("AAAA", "legacy-db.company.com"), "NOERROR, legacy-db.company.com 60 AAAA fd00::5");
-  assert.equal(ask("MX", "db"), "NOERROR");
-  assert.match(ask("PTR", "100.1.0.10.in-addr.arpa")!, /PTR legacy-db\.company\.com.*PTR db$/);
-  assert.equal(ask("A", "other.company.com"), undefined);
-  assert.equal(ask("A", "other.company.org", 1), "SERVFAIL");
-  assert.equal(ask("A", "elsewhere.org", 1), undefined);
+  const lookup = (type: string, name: string, at = 0) => show(answerHosts(servers[at]!.hosts!, { type, name }));
+  assert.equal(lookup("A", "Legacy-DB.company.com"), "NOERROR, Legacy-DB.company.com 60 A 10.0.1.100");
+  assert.equal(lookup("AAAA", "legacy-db.company.com"), "NOERROR, legacy-db.company.com 60 AAAA fd00::5");
+  assert.equal(lookup("MX", "db"), "NOERROR");
+  assert.match(lookup("PTR", "100.1.0.10.in-addr.arpa")!, /PTR legacy-db\.company\.com.*PTR db$/);
+  assert.equal(lookup("A", "other.company.com"), undefined);
+  assert.equal(lookup("A", "other.company.org", 1), "SERVFAIL");
+  assert.equal(lookup("A", "elsewhere.org", 1), undefined);
 });
 
 test("names are rewritten by the first rule that matches", () => {
@@ -94,7 +94,7 @@ test("names are rewritten by the first rule that matches", () => {
   for (const [name, expected] of table) assert.equal(rewriteName(servers[0]!.rewrites, name), expected);
 });
 
-test("templates make answers from the question", () => {
+test("templates build answers from the query", () => {
   const { servers } = read(`. {
     template IN AAAA { rcode NOERROR }
     template IN A ip.example {
@@ -104,15 +104,15 @@ test("templates make answers from the question", () => {
     }
     template ANY ANY invalid. { rcode NXDOMAIN }
   }`);
-  const ask = (type: string, name: string) =>
+  const lookup = (type: string, name: string) =>
     show(servers[0]!.templates.map((t) => answerTemplate(t, { type, name })).find((answer) => answer));
-  assert.equal(ask("AAAA", "www.example"), "NOERROR");
-  assert.equal(ask("A", "ip-3-4.ip.example"), "NOERROR, ip-3-4.ip.example 60 A 10.0.3.4");
-  assert.equal(ask("A", "www.ip.example"), undefined);
-  assert.equal(ask("A", "x.invalid"), "NXDOMAIN");
+  assert.equal(lookup("AAAA", "www.example"), "NOERROR");
+  assert.equal(lookup("A", "ip-3-4.ip.example"), "NOERROR, ip-3-4.ip.example 60 A 10.0.3.4");
+  assert.equal(lookup("A", "www.ip.example"), undefined);
+  assert.equal(lookup("A", "x.invalid"), "NXDOMAIN");
 });
 
-test("what isn't supported is listed, and the rest works", () => {
+test("unsupported directives are reported, and the rest works", () => {
   const { servers, unsupported } = read(
     `tls://.:853 {
     autopath @kubernetes
@@ -127,7 +127,7 @@ test("what isn't supported is listed, and the rest works", () => {
     'port 853 in "tls://.:853"',
     "kubernetes namespaces",
     "cache disable",
-    "plug-in autopath",
+    "plugin autopath",
     "rewrite ttl",
     "forward to https://9.9.9.9",
   ]);

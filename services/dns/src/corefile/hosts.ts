@@ -5,17 +5,17 @@ import { CorefileError, type Directive } from "./parse.ts";
 
 const TTL_SECONDS = 3600;
 
-/** The plug-in `hosts`: addresses in the form of /etc/hosts. */
+/** The `hosts` plugin: entries in /etc/hosts format. */
 export interface Hosts {
   addresses: Map<string, string[]>;
   names: Map<string, string[]>;
   ttl_seconds: number;
   zones: string[];
-  /** Zones whose unknown names are left to the next plug-in. Undefined if there are none. */
+  /** Zones whose unknown names fall through to the next plugin. Undefined if there are none. */
   fallthrough: string[] | undefined;
 }
 
-/** Reads the plug-in's lines. @param readFile reads the file that it may name */
+/** Parses the plugin's directive. @param readFile reads the hosts file, if there is one */
 export function readHosts({ args, block, line }: Directive, serverZones: string[], readFile: (path: string) => string): Hosts {
   const file = args[0]?.startsWith("/") ? args[0] : undefined;
   const zones = args.slice(file ? 1 : 0).map(normalize);
@@ -52,7 +52,7 @@ const entriesOf = (text: string): string[][] =>
     return words.length > 1 ? [words] : [];
   });
 
-/** Answers a question, or returns undefined if the next plug-in shall do it. */
+/** Answers a query, or returns undefined to fall through to the next plugin. */
 export function answerHosts(hosts: Hosts, question: Question): Answer | undefined {
   const name = normalize(question.name);
   const ip = addressOfReverse(name);
@@ -74,5 +74,5 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
     return answer(addresses.filter((address) => address.includes(":") === (type === "AAAA")).map((data) => record(type, data)));
   }
   if (ip !== undefined || hosts.fallthrough?.some((zone) => isWithin(name, zone))) return undefined;
-  return answer([], "SERVFAIL"); // without an SOA record there is no valid "no such name", so CoreDNS answers this, too
+  return answer([], "SERVFAIL"); // NXDOMAIN requires an SOA record, so CoreDNS returns SERVFAIL, too
 }

@@ -1,4 +1,4 @@
-/** Lower case, without the dot at the end. The root is "". */
+/** Lowercases a name and strips its trailing dot. The root is "". */
 export const normalize = (name: string): string => name.toLowerCase().replace(/\.$/, "");
 
 /** Whether a name is a zone or below it. Both must be normalized. */

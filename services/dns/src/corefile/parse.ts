@@ -1,4 +1,4 @@
-/** One line of a Corefile: a plug-in's name or an option, its arguments, and the lines in its braces. */
+/** A Corefile directive: a plugin or option name, its arguments, and its nested block. */
 export interface Directive {
   name: string;
   args: string[];
@@ -7,12 +7,12 @@ export interface Directive {
 }
 
 export interface ServerBlock {
-  /** The addresses in front of the brace, such as "example.org:53" or ".". */
+  /** The server block's keys, such as "example.org:53" or ".". */
   addresses: string[];
   directives: Directive[];
 }
 
-/** What is wrong with a Corefile, in the form "Corefile:LINE: …". */
+/** An invalid Corefile. The message has the form "Corefile:LINE: …". */
 export class CorefileError extends Error {
   constructor(line: number, message: string, options?: ErrorOptions) {
     super(`Corefile:${line}: ${message}`, options);
@@ -33,8 +33,9 @@ export function parseCorefile(text: string): ServerBlock[] {
     const addresses: string[] = [];
     for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at])
       addresses.push(...token.text.split(",").filter(Boolean));
-    if (!tokens[at]) throw new CorefileError(tokens.at(-1)!.line, `server block "${addresses.join(" ")}" has no braces`);
-    if (addresses.length === 0) throw new CorefileError(tokens[at]!.line, "a server block needs a zone in front of its brace");
+    const brace = tokens[at];
+    if (!brace) throw new CorefileError(tokens.at(-1)?.line ?? 1, `server block "${addresses.join(" ")}" has no braces`);
+    if (addresses.length === 0) throw new CorefileError(brace.line, "a server block needs a zone in front of its brace");
     const body = parseBlock(tokens, at + 1);
     blocks.push({ addresses, directives: body.directives });
     at = body.end;
@@ -42,7 +43,7 @@ export function parseCorefile(text: string): ServerBlock[] {
   return blocks;
 }
 
-/** Parses lines up to the closing brace. Returns also the index of the token behind it. */
+/** Parses directives up to the closing brace. `end` is the index of the next token. */
 function parseBlock(tokens: readonly Token[], start: number): { directives: Directive[]; end: number } {
   const directives: Directive[] = [];
   let at = start;

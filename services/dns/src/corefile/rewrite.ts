@@ -2,7 +2,7 @@ import type { Record } from "../records.ts";
 import { normalize } from "./names.ts";
 import { CorefileError, type Directive } from "./parse.ts";
 
-/** A rule of the plug-in `rewrite` for names. Returns the new name, or undefined if the rule doesn't match. */
+/** A name rule of the `rewrite` plugin. `apply` returns the new name, or undefined if the rule doesn't match. */
 export interface Rewrite {
   apply(name: string): string | undefined;
   /** Whether later rules are applied, too. */
@@ -12,8 +12,8 @@ export interface Rewrite {
 const KINDS = ["exact", "prefix", "suffix", "substring", "regex"];
 
 /**
- * Reads a rule such as `rewrite name exact a.example b.example`. Returns undefined for rules about other things than names, which
- * aren't supported. Answers always get the name of the question back, as with `answer auto`.
+ * Parses a rule such as `rewrite name exact a.example b.example`. Returns undefined for other kinds of rewrites, which aren't supported.
+ * Answers always get the original query name back, as with `answer auto`.
  */
 export function readRewrite({ args, block, line }: Directive): Rewrite | undefined {
   let words = args;
@@ -32,11 +32,12 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
     suffix: (name) => (name.endsWith(old) ? name.slice(0, name.length - old.length) + fresh : undefined),
     substring: (name) => (name.includes(from) ? name.replaceAll(from, to) : undefined),
   };
-  if (kind !== "regex") return { apply: rules[kind]!, continues };
+  const apply = rules[kind];
+  if (apply) return { apply, continues };
   const pattern = regex(from, line);
   return {
     continues,
-    // CoreDNS matches the name with its dot at the end.
+    // CoreDNS matches the name with its trailing dot.
     apply(name) {
       const match = pattern.exec(`${name}.`);
       return match ? normalize(to.replace(/\{(\d+)\}/g, (_, group) => match[Number(group)] ?? "")) : undefined;
@@ -44,7 +45,7 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
   };
 }
 
-/** Compiles a regular expression of Go. Its named groups have another syntax. */
+/** Compiles a Go regular expression, whose named groups use a different syntax. */
 export function regex(text: string, line: number): RegExp {
   try {
     return new RegExp(text.replaceAll("(?P<", "(?<"), "i");
@@ -65,7 +66,7 @@ export function rewriteName(rules: readonly Rewrite[], name: string): string {
   return current;
 }
 
-/** Gives records the name that was asked for. */
-export function restoreNames<R extends Pick<Record, "name">>(records: readonly R[], rewritten: string, asked: string): R[] {
-  return records.map((record) => (normalize(record.name) === rewritten ? { ...record, name: asked } : record));
+/** Restores the original query name in rewritten records. */
+export function restoreNames<R extends Pick<Record, "name">>(records: readonly R[], rewritten: string, original: string): R[] {
+  return records.map((record) => (normalize(record.name) === rewritten ? { ...record, name: original } : record));
 }

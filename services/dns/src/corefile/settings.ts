@@ -6,7 +6,7 @@ import { type Rewrite, readRewrite } from "./rewrite.ts";
 import { readTemplate, type Template } from "./template.ts";
 import { readZoneFile, type ZoneFile } from "./zone-file.ts";
 
-/** How the names of some zones are answered. The plug-ins are asked in the order of these fields, as in CoreDNS. */
+/** The configuration of a server block. Plugins run in the order of these fields, as in CoreDNS. */
 export interface ServerSettings {
   zones: string[];
   log: boolean;
@@ -25,13 +25,13 @@ export interface ForwardSettings {
   servers: string[];
   policy: "random" | "round_robin" | "sequential";
   forceTcp: boolean;
-  /** The name in the certificates of servers that are asked over TLS. */
+  /** Server name to verify for DNS over TLS. */
   tlsName?: string;
   concurrent_max: number;
   cache: CacheSettings;
 }
 
-/** Longest times for which replies are kept, with and without an answer. They are 0 if the server block has no cache. */
+/** Maximum cache TTLs for positive and negative responses. Both are 0 if the server block has no cache. */
 export interface CacheSettings {
   success_seconds: number;
   denial_seconds: number;
@@ -39,18 +39,18 @@ export interface CacheSettings {
 
 export interface CorefileContext {
   readFile(path: string): string;
-  /** The servers that `forward . /etc/resolv.conf` means. */
+  /** The nameservers that `forward . /etc/resolv.conf` expands to. */
   systemServers: readonly string[];
 }
 
-/** Plug-ins that change nothing here, because this server always does what they do, or has a flag for it. */
+/** Plugins that are no-ops here, because their behavior is built in or configured by a flag. */
 const BUILT_IN = ["errors", "health", "ready", "prometheus", "reload", "loop"];
 const DEFAULT_TTL_SECONDS = 5;
 const CACHE_SECONDS = 3600;
 const DENIAL_SECONDS = 1800;
 const CONCURRENT_MAX = 1000;
 
-/** Reads a Corefile. `unsupported` lists what is left out. @throws CorefileError if the file is invalid */
+/** Parses a Corefile into settings. `unsupported` lists the ignored directives. @throws CorefileError if the file is invalid */
 export function readCorefile(text: string, context: CorefileContext): { servers: ServerSettings[]; unsupported: string[] } {
   const unsupported: string[] = [];
   const servers = parseCorefile(text).map(({ addresses, directives }) => {
@@ -66,33 +66,38 @@ export function readCorefile(text: string, context: CorefileContext): { servers:
   return { servers, unsupported: [...new Set(unsupported)] };
 }
 
-function readServer(zones: string[], directives: Directive[], context: CorefileContext, leaveOut: (what: string) => void): ServerSettings {
+function readServer(
+  zones: string[],
+  directives: Directive[],
+  context: CorefileContext,
+  reportUnsupported: (what: string) => void,
+): ServerSettings {
   const named = (name: string) => directives.filter((directive) => directive.name === name);
   const [hosts] = named("hosts");
   const [kubernetes] = named("kubernetes");
-  const settings = kubernetes && readKubernetes(kubernetes, zones, leaveOut);
-  const cache = cacheOf(named("cache")[0], settings?.domain, leaveOut);
+  const settings = kubernetes && readKubernetes(kubernetes, zones, reportUnsupported);
+  const cache = cacheOf(named("cache")[0], settings?.domain, reportUnsupported);
   const known = [...BUILT_IN, "log", "loadbalance", "cache", "rewrite", "template", "hosts", "kubernetes", "file", "forward"];
-  for (const { name } of directives) if (!known.includes(name)) leaveOut(`plug-in ${name}`);
+  for (const { name } of directives) if (!known.includes(name)) reportUnsupported(`plugin ${name}`);
   return {
     zones,
     log: named("log").length > 0,
     shuffle: named("loadbalance").length > 0,
     rewrites: named("rewrite").flatMap((directive) => {
       const rule = readRewrite(directive);
-      if (!rule) leaveOut(`rewrite ${directive.args[0] ?? ""}`);
+      if (!rule) reportUnsupported(`rewrite ${directive.args[0] ?? ""}`);
       return rule ?? [];
     }),
     templates: named("template").map((directive) => readTemplate(directive, zones)),
     hosts: hosts && readHosts(hosts, zones, context.readFile),
     kubernetes: settings,
-    files: named("file").map((directive) => readZoneFile(directive, zones, context.readFile, leaveOut)),
-    forwards: named("forward").flatMap((directive) => readForward(directive, cache, context, leaveOut)),
+    files: named("file").map((directive) => readZoneFile(directive, zones, context.readFile, reportUnsupported)),
+    forwards: named("forward").flatMap((directive) => readForward(directive, cache, context, reportUnsupported)),
   };
 }
 
 /** @param domain the cluster's domain, whose names are never in the cache */
-function cacheOf(directive: Directive | undefined, domain: string | undefined, leaveOut: (what: string) => void): CacheSettings {
+function cacheOf(directive: Directive | undefined, domain: string | undefined, reportUnsupported: (what: string) => void): CacheSettings {
   if (!directive) return { success_seconds: 0, denial_seconds: 0 };
   const both = Number(directive.args[0]);
   const cache = { success_seconds: both || CACHE_SECONDS, denial_seconds: both || DENIAL_SECONDS };
@@ -103,7 +108,7 @@ function cacheOf(directive: Directive | undefined, domain: string | undefined, l
     else if (name === "disable" && args.length === 1 && args[0] === "success") cache.success_seconds = 0;
     else if (name === "disable" && args.length === 1 && args[0] === "denial") cache.denial_seconds = 0;
     else if (name !== "disable" || args.slice(1).some((zone) => domain === undefined || !isWithin(normalize(zone), domain)))
-      leaveOut(`cache ${name}`);
+      reportUnsupported(`cache ${name}`);
   }
   return cache;
 }
@@ -111,7 +116,7 @@ function cacheOf(directive: Directive | undefined, domain: string | undefined, l
 function readKubernetes(
   { args, block, line }: Directive,
   zones: string[],
-  leaveOut: (what: string) => void,
+  reportUnsupported: (what: string) => void,
 ): NonNullable<ServerSettings["kubernetes"]> {
   const [domain] = (args.length > 0 ? args.map(normalize) : zones).filter((zone) => !zone.endsWith("arpa"));
   if (!domain) throw new CorefileError(line, "kubernetes needs a zone");
@@ -120,8 +125,8 @@ function readKubernetes(
     if (name === "ttl") settings.ttl_seconds = Number(args[0]);
     else if (name === "pods") {
       settings.pods = args[0] !== "disabled";
-      if (args[0] === "verified") leaveOut("kubernetes pods verified (pods insecure is used)");
-    } else if (name !== "fallthrough") leaveOut(`kubernetes ${name}`);
+      if (args[0] === "verified") reportUnsupported("kubernetes pods verified (pods insecure is used)");
+    } else if (name !== "fallthrough") reportUnsupported(`kubernetes ${name}`);
   }
   if (!(settings.ttl_seconds >= 0 && settings.ttl_seconds <= 3600)) throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
   return settings;
@@ -131,7 +136,7 @@ function readForward(
   { args, block, line }: Directive,
   cache: CacheSettings,
   context: CorefileContext,
-  leaveOut: (what: string) => void,
+  reportUnsupported: (what: string) => void,
 ): ForwardSettings[] {
   const [from, ...to] = args;
   if (from === undefined || to.length === 0) throw new CorefileError(line, "forward needs a zone and servers");
@@ -139,7 +144,7 @@ function readForward(
     if (server === "/etc/resolv.conf") return context.systemServers;
     if (server.startsWith("/")) return nameServersOf(context.readFile(server));
     if (server.startsWith("tls://")) return [`tls://${withPort(server.slice("tls://".length), 853)}`];
-    if (/^(https|grpc):\/\//.test(server)) leaveOut(`forward to ${server}`);
+    if (/^(https|grpc):\/\//.test(server)) reportUnsupported(`forward to ${server}`);
     else return [withPort(server.replace(/^dns:\/\//, ""))];
     return [];
   });
@@ -159,7 +164,7 @@ function readForward(
     else if (name === "policy" && /^(random|round_robin|sequential)$/.test(args[0] ?? ""))
       settings.policy = args[0] as ForwardSettings["policy"];
     else if (name === "max_concurrent") settings.concurrent_max = Number(args[0]) || CONCURRENT_MAX;
-    else if (name !== "prefer_udp") leaveOut(`forward ${name}`);
+    else if (name !== "prefer_udp") reportUnsupported(`forward ${name}`);
   }
   return [settings];
 }

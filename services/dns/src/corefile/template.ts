@@ -3,7 +3,7 @@ import { isWithin, normalize } from "./names.ts";
 import { CorefileError, type Directive } from "./parse.ts";
 import { regex } from "./rewrite.ts";
 
-/** The plug-in `template`: answers that are made from the question. */
+/** The `template` plugin: answers generated from the query. */
 export interface Template {
   type: string;
   zones: string[];
@@ -39,7 +39,7 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
   return template;
 }
 
-/** Answers a question, or returns undefined if the next plug-in shall do it. */
+/** Answers a query, or returns undefined to fall through to the next plugin. */
 export function answerTemplate(template: Template, question: Question): Answer | undefined {
   const name = normalize(question.name);
   const zone = template.zones.find((zone) => isWithin(name, zone));
@@ -60,7 +60,7 @@ export function answerTemplate(template: Template, question: Question): Answer |
   return { rcode: template.rcode, authoritative: true, answers, authorities: [], additionals: [] };
 }
 
-/** Reads a record in the form of a zone file: NAME [TTL] [CLASS] TYPE DATA. */
+/** Parses a record in zone file format: NAME [TTL] [CLASS] TYPE DATA. */
 export function parseRecord(text: string): Record | undefined {
   const [, name, ttl = "3600", type, rest] =
     /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV)\s+(.+)$/i.exec(text.trim()) ?? [];

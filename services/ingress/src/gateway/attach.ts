@@ -5,7 +5,7 @@ import { type AnyRoute, type Gateway, type GatewayListener, GROUP, type ParentRe
 
 const ROUTE_KINDS = ["HTTPRoute", "GRPCRoute"];
 
-/** Returns the kinds of routes that a listener takes, and whether it asks for others, too. */
+/** Returns the supported route kinds that a listener allows, and whether it also lists unsupported ones. */
 export function routeKinds({ allowedRoutes }: GatewayListener): { kinds: string[]; hasOthers: boolean } {
   const wanted = allowedRoutes?.kinds;
   if (!wanted?.length) return { kinds: ROUTE_KINDS, hasOthers: false };
@@ -30,7 +30,7 @@ export interface AttachInput {
   labelsOf(namespace: string): Record<string, string>;
 }
 
-/** Decides to which listeners of a Gateway a route is attached by one of its `parentRefs`, or why it is to none. */
+/** Returns the listeners of a Gateway that a route attaches to through one of its `parentRefs`, or the reason why there are none. */
 export function attach(input: AttachInput): Attachment[] | Unresolved {
   const { parent, kind, route } = input;
   const named = input.listeners.filter(({ name, port }) => (parent.sectionName ?? name) === name && (parent.port ?? port) === port);

@@ -19,38 +19,40 @@ export interface GatewayInput {
   grants: readonly ReferenceGrant[];
   sources: Sources;
   labelsOf(namespace: string): Record<string, string>;
-  /** The port at which the proxy listens for a port of a Gateway. Undefined until its service exists. */
+  /** Maps a Gateway port to the proxy's container port. Undefined until the Gateway's Service exists. */
   podPort(gateway: Gateway, port: number): number | undefined;
   checkCertificate(certificate: Certificate): void;
 }
 
-/** Conditions without the time of their last change, which depends on the object's present status. */
-export type Verdict = Omit<Condition, "lastTransitionTime">;
+/** A condition without lastTransitionTime, which depends on the object's current status. */
+export type DesiredCondition = Omit<Condition, "lastTransitionTime">;
 
-export interface GatewayVerdict {
-  /** Set if the Gateway asks for something that can't be had. Nothing of it is served then. */
+export interface DesiredGatewayStatus {
+  /** Set if the Gateway uses an unsupported feature. None of its listeners is served then. */
   refused?: Unresolved;
-  listeners: (Omit<ListenerStatus, "conditions"> & { conditions: Verdict[] })[];
+  listeners: (Omit<ListenerStatus, "conditions"> & { conditions: DesiredCondition[] })[];
 }
 
-export type ParentVerdict = Omit<ParentStatus, "conditions"> & { conditions: Verdict[] };
+export type DesiredParentStatus = Omit<ParentStatus, "conditions"> & { conditions: DesiredCondition[] };
 
 export interface CompiledGateways {
   entries: Entry[];
-  gateways: Map<Stored<Gateway>, GatewayVerdict>;
-  routes: Map<AnyRoute, { kind: RouteKind; parents: ParentVerdict[] }>;
+  gateways: Map<Stored<Gateway>, DesiredGatewayStatus>;
+  routes: Map<AnyRoute, { kind: RouteKind; parents: DesiredParentStatus[] }>;
 }
 
 export type RouteKind = "HTTPRoute" | "GRPCRoute";
 
 const NOT_FOUND = { code: 404, body: "404 Not Found" };
 
-const verdict = (type: string, good: string, problem: Unresolved | undefined): Verdict =>
-  problem ? { type, status: "False", ...problem } : { type, status: "True", reason: good, message: "" };
+const condition = (type: string, successReason: string, problem: Unresolved | undefined): DesiredCondition =>
+  problem ? { type, status: "False", ...problem } : { type, status: "True", reason: successReason, message: "" };
 
-/** Turns Gateways and their routes into ports of the proxy, and decides what their statuses say. */
+/** Compiles Gateways and their routes into routing table entries, and computes their status conditions. */
 export function compileGateways(input: GatewayInput): CompiledGateways {
-  const states = new Map(input.gateways.map((gateway) => [gateway, gateway.spec.listeners.map((one) => judge(one, gateway, input))]));
+  const states = new Map(
+    input.gateways.map((gateway) => [gateway, gateway.spec.listeners.map((one) => validateListener(one, gateway, input))]),
+  );
   const routes: CompiledGateways["routes"] = new Map();
   const age = ({ metadata }: AnyRoute) => `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
   const all = [
@@ -60,10 +62,10 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
   for (const { route, kind } of all) routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
 
   const entries: Entry[] = [];
-  const gateways = new Map<Stored<Gateway>, GatewayVerdict>();
+  const gateways = new Map<Stored<Gateway>, DesiredGatewayStatus>();
   for (const [gateway, listeners] of states) {
-    const refused = refusalOf(gateway);
-    gateways.set(gateway, { refused, listeners: listeners.map(listenerVerdict) });
+    const refused = validateGateway(gateway);
+    gateways.set(gateway, { refused, listeners: listeners.map(listenerStatus) });
     if (refused) continue;
     for (const port of new Set(listeners.filter(isValid).map(({ listener }) => listener.port))) {
       const podPort = input.podPort(gateway, port);
@@ -80,8 +82,8 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
   return { entries, gateways, routes };
 }
 
-/** Fields that we don't support must not be ignored: a Gateway that checks client certificates would let everybody in. */
-function refusalOf({ spec: { addresses, infrastructure, tls, listeners } }: Gateway): Unresolved | undefined {
+/** Unsupported fields must not be ignored: a Gateway that requires client certificates would admit everyone. */
+function validateGateway({ spec: { addresses, infrastructure, tls, listeners } }: Gateway): Unresolved | undefined {
   if (infrastructure?.parametersRef) return { reason: "InvalidParameters", message: "infrastructure.parametersRef is not supported" };
   if (addresses?.some(({ value }) => value)) return { reason: "UnsupportedAddress", message: "the address can't be chosen" };
   const field = tls?.frontend ? "tls.frontend" : tls?.backend ? "tls.backend" : undefined;
@@ -90,23 +92,23 @@ function refusalOf({ spec: { addresses, infrastructure, tls, listeners } }: Gate
   return optional && { reason: "Invalid", message: `listener "${optional.name}": tls.options are not supported` };
 }
 
-/** What is known about a listener. */
-interface State {
+/** The validation result and the attached routes of a listener. */
+interface ListenerState {
   listener: GatewayListener;
   certificates: Certificate[];
   refused?: Unresolved;
   conflict?: Unresolved;
   unresolved?: Unresolved;
-  /** Routes by host, in the order of their age. */
+  /** Routes by host, oldest first. */
   routes: Map<string, Route[]>;
   attached: Set<AnyRoute>;
 }
 
-const isValid = ({ refused, conflict, listener, certificates }: State): boolean =>
+const isValid = ({ refused, conflict, listener, certificates }: ListenerState): boolean =>
   !refused && !conflict && (listener.protocol !== "HTTPS" || certificates.length > 0);
 
-function judge(listener: GatewayListener, gateway: Stored<Gateway>, input: GatewayInput): State {
-  const state: State = { listener, certificates: [], routes: new Map(), attached: new Set() };
+function validateListener(listener: GatewayListener, gateway: Stored<Gateway>, input: GatewayInput): ListenerState {
+  const state: ListenerState = { listener, certificates: [], routes: new Map(), attached: new Set() };
   const { protocol, port, tls, hostname } = listener;
   if (protocol !== "HTTP" && protocol !== "HTTPS") {
     state.refused = { reason: "UnsupportedProtocol", message: `the protocol ${protocol} is not supported` };
@@ -125,16 +127,16 @@ function judge(listener: GatewayListener, gateway: Stored<Gateway>, input: Gatew
   for (const { group = "", kind = "Secret", name, namespace = gateway.metadata.namespace } of tls?.certificateRefs ?? []) {
     const from = { kind: "Gateway", namespace: gateway.metadata.namespace };
     const key = `${namespace}/${name}`;
-    const wrong = (reason: string, message: string) => {
+    const setUnresolved = (reason: string, message: string) => {
       state.unresolved = { reason, message };
     };
-    if (group !== "" || kind !== "Secret") wrong("InvalidCertificateRef", `certificates of the kind ${kind} are not supported`);
+    if (group !== "" || kind !== "Secret") setUnresolved("InvalidCertificateRef", `certificates of the kind ${kind} are not supported`);
     else if (!isGranted(input.grants, from, { kind, name, namespace })) {
-      wrong("RefNotPermitted", `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`);
+      setUnresolved("RefNotPermitted", `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`);
     } else {
       const secret = input.sources.secret(key);
       const found = secret ? certificateOf(secret, input.checkCertificate) : "it does not exist";
-      if (typeof found === "string") wrong("InvalidCertificateRef", `secret "${key}": ${found}`);
+      if (typeof found === "string") setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
       else state.certificates.push(found);
     }
   }
@@ -142,69 +144,74 @@ function judge(listener: GatewayListener, gateway: Stored<Gateway>, input: Gatew
   return state;
 }
 
-/** Adds a route to the listeners that take it. Returns its status for each parent that is ours. */
-function attachRoute(route: AnyRoute, kind: string, states: ReadonlyMap<Gateway, State[]>, input: GatewayInput): ParentVerdict[] {
+/** Attaches a route to the listeners that accept it. Returns its status for each parent that this controller manages. */
+function attachRoute(
+  route: AnyRoute,
+  kind: string,
+  states: ReadonlyMap<Gateway, ListenerState[]>,
+  input: GatewayInput,
+): DesiredParentStatus[] {
   const namespace = route.metadata.namespace!;
   let problem: Unresolved | undefined;
-  const complain = (found: Unresolved) => {
+  const reportProblem = (found: Unresolved) => {
     problem ??= found;
   };
   const resolve = (reference: Parameters<typeof resolveBackend>[0]) => {
     const found = resolveBackend(reference, { kind, namespace }, input.grants, input.sources);
     if (!("reason" in found)) return found;
-    complain(found);
+    reportProblem(found);
     return undefined;
   };
-  const rules = compileRules(route, kind, resolve, complain);
+  const rules = compileRules(route, kind, resolve, reportProblem);
   return (route.spec.parentRefs ?? []).flatMap((parent) => {
     if ((parent.kind ?? "Gateway") !== "Gateway" || (parent.group ?? GROUP) !== GROUP) return [];
     const isParent = ({ metadata }: Gateway) => metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
-    const gateway = [...states.keys()].find(isParent);
-    if (!gateway) return [];
-    const listeners = states.get(gateway)!;
+    const entry = [...states].find(([gateway]) => isParent(gateway));
+    if (!entry) return [];
+    const [gateway, listeners] = entry;
     const found = attach({ gateway, listeners: listeners.map(({ listener }) => listener), route, kind, parent, labelsOf: input.labelsOf });
     if (Array.isArray(found)) {
       for (const { listener, hosts } of found) {
-        const state = listeners.find((one) => one.listener === listener)!;
-        if (state.attached.has(route)) continue; // two parentRefs lead to the same listener
+        const state = listeners.find((one) => one.listener === listener);
+        if (!state || state.attached.has(route)) continue; // two parentRefs select the same listener
         state.attached.add(route);
         for (const host of hosts) state.routes.set(host, [...(state.routes.get(host) ?? []), ...rules]);
       }
     }
     const conditions = [
-      verdict("Accepted", "Accepted", Array.isArray(found) ? undefined : found),
-      verdict("ResolvedRefs", "ResolvedRefs", problem),
+      condition("Accepted", "Accepted", Array.isArray(found) ? undefined : found),
+      condition("ResolvedRefs", "ResolvedRefs", problem),
     ];
     return [{ parentRef: parent, controllerName: BUILTIN_GATEWAY_CONTROLLER, conditions }];
   });
 }
 
-function entryOf(podPort: number, publicPort: number, states: readonly State[]): Entry {
+function entryOf(podPort: number, publicPort: number, states: readonly ListenerState[]): Entry {
   const listeners = new HostTable<Listener>("many");
   const certificates = new HostTable<Certificate>("many");
-  for (const { listener, certificates: own, routes } of states) {
+  for (const { listener, certificates: listenerCerts, routes } of states) {
     const host = listener.hostname ?? "";
     const table = new HostTable<readonly Route[]>("many");
     for (const [name, all] of routes) table.at(name, () => sortRoutes(all));
     listeners.at(host, () => ({ routes: table }));
-    if (isNonEmpty(own)) certificates.at(host, () => own[0]);
+    if (isNonEmpty(listenerCerts)) certificates.at(host, () => listenerCerts[0]);
   }
   const secure = states[0]?.listener.protocol === "HTTPS";
   return { port: podPort, publicPort, listeners, certificates: secure ? certificates : undefined, missing: NOT_FOUND };
 }
 
-function listenerVerdict(state: State): GatewayVerdict["listeners"][number] {
+function listenerStatus(state: ListenerState): DesiredGatewayStatus["listeners"][number] {
   const { listener, attached, refused, conflict, unresolved } = state;
-  const isolated = verdict("Conflicted", "", undefined);
+  const isolated = condition("Conflicted", "", undefined);
   return {
     name: listener.name,
     attachedRoutes: attached.size,
     supportedKinds: refused ? [] : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
     conditions: [
-      verdict("Accepted", "Accepted", refused ?? conflict),
+      condition("Accepted", "Accepted", refused ?? conflict),
       conflict ? { ...isolated, ...conflict } : { ...isolated, status: "False", reason: "NoConflicts" },
-      verdict("ResolvedRefs", "ResolvedRefs", unresolved),
-      verdict(
+      condition("ResolvedRefs", "ResolvedRefs", unresolved),
+      condition(
         "Programmed",
         "Programmed",
         isValid(state) && !unresolved ? undefined : { reason: "Invalid", message: "see the other conditions" },

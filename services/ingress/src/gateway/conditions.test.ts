@@ -5,7 +5,7 @@ import type { GatewayInput } from "./compile.ts";
 import type { GatewayListener, HttpRoute, ReferenceGrant } from "./types.ts";
 
 /** The statuses and reasons of a route's conditions, such as "Accepted=True/Accepted". */
-function verdicts(subject: HttpRoute, input: Partial<GatewayInput> = {}): string[] {
+function conditionsOf(subject: HttpRoute, input: Partial<GatewayInput> = {}): string[] {
   const { routes } = compile({ httpRoutes: [subject], ...input });
   return routes.get(subject)!.parents.flatMap(({ conditions }) => conditions.map((one) => `${one.type}=${one.status}/${one.reason}`));
 }
@@ -14,19 +14,19 @@ test("conditions of routes", () => {
   const good = ["Accepted=True/Accepted", "ResolvedRefs=True/ResolvedRefs"];
   const refused = (reason: string) => [`Accepted=False/${reason}`, good[1]];
   const unresolved = (reason: string) => [good[0], `ResolvedRefs=False/${reason}`];
-  assert.deepEqual(verdicts(route([to("v1")])), good);
+  assert.deepEqual(conditionsOf(route([to("v1")])), good);
   const gateways = [gateway("gateway", ["a.com"])];
-  assert.deepEqual(verdicts(route([to("v1")], { hostnames: ["b.com"] }), { gateways }), refused("NoMatchingListenerHostname"));
-  assert.deepEqual(verdicts(route([to("v1")], only("none"))), refused("NoMatchingParent"));
+  assert.deepEqual(conditionsOf(route([to("v1")], { hostnames: ["b.com"] }), { gateways }), refused("NoMatchingListenerHostname"));
+  assert.deepEqual(conditionsOf(route([to("v1")], only("none"))), refused("NoMatchingParent"));
   const outside = {
     ...route([to("v1")], { parentRefs: [{ name: "gateway", namespace: NAMESPACE }] }),
     metadata: { name: "r", namespace: "other" },
   };
-  assert.deepEqual(verdicts(outside), refused("NotAllowedByListeners"));
-  assert.deepEqual(verdicts(route([{ backendRefs: [{ name: "a", kind: "Other" }] }])), unresolved("InvalidKind"));
-  assert.deepEqual(verdicts(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])), unresolved("BackendNotFound"));
+  assert.deepEqual(conditionsOf(outside), refused("NotAllowedByListeners"));
+  assert.deepEqual(conditionsOf(route([{ backendRefs: [{ name: "a", kind: "Other" }] }])), unresolved("InvalidKind"));
+  assert.deepEqual(conditionsOf(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])), unresolved("BackendNotFound"));
   const foreign = route([{ backendRefs: [{ name: "v1", namespace: "apps", port: 8080 }] }]);
-  assert.deepEqual(verdicts(foreign), unresolved("RefNotPermitted"));
+  assert.deepEqual(conditionsOf(foreign), unresolved("RefNotPermitted"));
   const grant = (name: string): ReferenceGrant => ({
     metadata: { name: "g", namespace: "apps" },
     spec: {
@@ -34,27 +34,27 @@ test("conditions of routes", () => {
       to: [{ group: "", kind: "Service", name }],
     },
   });
-  assert.deepEqual(verdicts(foreign, { grants: [grant("v1")] }), good);
-  assert.deepEqual(verdicts(foreign, { grants: [grant("v2")] }), unresolved("RefNotPermitted"));
+  assert.deepEqual(conditionsOf(foreign, { grants: [grant("v1")] }), good);
+  assert.deepEqual(conditionsOf(foreign, { grants: [grant("v2")] }), unresolved("RefNotPermitted"));
 });
 
 test("conditions of listeners: GatewayInvalidRouteKind, GatewayInvalidTLSConfiguration, GatewayWithAttachedRoutes", () => {
-  const judged = (listener: Partial<GatewayListener>) => {
+  const validated = (listener: Partial<GatewayListener>) => {
     const one = gateway("gateway", [listener]);
     const { attachedRoutes, supportedKinds, conditions } = compile({ gateways: [one], httpRoutes: [route([to("v1")])] }).gateways.get(one)!
       .listeners[0]!;
     const wrong = conditions.filter(({ type, status }) => (type === "Conflicted" ? status === "True" : status === "False"));
     return [attachedRoutes, supportedKinds.map(({ kind }) => kind).join(), ...wrong.map(({ type, reason }) => `${type}/${reason}`)];
   };
-  assert.deepEqual(judged({}), [1, "HTTPRoute,GRPCRoute"]);
+  assert.deepEqual(validated({}), [1, "HTTPRoute,GRPCRoute"]);
   const kinds = [{ kind: "InvalidRoute" }, { kind: "HTTPRoute" }];
-  assert.deepEqual(judged({ allowedRoutes: { kinds } }), [1, "HTTPRoute", "ResolvedRefs/InvalidRouteKinds", "Programmed/Invalid"]);
+  assert.deepEqual(validated({ allowedRoutes: { kinds } }), [1, "HTTPRoute", "ResolvedRefs/InvalidRouteKinds", "Programmed/Invalid"]);
   const secure = { protocol: "HTTPS", tls: { certificateRefs: [{ name: "missing" }] } };
-  assert.deepEqual(judged(secure).slice(2), ["ResolvedRefs/InvalidCertificateRef", "Programmed/Invalid"]);
-  assert.deepEqual(judged({ protocol: "UDP" }).slice(2), ["Accepted/UnsupportedProtocol", "Programmed/Invalid"]);
+  assert.deepEqual(validated(secure).slice(2), ["ResolvedRefs/InvalidCertificateRef", "Programmed/Invalid"]);
+  assert.deepEqual(validated({ protocol: "UDP" }).slice(2), ["Accepted/UnsupportedProtocol", "Programmed/Invalid"]);
 });
 
-test("a Gateway that asks for something unsupported serves nothing, and says why", () => {
+test("a Gateway with an unsupported feature serves nothing and reports why", () => {
   const one = gateway("gateway");
   one.spec.tls = { frontend: { default: {} } };
   const { entries, gateways } = compile({ gateways: [one], httpRoutes: [route([to("v1")])] });

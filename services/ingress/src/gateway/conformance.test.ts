@@ -1,4 +1,4 @@
-// The requests and expectations of the Gateway API's own conformance tests, by the names that those tests have.
+// The requests and expectations of the Gateway API conformance tests, under their upstream names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { redirectTarget, rewritePath } from "../routing/change.ts";
@@ -10,22 +10,22 @@ import type { GatewayInput } from "./compile.ts";
 import type { GrpcRoute } from "./types.ts";
 
 /** Returns the service to which a request goes, or 404. The request is written as "POST host/path?query name=header". */
-function ask(entries: readonly Entry[], text: string): string | number {
+function routeRequest(entries: readonly Entry[], text: string): string | number {
   const [first = "", ...rest] = text.split(" ");
   const isMethod = /^[A-Z]+$/.test(first);
   const [url = "", ...sent] = isMethod ? rest : [first, ...rest];
   const slash = url.indexOf("/");
   const [target = "/", search = ""] = url.slice(slash).split("?");
   const header = (name: string) => sent.find((one) => one.toLowerCase().startsWith(`${name}=`))?.slice(name.length + 1);
-  const question = { method: isMethod ? first : "GET", path: routedPath(target)!, query: search, header };
-  const found = routeOf(entries[0]!, hostOf(url.slice(0, slash)), question);
+  const attributes = { method: isMethod ? first : "GET", path: routedPath(target)!, query: search, header };
+  const found = routeOf(entries[0]!, hostOf(url.slice(0, slash)), attributes);
   return found ? found.rule.backends[0]!.target!.service.split("/")[1]! : 404;
 }
 
 function check(name: string, input: Partial<GatewayInput>, expected: Record<string, string | number>): void {
   test(name, () => {
     const { entries } = compile(input);
-    assert.deepEqual(Object.fromEntries(Object.keys(expected).map((request) => [request, ask(entries, request)])), expected);
+    assert.deepEqual(Object.fromEntries(Object.keys(expected).map((request) => [request, routeRequest(entries, request)])), expected);
   });
 }
 
@@ -228,16 +228,16 @@ check(
   },
 );
 
-const place = { scheme: "http", host: "h", port: 80, search: "" } as const;
+const url = { scheme: "http", host: "h", port: 80, search: "" } as const;
 const modifier = (type: string, value: string) =>
   ({ type, [type === "ReplaceFullPath" ? "replaceFullPath" : "replacePrefixMatch"]: value }) as any;
 
 test("HTTPRouteRewritePath", () => {
-  const rewrite = (prefix: string, type: string, value: string, asked: string) => {
+  const rewrite = (prefix: string, type: string, value: string, requested: string) => {
     const rules = [{ ...to("v1", path(prefix)), filters: [{ type: "URLRewrite", urlRewrite: { path: modifier(type, value) } }] }];
     const { entries } = compile({ httpRoutes: [route(rules)] });
-    const found = routeOf(entries[0]!, "", { method: "GET", path: asked, query: "", header: () => undefined })!;
-    return rewritePath(found.rule.rewrite, { ...place, path: asked }, asked, found.match);
+    const found = routeOf(entries[0]!, "", { method: "GET", path: requested, query: "", header: () => undefined })!;
+    return rewritePath(found.rule.rewrite, { ...url, path: requested }, requested, found.match);
   };
   assert.equal(rewrite("/prefix/one", "ReplacePrefixMatch", "/one", "/prefix/one/two"), "/one/two");
   assert.equal(rewrite("/strip-prefix", "ReplacePrefixMatch", "/", "/strip-prefix/three"), "/three");
@@ -250,7 +250,7 @@ test("HTTPRouteRedirectPath and HTTPRouteRedirectPortAndScheme", () => {
     const rules = [{ matches: [path("/old")], filters: [{ type: "RequestRedirect", requestRedirect }] }];
     const { entries } = compile({ gateways: [gateway("gateway", [{ port }])], httpRoutes: [route(rules)] });
     const found = routeOf(entries[0]!, "", { method: "GET", path: "/old/lemon", query: "", header: () => undefined })!;
-    return `${found.rule.redirect!.code} ${redirectTarget(found.rule.redirect!, { ...place, port, path: "/old/lemon" }, found.match)}`;
+    return `${found.rule.redirect!.code} ${redirectTarget(found.rule.redirect!, { ...url, port, path: "/old/lemon" }, found.match)}`;
   };
   assert.equal(redirect({ path: modifier("ReplacePrefixMatch", "/new") }), "302 http://h/new/lemon");
   assert.equal(redirect({ path: modifier("ReplaceFullPath", "/full"), statusCode: 301 }), "301 http://h/full");
@@ -268,7 +268,7 @@ test("GRPCExactMethodMatching", () => {
   const grpc: GrpcRoute = { ...route([]), spec: { parentRefs: [{ name: "gateway" }], rules: [call("v1", "Echo"), call("v2", "EchoTwo")] } };
   const { entries } = compile({ grpcRoutes: [grpc] });
   assert.deepEqual(
-    ["Echo", "EchoTwo", "EchoThree"].map((method) => ask(entries, `POST /${service}/${method}`)),
+    ["Echo", "EchoTwo", "EchoThree"].map((method) => routeRequest(entries, `POST /${service}/${method}`)),
     ["v1", "v2", 404],
   );
 });

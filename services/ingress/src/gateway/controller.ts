@@ -18,10 +18,10 @@ import type { Certificate, Entry } from "../routing/table.ts";
 import type { Sources } from "../sources.ts";
 import { type CompiledGateways, compileGateways } from "./compile.ts";
 import { GATEWAY_ANNOTATION, planService, podPortOf, serviceName } from "./service.ts";
-import { applyVerdicts, gatewayStatus, routeStatus } from "./status.ts";
+import { gatewayStatus, mergeConditions, routeStatus } from "./status.ts";
 import { type AnyRoute, type Gateway, GatewayClasses, Gateways, GROUP, GrpcRoutes, HttpRoutes, ReferenceGrants } from "./types.ts";
 
-export interface GatewayPorts {
+export interface GatewayDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -29,15 +29,15 @@ export interface GatewayPorts {
   informers: InformerFactory;
   sources: Sources;
   checkCertificate(certificate: Certificate): void;
-  /** Called when the routes have to be compiled again. */
+  /** Called when the routes must be recompiled. */
   changed(): void;
 }
 
 const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
-/** Follows the objects of the Gateway API, once the cluster has their CustomResourceDefinitions, and writes their statuses. */
+/** Watches Gateway API objects once their CRDs are installed, and updates their statuses. */
 export class GatewayController {
-  private readonly ports: GatewayPorts;
+  private readonly ports: GatewayDeps;
   private readonly proxy: string;
   private readonly services: Informer<Service>;
   private readonly statuses: Reconciler;
@@ -45,11 +45,11 @@ export class GatewayController {
   private synced = false;
 
   /** @param proxy "namespace/name" of the service that selects the proxy's pods */
-  constructor(ports: GatewayPorts, proxy: string) {
-    this.ports = ports;
+  constructor(deps: GatewayDeps, proxy: string) {
+    this.ports = deps;
     this.proxy = proxy;
-    this.services = ports.informers.informer(Services);
-    const { clock, random, log } = ports;
+    this.services = deps.informers.informer(Services);
+    const { clock, random, log } = deps;
     this.statuses = new Reconciler({ clock, random, log }, { name: "gateway_status", reconcile: (key) => this.reconcile(key) });
   }
 
@@ -69,7 +69,7 @@ export class GatewayController {
     return this.statuses.stopped();
   }
 
-  /** Compiles the present objects. Their statuses follow a moment later. */
+  /** Compiles the current objects and enqueues their status updates. */
   compile(): Entry[] {
     if (!this.synced) return [];
     const { informers, sources, checkCertificate } = this.ports;
@@ -93,11 +93,11 @@ export class GatewayController {
 
   private async follow(): Promise<void> {
     const types: ResourceType[] = [GatewayClasses, Gateways, HttpRoutes, GrpcRoutes, ReferenceGrants, Namespaces];
-    const followed = types.map((type) => this.ports.informers.informer(type));
-    await Promise.all(followed.map((informer) => informer.synced()));
+    const watched = types.map((type) => this.ports.informers.informer(type));
+    await Promise.all(watched.map((informer) => informer.synced()));
     this.synced = true;
     const { changed } = this.ports;
-    for (const informer of followed) informer.subscribe({ add: changed, update: changed, delete: changed });
+    for (const informer of watched) informer.subscribe({ add: changed, update: changed, delete: changed });
     changed();
   }
 
@@ -121,9 +121,9 @@ export class GatewayController {
     if (kind === "GatewayClass") return this.acceptClass(id);
     if (kind === "Gateway") return this.serve(id);
     const { client, clock } = this.ports;
-    const [route, verdict] = [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ?? [];
-    if (!route || !verdict) return;
-    const status = routeStatus(route, verdict.parents, clock.now());
+    const [route, desired] = [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ?? [];
+    if (!route || !desired) return;
+    const status = routeStatus(route, desired.parents, clock.now());
     if (jsonEqual(status.parents, route.status?.parents ?? [])) return;
     await client.updateStatus<AnyRoute>(kind === "HTTPRoute" ? (HttpRoutes as ResourceType<AnyRoute>) : GrpcRoutes, { ...route, status });
   }
@@ -134,16 +134,16 @@ export class GatewayController {
     const accepted = found.spec.parametersRef
       ? { type: "Accepted", status: "False", reason: "InvalidParameters", message: "parametersRef is not supported" }
       : { type: "Accepted", status: "True", reason: "Accepted", message: "" };
-    const conditions = applyVerdicts(found.status?.conditions, [accepted], found.metadata.generation, this.ports.clock.now());
+    const conditions = mergeConditions(found.status?.conditions, [accepted], found.metadata.generation, this.ports.clock.now());
     if (!jsonEqual(conditions, found.status?.conditions))
       await this.ports.client.updateStatus(GatewayClasses, { ...found, status: { conditions } });
   }
 
-  /** Gives a Gateway its service and its status, or removes the service of one that is gone. */
+  /** Reconciles a Gateway's Service and status, or deletes the Service of a deleted Gateway. */
   private async serve(id: string): Promise<void> {
     const { client, clock, sources } = this.ports;
-    const [gateway, verdict] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
-    if (!gateway || !verdict) {
+    const [gateway, desired] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
+    if (!gateway || !desired) {
       for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id)) {
         await client.delete(Services, metadata.name, { namespace: metadata.namespace }).catch((error) => {
           if (!isNotFound(error)) throw error;
@@ -155,7 +155,7 @@ export class GatewayController {
     const existing = this.serviceOf(gateway);
     const service = proxy && planService(gateway, proxy, existing, this.gatewayServices());
     if (service) await (existing ? client.update(Services, service) : client.create(Services, service));
-    const status = gatewayStatus(gateway, verdict, publishedAddresses(existing), clock.now());
+    const status = gatewayStatus(gateway, desired, publishedAddresses(existing), clock.now());
     if (!jsonEqual(status, gateway.status)) await client.updateStatus(Gateways, { ...gateway, status });
   }
 }

@@ -2,7 +2,7 @@ import type { Target } from "../routing/route.ts";
 import { type Sources, targetOf } from "../sources.ts";
 import { GROUP, type Reference, type ReferenceGrant } from "./types.ts";
 
-/** Why a reference can't be followed, with the reason that the Gateway API has for it. */
+/** Why a reference can't be resolved, with its Gateway API condition reason. */
 export interface Unresolved {
   reason: string;
   message: string;

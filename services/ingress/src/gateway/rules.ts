@@ -4,44 +4,44 @@ import type { Backend, HeaderChange, Match, PathChange, Route, Rule, Target, Val
 import type { Unresolved } from "./references.ts";
 import type { AnyRoute, Filter, GrpcMatch, HeaderFilter, HttpMatch, Reference, RouteRule, ValueCondition } from "./types.ts";
 
-/** Resolves a reference to a service, and remembers what is wrong with it. */
+/** Resolves a Service reference, recording any error. */
 export type Resolve = (reference: Reference) => Target | undefined;
-export type Complain = (problem: Unresolved) => void;
+export type ReportProblem = (problem: Unresolved) => void;
 
 const CONNECT_MS = 5_000;
 
 /** Turns the rules of an HTTPRoute or a GRPCRoute into routes, in the order of the object. */
-export function compileRules(route: AnyRoute, kind: string, resolve: Resolve, complain: Complain): Route[] {
+export function compileRules(route: AnyRoute, kind: string, resolve: Resolve, reportProblem: ReportProblem): Route[] {
   const owner = `${kind} ${route.metadata.namespace}/${route.metadata.name}`;
   return (route.spec.rules ?? [{}]).flatMap((rule: RouteRule<HttpMatch | GrpcMatch>) => {
-    const compiled = compileRule(owner, rule, resolve, complain);
+    const compiled = compileRule(owner, rule, resolve, reportProblem);
     const matches = rule.matches?.length ? rule.matches : [{}];
     return matches.flatMap((match) => {
       try {
         return [{ match: kind === "GRPCRoute" ? grpcMatch(match as GrpcMatch) : httpMatch(match as HttpMatch), rule: compiled }];
       } catch (error) {
-        complain({ reason: "UnsupportedValue", message: `invalid regular expression: ${(error as Error).message}` });
+        reportProblem({ reason: "UnsupportedValue", message: `invalid regular expression: ${(error as Error).message}` });
         return [];
       }
     });
   });
 }
 
-function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, complain: Complain): Rule {
+function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, reportProblem: ReportProblem): Rule {
   const { filters = [], backendRefs = [], timeouts } = rule;
   const backends = backendRefs.map((reference): Backend => {
-    const own = reference.filters ?? [];
-    const other = own.find(({ type }) => !/HeaderModifier$/.test(type));
-    if (other) complain({ reason: "UnsupportedValue", message: `the filter ${other.type} is not supported on a backend` });
+    const backendFilters = reference.filters ?? [];
+    const other = backendFilters.find(({ type }) => !/HeaderModifier$/.test(type));
+    if (other) reportProblem({ reason: "UnsupportedValue", message: `the filter ${other.type} is not supported on a backend` });
     return {
       weight: reference.weight ?? 1,
       target: other ? undefined : resolve(reference),
-      requestHeaders: headerChange(own, "requestHeaderModifier"),
-      responseHeaders: headerChange(own, "responseHeaderModifier"),
+      requestHeaders: headerChange(backendFilters, "requestHeaderModifier"),
+      responseHeaders: headerChange(backendFilters, "responseHeaderModifier"),
     };
   });
   const unknown = filters.find(({ type }) => !FILTERS.has(type));
-  if (unknown) complain({ reason: "UnsupportedValue", message: `the filter ${unknown.type} is not supported` });
+  if (unknown) reportProblem({ reason: "UnsupportedValue", message: `the filter ${unknown.type} is not supported` });
   const redirect = filters.find(({ requestRedirect }) => requestRedirect)?.requestRedirect;
   const rewrite = filters.find(({ urlRewrite }) => urlRewrite)?.urlRewrite;
   const cors = filters.find((filter) => filter.cors)?.cors;
@@ -103,17 +103,17 @@ function pathChange(path: NonNullable<Filter["urlRewrite"]>["path"]): PathChange
   return { kind: "prefix", value: path.replacePrefixMatch ?? "/" };
 }
 
-const whole = (text: string): Pattern => new Pattern(`^(?:${text})$`);
+const anchored = (text: string): Pattern => new Pattern(`^(?:${text})$`);
 
 const values = (conditions: readonly ValueCondition[] = [], nameOf = (name: string) => name): ValueMatch[] =>
-  conditions.map(({ type, name, value }) => ({ name: nameOf(name), value: type === "RegularExpression" ? whole(value) : value }));
+  conditions.map(({ type, name, value }) => ({ name: nameOf(name), value: type === "RegularExpression" ? anchored(value) : value }));
 
 const lower = (name: string): string => name.toLowerCase();
 
 function httpMatch({ path, headers, queryParams, method }: HttpMatch): Match {
   const { type = "PathPrefix", value = "/" } = path ?? {};
   const common = { method, headers: values(headers, lower), query: values(queryParams) };
-  if (type === "RegularExpression") return { ...common, path: { kind: "regex", value, pattern: whole(value) } };
+  if (type === "RegularExpression") return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
   return { ...common, path: { kind: type === "Exact" ? "exact" : "prefix", value } };
 }
 
@@ -124,7 +124,7 @@ function grpcMatch({ method: call, headers }: GrpcMatch): Match {
   if (type === "RegularExpression" || (method && !service)) {
     const quote = (text: string) => (type === "RegularExpression" ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
     const value = `/${service ? quote(service) : "[^/]+"}/${method ? quote(method) : "[^/]+"}`;
-    return { ...common, path: { kind: "regex", value, pattern: whole(value) } };
+    return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
   }
   if (service && method) return { ...common, path: { kind: "exact", value: `/${service}/${method}` } };
   return { ...common, path: { kind: "prefix", value: service ? `/${service}` : "/" } };

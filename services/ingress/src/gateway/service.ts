@@ -4,28 +4,28 @@ import type { Gateway } from "./types.ts";
 
 /** Annotation of a Gateway's service: "namespace/name" of the Gateway. */
 export const GATEWAY_ANNOTATION = "flotilla.dev/gateway";
-/** The proxy listens for Gateways from this port on, since several of them may have a listener for port 80. */
+/** First container port allocated to Gateways. Each needs its own, since several may have a listener on port 80. */
 const FIRST_POD_PORT = 20_000;
 const NAME_MAX = 63;
 
 /** The name of the service through which clients reach a Gateway. It is in the proxy's namespace. */
 export function serviceName({ metadata }: Gateway): string {
   const name = `gateway-${metadata.namespace}-${metadata.name}`.replaceAll(".", "-");
-  if (name.length <= NAME_MAX && !metadata.name!.includes(".")) return name;
+  if (name.length <= NAME_MAX && !metadata.name?.includes(".")) return name;
   const hash = createHash("sha256").update(`${metadata.namespace}/${metadata.name}`).digest("hex").slice(0, 10);
   return `${name.slice(0, NAME_MAX - hash.length - 1)}-${hash}`;
 }
 
-/** Returns the pod's port for a port of a Gateway, which its service knows. */
+/** Returns the container port for a Gateway port, which is its Service's targetPort. */
 export function podPortOf(service: Service | undefined, port: number): number | undefined {
   const found = service?.spec?.ports?.find((one) => one.port === port)?.targetPort;
   return typeof found === "number" ? found : undefined;
 }
 
 /**
- * Returns the service that a Gateway needs, or undefined if it has that already. Ports that exist keep their numbers.
- * @param proxy the service of the Ingresses, which selects the same pods
- * @param others the services of all Gateways, whose ports are taken
+ * Returns the desired Service of a Gateway, or undefined if the existing one is up to date. Existing ports keep their numbers.
+ * @param proxy the Service for Ingresses, which selects the same pods
+ * @param others the Services of all Gateways, whose target ports are in use
  */
 export function planService(
   gateway: Gateway,
@@ -35,7 +35,7 @@ export function planService(
 ): Service | undefined {
   const taken = new Set(others.flatMap(({ spec }) => spec?.ports?.map(({ targetPort }) => targetPort) ?? []));
   let next = FIRST_POD_PORT;
-  const free = () => {
+  const allocatePort = () => {
     while (taken.has(next)) next++;
     taken.add(next);
     return next;
@@ -43,10 +43,10 @@ export function planService(
   const wanted = [...new Set(gateway.spec.listeners.map(({ port }) => port))];
   const before = existing?.spec?.ports ?? [];
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
-  const has = (own: object | undefined, asked: object = {}) => jsonEqual({ ...own, ...asked }, own ?? {});
+  const has = (current: object | undefined, desired: object = {}) => jsonEqual({ ...current, ...desired }, current ?? {});
   const isMarked = has(existing?.metadata.labels, labels) && has(existing?.metadata.annotations, annotations);
   if (existing && isMarked && before.length === wanted.length && before.every(({ port }) => wanted.includes(port))) return undefined;
-  const ports = wanted.map((port) => before.find((one) => one.port === port) ?? { name: `port-${port}`, port, targetPort: free() });
+  const ports = wanted.map((port) => before.find((one) => one.port === port) ?? { name: `port-${port}`, port, targetPort: allocatePort() });
   const key = `${gateway.metadata.namespace}/${gateway.metadata.name}`;
   return {
     ...existing,

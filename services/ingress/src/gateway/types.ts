@@ -45,7 +45,7 @@ export interface Gateway extends Namespaced<KubeObject> {
 }
 export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
 
-/** A reference to an object, which is in the same namespace unless it says otherwise. */
+/** An object reference. The namespace defaults to that of the referring object. */
 export interface Reference {
   group?: string;
   kind?: string;

@@ -5,7 +5,7 @@ import { defaultSettings, type Settings } from "./settings.ts";
 
 export const PREFIX = "nginx.ingress.kubernetes.io/";
 
-/** Writes one annotation's value into the settings. Throws an Error that says how the value must look. */
+/** Parses one annotation's value into the settings. Throws an Error that describes the expected format. */
 type Reader = (settings: Settings, value: string) => void;
 
 const bool =
@@ -18,7 +18,7 @@ const bool =
 const number =
   (write: (settings: Settings, value: number) => void): Reader =>
   (settings, value) => {
-    if (!/^\d+$/.test(value)) throw new Error("must be a whole number");
+    if (!/^\d+$/.test(value)) throw new Error("must be a non-negative integer");
     write(settings, Number(value));
   };
 
@@ -32,10 +32,10 @@ const networks =
   (write: (settings: Settings, value: string[]) => void): Reader =>
   (settings, value) => {
     const all = list(value);
-    const wrong = all.find((network) => !isNetwork(network));
-    if (wrong !== undefined) {
+    const invalid = all.find((network) => !isNetwork(network));
+    if (invalid !== undefined) {
       settings.closed = "The list of networks is not valid.";
-      throw new Error(`"${wrong}" must be a network such as 10.0.0.0/8`);
+      throw new Error(`"${invalid}" must be a network such as 10.0.0.0/8`);
     }
     write(settings, all);
   };
@@ -44,9 +44,10 @@ const UNITS: Record<string, number> = { "": 1, k: 1 << 10, m: 1 << 20, g: 1 << 3
 
 /** Sizes are written as in nginx: "8m". */
 function sizeOf(value: string): number {
-  const [, amount, unit] = /^(\d+)([kmg]?)$/i.exec(value) ?? [];
-  if (amount === undefined) throw new Error('must be a size such as "8m"');
-  return Number(amount) * UNITS[unit!.toLowerCase()]!;
+  const [, amount, unit = ""] = /^(\d+)([kmg]?)$/i.exec(value) ?? [];
+  const factor = UNITS[unit.toLowerCase()];
+  if (amount === undefined || factor === undefined) throw new Error('must be a size such as "8m"');
+  return Number(amount) * factor;
 }
 
 const PROTOCOLS: Record<string, Protocol> = { HTTP: "http", AUTO_HTTP: "http", HTTPS: "https", GRPC: "h2c", GRPCS: "h2" };
@@ -62,7 +63,7 @@ const redirectCode = number((settings, code) => {
   if (settings.redirect) settings.redirect.code = code;
 });
 
-/** All annotations that are understood. They are read in this order. */
+/** The supported annotations, parsed in this order. */
 const READERS: Record<string, Reader> = {
   "app-root": (s, value) => void (s.appRoot = value),
   "use-regex": bool((s, value) => void (s.useRegex = value)),
@@ -96,8 +97,8 @@ const READERS: Record<string, Reader> = {
   "default-backend": (s, value) => void (s.defaultBackend = value),
   "custom-http-errors": (s, value) => {
     const codes = list(value);
-    const wrong = codes.find((code) => !/^[45]\d\d$/.test(code));
-    if (wrong !== undefined) throw new Error(`"${wrong}" must be a code from 400 to 599`);
+    const invalid = codes.find((code) => !/^[45]\d\d$/.test(code));
+    if (invalid !== undefined) throw new Error(`"${invalid}" must be a code from 400 to 599`);
     s.errorCodes = codes.map(Number);
   },
   "auth-type": (s, value) => {
@@ -150,16 +151,16 @@ const READERS: Record<string, Reader> = {
   "proxy-body-size": (s, value) => void (s.limits.body_bytes = sizeOf(value)),
   "proxy-connect-timeout": number((s, value) => void (s.limits.connect_ms = value * 1000)),
   "proxy-read-timeout": number((s, value) => void (s.limits.read_ms = value * 1000)),
-  "proxy-send-timeout": number(() => {}), // the read time-out also covers a pod that doesn't take more of a body
+  "proxy-send-timeout": number(() => {}), // the read timeout also covers a pod that stops reading the request body
   "enable-access-log": bool((s, value) => void (s.logged = value)),
 };
 
-/** These only tune how nginx buffers. Here bodies are passed on as they come, so there is nothing to tune. */
-const ABOUT_BUFFERS = /^(proxy-(buffer|request-buffering|max-temp-file)|client-body-buffer-size|websocket-services$)/;
+/** These only tune nginx's buffering. This proxy streams bodies, so they are ignored. */
+const BUFFER_TUNING = /^(proxy-(buffer|request-buffering|max-temp-file)|client-body-buffer-size|websocket-services$)/;
 /** Annotations that restrict access. If one isn't supported, the Ingress must not be served without it. */
-const PROTECTIVE = /^(auth-|satisfy$|enable-modsecurity$|modsecurity-|enable-owasp|(server|configuration)-snippet$)/;
+const ACCESS_CONTROL = /^(auth-|satisfy$|enable-modsecurity$|modsecurity-|enable-owasp|(server|configuration)-snippet$)/;
 
-/** Reads the annotations of ingress-nginx. Whatever can't be followed is told in `problems`. */
+/** Parses the ingress-nginx annotations. Invalid and unsupported ones are reported in `problems`. */
 export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): { settings: Settings; problems: string[] } {
   const settings = defaultSettings();
   const problems: string[] = [];
@@ -174,8 +175,8 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
   }
   for (const key of Object.keys(annotations)) {
     const name = key.startsWith(PREFIX) ? key.slice(PREFIX.length) : undefined;
-    if (name === undefined || name in READERS || ABOUT_BUFFERS.test(name)) continue;
-    const closes = PROTECTIVE.test(name);
+    if (name === undefined || name in READERS || BUFFER_TUNING.test(name)) continue;
+    const closes = ACCESS_CONTROL.test(name);
     if (closes) settings.closed = `The annotation ${key} is not supported.`;
     const effect = closes ? "so all requests are refused with 503, because it may protect the pods" : "and has no effect";
     problems.push(`annotation ${key} is not supported, ${effect}`);

@@ -6,7 +6,7 @@ import { routedPath } from "../routing/path.ts";
 import { routeOf } from "../routing/table.ts";
 import { compileIngresses } from "./compile.ts";
 
-/** Creates an Ingress. A path is written as "Prefix host/path", and leads to the service named beside it. */
+/** Creates an Ingress. `paths` maps "Prefix host/path" to a Service name. */
 const ingress = (name: string, paths: Record<string, string>, spec: object = {}, annotations: Record<string, string> = {}): Ingress => ({
   metadata: { name, namespace: "default", annotations },
   spec: {
@@ -32,7 +32,7 @@ const compile = (...ingresses: Ingress[]) =>
   });
 
 /** Returns the service to which each request "host/path" goes, or undefined if there is no route. */
-function ask(ingresses: Ingress[], requests: readonly string[]): Record<string, string | undefined> {
+function resolveRoutes(ingresses: Ingress[], requests: readonly string[]): Record<string, string | undefined> {
   const [entry] = compile(...ingresses).entries;
   return Object.fromEntries(
     requests.map((request) => {
@@ -45,7 +45,7 @@ function ask(ingresses: Ingress[], requests: readonly string[]): Record<string, 
 }
 
 const check = (ingresses: Ingress[], expected: Record<string, string | undefined>) =>
-  assert.deepEqual(ask(ingresses, Object.keys(expected)), expected);
+  assert.deepEqual(resolveRoutes(ingresses, Object.keys(expected)), expected);
 
 test("paths match as in the examples of Kubernetes' documentation", () => {
   for (const [path, request, matches] of [
@@ -63,11 +63,11 @@ test("paths match as in the examples of Kubernetes' documentation", () => {
     ["Prefix /aaa/bbb", "/aaa/bbbxyz", false],
     ["ImplementationSpecific /foo", "/foo/bar", true],
   ] as const) {
-    assert.equal(ask([ingress("a", { [path]: "s" })], [request])[request], matches ? "s" : undefined, `${path} and ${request}`);
+    assert.equal(resolveRoutes([ingress("a", { [path]: "s" })], [request])[request], matches ? "s" : undefined, `${path} and ${request}`);
   }
 });
 
-test("the longest path wins, an exact one goes first, and equal ones belong to the oldest Ingress", () => {
+test("the longest path wins, then an exact match, then the oldest Ingress", () => {
   const older = ingress("b", { "Prefix /": "root", "Prefix /a": "a", "Prefix /a/b": "older" });
   const newer = ingress("a", { "Prefix /a/b": "newer", "Exact /a/b": "exact" });
   older.metadata.creationTimestamp = "2026-01-01T00:00:00Z";
@@ -75,7 +75,7 @@ test("the longest path wins, an exact one goes first, and equal ones belong to t
   check([newer, older], { "/": "root", "/a": "a", "/a/b": "exact", "/a/b/c": "older", "/ab": "root" });
 });
 
-test("an exact host goes before a wildcard, which stands for one label", () => {
+test("an exact host takes precedence over a wildcard, which matches one label", () => {
   const all = ingress("a", { "Prefix *.foo.com/": "wild", "Prefix bar.foo.com/x": "bar", "Prefix /": "any" });
   check([all], {
     "bar.foo.com/x": "bar",
@@ -93,7 +93,7 @@ test("the default backend gets what no path matches", () => {
   check([ingress("a", {}, { defaultBackend })], { "foo.com/": "rest" });
 });
 
-test("a path can't lead around the rules of another one", () => {
+test("path traversal can't bypass the rules of another path", () => {
   const paths = ingress("a", { "Prefix /public": "public", "Prefix /admin": "admin" });
   check([paths], {
     "/public/../admin": "admin",
@@ -104,7 +104,7 @@ test("a path can't lead around the rules of another one", () => {
   });
 });
 
-test("from-to-www-redirect leads to the host that the Ingress has, unless another Ingress serves the other one", () => {
+test("from-to-www-redirect redirects to the Ingress's host, unless another Ingress serves the alternate host", () => {
   const annotations = { "nginx.ingress.kubernetes.io/from-to-www-redirect": "true" };
   const all = [
     ingress("a", { "Prefix foo.com/": "a", "Prefix www.bar.com/": "b", "Prefix baz.com/": "c" }, {}, annotations),
@@ -117,7 +117,7 @@ test("from-to-www-redirect leads to the host that the Ingress has, unless anothe
   check(all, { "www.baz.com/": "d", "baz.com/": "c" });
 });
 
-test("hosts with TLS redirect to https, but not the challenges for their certificates", () => {
+test("TLS hosts redirect to HTTPS, except for ACME challenges", () => {
   const tls = [{ hosts: ["foo.com"], secretName: "missing" }];
   const { entries, problems } = compile(
     ingress("a", { "Prefix foo.com/": "a", "Prefix bar.com/": "b" }, { tls }),

@@ -10,7 +10,7 @@ import { readAnnotations } from "./annotations.ts";
 import { defaultBackendOf, type IngressBackend } from "./default-backend.ts";
 import { affinityOf, rateLimitsOf, type Settings } from "./settings.ts";
 
-export interface IngressPorts {
+export interface PortNumbers {
   http: number;
   https: number;
 }
@@ -19,7 +19,7 @@ export interface CompileInput {
   /** Only those that this proxy serves. */
   ingresses: readonly Ingress[];
   sources: Sources;
-  ports: IngressPorts;
+  ports: PortNumbers;
   /** The certificate for hosts that have none. */
   fallback: Certificate;
   /** Throws if a certificate can't be used. */
@@ -28,31 +28,31 @@ export interface CompileInput {
 
 export interface Compiled {
   entries: Entry[];
-  /** What users should know about each Ingress, for its events. */
+  /** Warnings per Ingress, to be recorded as events. */
   problems: Map<Ingress, string[]>;
 }
 
 const ACME_CHALLENGE = "/.well-known/acme-challenge";
 const NOT_FOUND = { code: 404, body: "default backend - 404" };
 
-/** Turns Ingresses into the routes of the ports for http and https. */
+/** Compiles Ingresses into the routes of the HTTP and HTTPS ports. */
 export function compileIngresses(input: CompileInput): Compiled {
   const problems = new Map<Ingress, string[]>();
   const routes = new HostTable<Route[]>("one");
   const last = new HostTable<Route[]>("one");
   const age = ({ metadata }: Ingress) => `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
   const sorted = [...input.ingresses].sort((a, b) => (age(a) < age(b) ? -1 : 1));
-  const tell = (ingress: Ingress) => (problem: string) => {
+  const warn = (ingress: Ingress) => (problem: string) => {
     const known = problems.get(ingress);
     if (known) known.push(problem);
     else problems.set(ingress, [problem]);
   };
-  const certificates = compileCertificates(input, sorted, tell);
+  const certificates = compileCertificates(input, sorted, warn);
 
   const read = sorted.map((ingress) => {
     const { settings, problems: found } = readAnnotations(ingress.metadata.annotations);
-    for (const problem of found) tell(ingress)(problem);
-    return { ingress, settings, rules: new RuleMaker(ingress, settings, input.sources, tell(ingress)) };
+    for (const problem of found) warn(ingress)(problem);
+    return { ingress, settings, rules: new RuleBuilder(ingress, settings, input.sources, warn(ingress)) };
   });
   for (const { ingress, settings, rules } of read) {
     if (settings.canary.enabled) continue;
@@ -64,7 +64,7 @@ export function compileIngresses(input: CompileInput): Compiled {
         const site = routes.at(name, () => []);
         if (settings.appRoot) site.push(rules.appRoot(settings.appRoot));
         for (const { path = "/", pathType, backend } of http?.paths ?? []) {
-          const match = pathMatch(path || "/", pathType, settings, tell(ingress));
+          const match = pathMatch(path || "/", pathType, settings, warn(ingress));
           const httpsOnly = settings.forceSslRedirect || (secured && settings.sslRedirect && !path.startsWith(ACME_CHALLENGE));
           if (match) site.push({ match: { path: match }, rule: rules.make(backend, httpsOnly) });
         }
@@ -86,7 +86,7 @@ export function compileIngresses(input: CompileInput): Compiled {
       if (host && !host.startsWith("*") && !known.has(other)) routes.at(other, () => [rules.toHost(host)]);
     }
   }
-  for (const { ingress, settings, rules } of read) if (settings.canary.enabled) addCanary(ingress, settings, rules, routes, tell(ingress));
+  for (const { ingress, settings, rules } of read) if (settings.canary.enabled) addCanary(ingress, settings, rules, routes, warn(ingress));
 
   const all = new HostTable<readonly Route[]>("one");
   for (const host of new Set([...routes.entries(), ...last.entries()].map(([name]) => name))) {
@@ -104,21 +104,21 @@ export function compileIngresses(input: CompileInput): Compiled {
   };
 }
 
-type Tell = (problem: string) => void;
+type Warn = (problem: string) => void;
 
-function compileCertificates(input: CompileInput, ingresses: readonly Ingress[], tell: (ingress: Ingress) => Tell): HostTable<Certificate> {
+function compileCertificates(input: CompileInput, ingresses: readonly Ingress[], warn: (ingress: Ingress) => Warn): HostTable<Certificate> {
   const certificates = new HostTable<Certificate>("one");
   certificates.at("", () => input.fallback);
   for (const ingress of ingresses) {
     for (const { hosts, secretName } of ingress.spec?.tls ?? []) {
       const names = hosts?.length ? hosts : (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
-      // The copy differs from `input.fallback` itself, which tells that this host uses TLS even if its certificate is missing.
+      // A copy has a different identity from `input.fallback`, which marks this host as using TLS even if its certificate is missing.
       let certificate: Certificate = { ...input.fallback };
       if (secretName) {
         const key = `${ingress.metadata.namespace}/${secretName}`;
         const secret = input.sources.secret(key);
         const found = secret ? certificateOf(secret, input.checkCertificate) : "it does not exist";
-        if (typeof found === "string") tell(ingress)(`secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`);
+        if (typeof found === "string") warn(ingress)(`secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`);
         else certificate = found;
       }
       for (const name of names) certificates.at(name, () => certificate);
@@ -127,43 +127,43 @@ function compileCertificates(input: CompileInput, ingresses: readonly Ingress[],
   return certificates;
 }
 
-function pathMatch(path: string, pathType: string, settings: Settings, tell: Tell): PathMatch | undefined {
+function pathMatch(path: string, pathType: string, settings: Settings, warn: Warn): PathMatch | undefined {
   // As in ingress-nginx, rewriting turns the paths into patterns.
   if (!settings.useRegex && settings.rewriteTarget === undefined) return { kind: pathType === "Exact" ? "exact" : "prefix", value: path };
   try {
     return { kind: "regex", value: path, pattern: new Pattern(`(?i)^${path}${pathType === "Exact" ? "$" : ""}`) };
   } catch (error) {
-    tell(`path "${path}" is no valid regular expression: ${(error as Error).message}`);
+    warn(`path "${path}" is not a valid regular expression: ${(error as Error).message}`);
     return undefined;
   }
 }
 
-/** Gives the routes of the other Ingresses with the same host and path a second backend. */
-function addCanary(ingress: Ingress, settings: Settings, rules: RuleMaker, routes: HostTable<Route[]>, tell: Tell): void {
+/** Adds a canary backend to the routes of other Ingresses with the same host and path. */
+function addCanary(ingress: Ingress, settings: Settings, rules: RuleBuilder, routes: HostTable<Route[]>, warn: Warn): void {
   const { header, cookie, weight, total } = settings.canary;
   for (const { host = "", http } of ingress.spec?.rules ?? []) {
     for (const { path = "/", backend } of http?.paths ?? []) {
       const main = routes.at(host, () => []).filter(({ match }) => match.path.value === (path || "/"));
-      if (main.length === 0) tell(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
+      if (main.length === 0) warn(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
       const canary = { header, cookie, share: weight / total, backend: rules.backend(backend) };
       for (const route of main) route.rule = { ...route.rule, canaries: [...(route.rule.canaries ?? []), canary] };
     }
   }
 }
 
-/** Makes the rules of one Ingress. */
-class RuleMaker {
+/** Builds the rules of one Ingress. */
+class RuleBuilder {
   private readonly ingress: Ingress;
   private readonly settings: Settings;
   private readonly sources: Sources;
-  private readonly tell: Tell;
+  private readonly tell: Warn;
   private readonly common: Omit<Rule, "backends">;
 
-  constructor(ingress: Ingress, settings: Settings, sources: Sources, tell: Tell) {
+  constructor(ingress: Ingress, settings: Settings, sources: Sources, warn: Warn) {
     this.ingress = ingress;
     this.settings = settings;
     this.sources = sources;
-    this.tell = tell;
+    this.tell = warn;
     const { metadata } = ingress;
     const basicAuth = this.basicAuth();
     const { enabled, ...cors } = settings.cors;
@@ -194,7 +194,7 @@ class RuleMaker {
     return { ...this.common, httpsOnly, defaultBackend, backends: [this.backend(backend)] };
   }
 
-  /** The route that leads from "/" to the application's start page. */
+  /** The route that redirects "/" to the app root. */
   appRoot(location: string): Route {
     return {
       match: { path: { kind: "exact", value: "/" } },
@@ -202,7 +202,7 @@ class RuleMaker {
     };
   }
 
-  /** The route that leads from another host name to the Ingress's own. */
+  /** The route that redirects an alternate host to the Ingress's host. */
   toHost(host: string): Route {
     return { match: { path: { kind: "prefix", value: "/" } }, rule: { ...this.common, redirect: { code: 308, host }, backends: [] } };
   }
@@ -220,7 +220,7 @@ class RuleMaker {
     return this.settings.protocol === "http" ? undefined : this.settings.protocol;
   }
 
-  /** Reads the users from the Secret. Without it nobody can log in, so that a wrong name doesn't open the pods to everybody. */
+  /** Reads the users from the Secret. Fails closed if it is missing, so that a typo doesn't expose the pods. */
   private basicAuth(): BasicAuth | undefined {
     const { type, secret: name = "", isMap, realm } = this.settings.auth;
     if (type !== "basic") return undefined;
@@ -236,12 +236,12 @@ class RuleMaker {
       this.tell(`secret "${key}" with the users ${secret ? 'has no key "auth"' : "does not exist"}, so nobody can log in`);
       return { realm, users };
     }
-    const lines = isMap ? Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`) : text!.split("\n");
+    const lines = text?.split("\n") ?? Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`);
     for (const line of lines) {
       const [user = "", hash = ""] = line.trim().split(":");
       if (user === "" || user.startsWith("#")) continue;
       if (isSupportedHash(hash)) users.set(user, hash);
-      else this.tell(`secret "${key}": the password of "${user}" has an unknown form; make it with: htpasswd -nB ${user}`);
+      else this.tell(`secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`);
     }
     return { realm, users };
   }

@@ -6,15 +6,15 @@ import type { Settings } from "./settings.ts";
 export type IngressBackend = NonNullable<NonNullable<Ingress["spec"]>["defaultBackend"]>;
 
 /**
- * Returns the backend that the annotations `default-backend` and `custom-http-errors` ask for.
- * @param intended the backend for which it answers
+ * Returns the backend configured by the `default-backend` and `custom-http-errors` annotations.
+ * @param intended the backend that it substitutes for
  */
 export function defaultBackendOf(
   { metadata }: Ingress,
   { defaultBackend: name, errorCodes: codes }: Settings,
   intended: IngressBackend,
   sources: Sources,
-  tell: (problem: string) => void,
+  warn: (problem: string) => void,
 ): DefaultBackend | undefined {
   if (name === undefined && codes.length === 0) return undefined;
   const { service } = intended;
@@ -28,6 +28,6 @@ export function defaultBackendOf(
   const key = `${metadata.namespace}/${name}`;
   const [first] = sources.service(key)?.spec?.ports ?? [];
   const target = targetOf(sources, key, { number: first?.port }, undefined);
-  if (typeof target === "string") tell(`default backend: ${target}`);
+  if (typeof target === "string") warn(`default backend: ${target}`);
   return { target: typeof target === "string" ? undefined : target, codes, about };
 }

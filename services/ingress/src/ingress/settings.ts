@@ -1,6 +1,6 @@
 import type { Affinity, Canary, Cors, ExternalAuth, Limits, Protocol, RateLimit, Redirect } from "../routing/route.ts";
 
-/** What the annotations of an Ingress ask for. */
+/** The parsed annotations of an Ingress. */
 export interface Settings {
   appRoot?: string;
   useRegex: boolean;
@@ -8,7 +8,7 @@ export interface Settings {
   upstreamHost?: string;
   forwardedPrefix?: string;
   aliases: string[];
-  /** Whether "www.example.com" leads to "example.com", or the other way round. */
+  /** Whether "www.example.com" redirects to "example.com", or vice versa. */
   fromToWww?: boolean;
   sslRedirect: boolean;
   forceSslRedirect: boolean;
@@ -16,10 +16,10 @@ export interface Settings {
   protocol: Protocol;
   allow?: string[];
   deny?: string[];
-  /** Requests that each client may send in a second and in a minute, and have open at the same time. */
+  /** Per-client limits: requests per second, requests per minute, and concurrent requests. */
   rate: { second?: number; minute?: number; open?: number; burst: number; exempt?: string[] };
   pace: { perSecond_bytes: number; after_bytes: number };
-  /** The Service that answers for pods that aren't there, and in place of answers with one of `errorCodes`. */
+  /** The Service that handles requests when there are no endpoints, and replaces responses with one of `errorCodes`. */
   defaultBackend?: string;
   errorCodes: number[];
   auth: { type?: string; secret?: string; isMap: boolean; realm: string };
@@ -30,7 +30,7 @@ export interface Settings {
   canary: Omit<Canary, "backend" | "share"> & { enabled: boolean; weight: number; total: number };
   limits: Limits;
   logged: boolean;
-  /** Set if an annotation that protects the pods can't be followed. Nobody gets through then. */
+  /** Set if an access control annotation can't be applied. All requests are then denied. */
   closed?: string;
 }
 

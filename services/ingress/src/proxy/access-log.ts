@@ -1,13 +1,13 @@
 import type { Call } from "./call.ts";
 import { headerOf } from "./call.ts";
 
-/** What the log tells about an answered request. */
+/** The result of a request, for the access log. */
 export interface Outcome {
   code: number;
   sent_bytes: number;
   took_ms: number;
   now_ms: number;
-  /** The pod that answered, if one did. */
+  /** The pod that responded, if any. */
   pod?: { service: string; port: number; address: string; took_ms: number; code: number };
 }
 
@@ -27,11 +27,12 @@ const safe = (text: string): string =>
 
 /** Writes a line in the format of ingress-nginx, so that tools for its log can read ours. */
 export function logLine(call: Call, outcome: Outcome): string {
-  const { request, pod = undefined } = { request: call.request, pod: outcome.pod };
-  const asked = safe(`${request.method} ${call.place.path}${call.place.search} HTTP/${request.httpVersion}`);
+  const { request } = call;
+  const { pod } = outcome;
+  const requestLine = safe(`${request.method} ${call.place.path}${call.place.search} HTTP/${request.httpVersion}`);
   const field = (name: string) => safe(headerOf(request, name) ?? "-");
   return [
-    `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.now_ms)}] "${asked}" ${outcome.code} ${outcome.sent_bytes}`,
+    `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.now_ms)}] "${requestLine}" ${outcome.code} ${outcome.sent_bytes}`,
     `"${field("referer")}" "${field("user-agent")}" ${headerOf(request, "content-length") ?? 0} ${seconds(outcome.took_ms)}`,
     `[${pod ? `${pod.service.replace("/", "-")}-${pod.port}` : ""}] []`,
     pod ? `${pod.address} ${outcome.sent_bytes} ${seconds(pod.took_ms)} ${pod.code}` : "- - - -",

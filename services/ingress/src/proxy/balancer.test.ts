@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 
-test("pods that have failed long ago are forgotten, also those of Services with a single pod", () => {
+test("old failures expire, even for Services with a single pod", () => {
   const clock = new FakeClock();
   const balancer = new Balancer(() => ["10.0.0.1:80"], clock);
   for (let i = 0; i < 100; i++) {

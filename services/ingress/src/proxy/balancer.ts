@@ -4,7 +4,7 @@ import type { Target } from "../routing/route.ts";
 /** Returns the addresses ("host:port") of the ready endpoints behind a service's port. */
 export type EndpointsOf = (target: Target) => readonly string[];
 
-/** How long an endpoint that could not be reached is only tried after all others. */
+/** How long an unreachable endpoint is deprioritized. */
 const SUSPECT_MS = 5_000;
 
 /** Decides in which order the endpoints of a target are tried. */
@@ -19,7 +19,7 @@ export class Balancer {
     this.clock = clock;
   }
 
-  /** Each call begins with the next endpoint. @param preferred goes first if it is one of them and seems to work */
+  /** Returns the endpoints in round-robin order. @param preferred moves a matching endpoint to the front, unless it failed recently */
   order(target: Target, preferred?: (address: string) => boolean): readonly string[] {
     const all = this.endpointsOf(target);
     if (all.length <= 1) return all;

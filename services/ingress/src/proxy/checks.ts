@@ -1,25 +1,25 @@
 import type { Clock } from "@flotilla/base";
-import { type Answer, type Call, headerOf, redirectAnswer } from "./call.ts";
+import { type Call, headerOf, type LocalResponse, redirectResponse } from "./call.ts";
 import { ConnectionLimits } from "./connection-limits.ts";
-import { corsAnswer } from "./cors.ts";
+import { handleCors } from "./cors.ts";
 import { createExternalAuth } from "./external-auth.ts";
 import { isWithin } from "./networks.ts";
 import { PasswordChecks } from "./passwords.ts";
 import { RateLimits } from "./rate-limits.ts";
 
-/** Returns the answer if the request goes no further. */
-export type Check = (call: Call) => Answer | undefined | Promise<Answer | undefined>;
+/** Returns a response to short-circuit the request, or undefined to continue. */
+export type Check = (call: Call) => LocalResponse | undefined | Promise<LocalResponse | undefined>;
 
-/** Returns everything that a request passes before it goes to a pod, in nginx's order: redirects come before access control. */
+/** Returns the filters that run before a request is proxied, in nginx's order: redirects come before access control. */
 export function createChecks(clock: Clock): readonly Check[] {
   const passwords = new PasswordChecks();
   const limits = new RateLimits(clock);
   const connections = new ConnectionLimits();
   return [
     ({ rule }) => rule.closed && { code: rule.closed.code, body: rule.closed.why },
-    (call) => (call.rule.httpsOnly && call.place.scheme === "http" ? redirectAnswer(call, { code: 308, scheme: "https" }) : undefined),
-    (call) => call.rule.redirect && redirectAnswer(call, call.rule.redirect),
-    corsAnswer,
+    (call) => (call.rule.httpsOnly && call.place.scheme === "http" ? redirectResponse(call, { code: 308, scheme: "https" }) : undefined),
+    (call) => call.rule.redirect && redirectResponse(call, call.rule.redirect),
+    handleCors,
     ({ rule, client, over }) =>
       rule.connections && !connections.enter(rule.connections, rule.owner, client, over) ? { code: 503 } : undefined,
     ({ rule: { rates, owner }, client }) =>

@@ -3,16 +3,16 @@ import type { Random } from "@flotilla/base";
 import type { Affinity, Backend, Canary, Rule } from "../routing/route.ts";
 import { type Call, cookieOf, headerOf } from "./call.ts";
 
-/** Chooses where a request goes: to a canary that wants it, or to one of the backends by their weights. */
+/** Picks a matching canary, or else one of the backends by weight. */
 export function chooseBackend(call: Call, random: Random): Backend | undefined {
   for (const canary of call.rule.canaries ?? []) {
-    if (asked(canary, call) ?? random.next() < canary.share) return canary.backend;
+    if (canaryPreference(canary, call) ?? random.next() < canary.share) return canary.backend;
   }
   return byWeight(call.rule, random);
 }
 
-/** Whether the client asks for the canary, or refuses it. Undefined: it does neither. */
-function asked({ header, cookie }: Canary, { request }: Call): boolean | undefined {
+/** Whether the client opts in to the canary or out of it. Undefined if it does neither. */
+function canaryPreference({ header, cookie }: Canary, { request }: Call): boolean | undefined {
   const value = header && headerOf(request, header.name.toLowerCase());
   if (header && value !== undefined) {
     if (header.value !== undefined) {
@@ -39,7 +39,7 @@ function byWeight({ backends }: Rule, random: Random): Backend | undefined {
 /** The value of the affinity cookie for a pod. It doesn't show the pod's address. */
 export const stickyValue = (address: string): string => createHash("sha256").update(address).digest("hex").slice(0, 32);
 
-/** Returns the Set-Cookie header that leads the client to the same pod again, or undefined if it has that cookie already. */
+/** Returns the Set-Cookie value for session affinity, or undefined if the client already has that cookie. */
 export function stickyCookie(affinity: Affinity, call: Call, address: string): string | undefined {
   const value = stickyValue(address);
   if (cookieOf(call.request, affinity.cookie) === value) return undefined;

@@ -2,28 +2,27 @@ import type { ConnectionLimit } from "../routing/route.ts";
 import { isWithin } from "./networks.ts";
 
 /**
- * Counts the requests that each client has open at the same time, as nginx does it with `limit_conn`. Connections without a request
- * don't count, and each request of an HTTP/2 connection counts by itself.
+ * Limits concurrent requests per client, like nginx's `limit_conn`. Idle connections don't count, and each HTTP/2 stream counts separately.
  */
 export class ConnectionLimits {
   private readonly open = new Map<string, number>();
 
   /**
-   * Whether a client may have another request. If so, it counts until `over` aborts.
-   * @param owner the object that has the limit
+   * Tries to admit a request, which then counts until `done` aborts.
+   * @param owner the object that defines the limit
    */
-  enter({ max, exempt }: ConnectionLimit, owner: string, client: string, over: AbortSignal): boolean {
-    if (over.aborted || (exempt && isWithin(exempt, client))) return true;
+  enter({ max, exempt }: ConnectionLimit, owner: string, client: string, done: AbortSignal): boolean {
+    if (done.aborted || (exempt && isWithin(exempt, client))) return true;
     const key = `${owner} ${client}`;
     const open = this.open.get(key) ?? 0;
     if (open >= max) return false;
     this.open.set(key, open + 1);
-    over.addEventListener("abort", () => this.leave(key), { once: true });
+    done.addEventListener("abort", () => this.leave(key), { once: true });
     return true;
   }
 
   private leave(key: string): void {
-    const left = this.open.get(key)! - 1;
+    const left = (this.open.get(key) ?? 1) - 1;
     if (left > 0) this.open.set(key, left);
     else this.open.delete(key);
   }

@@ -2,12 +2,12 @@ import type { Http2Session } from "node:http2";
 import type { Server, Socket } from "node:net";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** How long requests may still run after their port was closed. Programs that stop must end within 10 s. */
-const PATIENCE_MS = 8_000;
+/** How long in-flight requests may continue after their port is closed. Processes must exit within 10 s of being stopped. */
+const DRAIN_TIMEOUT_MS = 8_000;
 /** As nginx's keepalive_timeout. The headers of the next request must be complete by then. */
 export const IDLE_MS = 75_000;
 
-/** Follows the connections of a port, so that closing it breaks off no answer. Closes those that have no request for too long. */
+/** Tracks a port's connections so that they can be drained on shutdown, and closes idle ones. */
 export class Connections {
   private readonly clock: Clock;
   /** Connections of HTTP/1.1 with the number of their requests in progress. */
@@ -31,7 +31,7 @@ export class Connections {
     });
   }
 
-  /** Adds a connection of HTTP/2, which ends by itself when its last request has ended. */
+  /** Tracks an HTTP/2 session. Once closed, it terminates by itself after its last stream. */
   session(session: Http2Session): void {
     this.sessions.add(session);
     this.startIdleTimer(session);
@@ -75,7 +75,7 @@ export class Connections {
     this.idle.delete(connection);
   }
 
-  /** Resolves when all connections have ended. Those that take too long are cut off. */
+  /** Drains all connections, destroying those that exceed the timeout. */
   async close(server: Server): Promise<void> {
     this.closing = true;
     const closed = new Promise((resolve) => server.close(resolve));
@@ -84,7 +84,7 @@ export class Connections {
     const timer = this.clock.setTimeout(() => {
       for (const socket of this.sockets.keys()) socket.destroy();
       for (const session of this.sessions) session.destroy();
-    }, PATIENCE_MS);
+    }, DRAIN_TIMEOUT_MS);
     await closed;
     timer.cancel();
   }

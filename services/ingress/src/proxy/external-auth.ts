@@ -2,23 +2,26 @@ import http from "node:http";
 import https from "node:https";
 import { changeHeaders, withoutHeaders } from "../routing/change.ts";
 import type { ExternalAuth } from "../routing/route.ts";
-import { type Answer, type Call, headerOf } from "./call.ts";
+import { type Call, headerOf, type LocalResponse } from "./call.ts";
 import { isHopByHop } from "./messages.ts";
 
 const TIMEOUT_MS = 60_000;
 /** Headers of the request that the authentication server doesn't get, since its own request has no body. */
-const OF_BODY = new Set(["host", "content-length", "content-type", "expect"]);
+const BODY_HEADERS = new Set(["host", "content-length", "content-type", "expect"]);
 
-/** Asks the server of the rule's `externalAuth` about each request, as oauth2-proxy and others expect it. */
-export function createExternalAuth(): (call: Call) => Promise<Answer | undefined> | undefined {
+/**
+ * Sends an authentication subrequest to the rule's `externalAuth` server for each request, in the format that oauth2-proxy and others
+ * expect.
+ */
+export function createExternalAuth(): (call: Call) => Promise<LocalResponse | undefined> | undefined {
   const agents = { "http:": new http.Agent({ keepAlive: true }), "https:": new https.Agent({ keepAlive: true }) };
 
-  const ask = async (call: Call, auth: ExternalAuth): Promise<Answer | undefined> => {
+  const authorize = async (call: Call, auth: ExternalAuth): Promise<LocalResponse | undefined> => {
     const { place, request, extra } = call;
     const original = `${place.scheme}://${headerOf(request, "host") ?? place.host}${place.path}${place.search}`;
-    const url = new URL(fill(auth.url, call, original));
-    const raw = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || OF_BODY.has(name) || name.startsWith(":"));
-    const about = [
+    const url = new URL(expandVariables(auth.url, call, original));
+    const raw = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || BODY_HEADERS.has(name) || name.startsWith(":"));
+    const subrequestHeaders = [
       ["Host", url.host],
       ["X-Original-URL", original],
       ["X-Original-Method", request.method ?? "GET"],
@@ -27,8 +30,8 @@ export function createExternalAuth(): (call: Call) => Promise<Answer | undefined
       ["X-Real-IP", call.client],
       ["X-Forwarded-For", call.client],
     ] as const;
-    const found = await get(url, auth.method ?? "GET", changeHeaders(raw, { set: about }), agents);
-    if (!found) return { code: 500, body: "the authentication server does not answer" };
+    const found = await get(url, auth.method ?? "GET", changeHeaders(raw, { set: subrequestHeaders }), agents);
+    if (!found) return { code: 500, body: "the authentication server is not responding" };
     const { statusCode = 500, headers } = found;
     if (statusCode >= 200 && statusCode < 300) {
       const given = auth.responseHeaders.flatMap((name) => {
@@ -41,7 +44,7 @@ export function createExternalAuth(): (call: Call) => Promise<Answer | undefined
       return undefined;
     }
     if (statusCode === 401 && auth.signIn) {
-      const target = fill(auth.signIn, call, original);
+      const target = expandVariables(auth.signIn, call, original);
       const back = /[?&]rd=/.test(target) ? "" : `${target.includes("?") ? "&" : "?"}rd=${encodeURIComponent(original)}`;
       return { code: 302, headers: ["Location", target + back] };
     }
@@ -49,11 +52,11 @@ export function createExternalAuth(): (call: Call) => Promise<Answer | undefined
     // Other codes than these two mean that the authentication server has a problem.
     return { code: statusCode === 401 || statusCode === 403 ? statusCode : 500, headers: challenge ? ["WWW-Authenticate", challenge] : [] };
   };
-  return (call) => (call.rule.externalAuth ? ask(call, call.rule.externalAuth) : undefined);
+  return (call) => (call.rule.externalAuth ? authorize(call, call.rule.externalAuth) : undefined);
 }
 
-/** Fills in the variables of nginx that people use in these two annotations. */
-function fill(text: string, { place, request }: Call, original: string): string {
+/** Expands the nginx variables that are commonly used in auth-url and auth-signin. */
+function expandVariables(text: string, { place, request }: Call, original: string): string {
   const host = headerOf(request, "host") ?? place.host;
   const values: Record<string, string> = {
     host: place.host,

@@ -3,21 +3,21 @@ import type { Clock, Random } from "@flotilla/base";
 import { rewritePath, withoutHeaders } from "../routing/change.ts";
 import type { Backend, Protocol, Target } from "../routing/route.ts";
 import type { Balancer } from "./balancer.ts";
-import type { Answer, Call } from "./call.ts";
+import type { Call, LocalResponse } from "./call.ts";
 import { cookieOf, headerOf } from "./call.ts";
 import { chooseBackend, stickyCookie, stickyValue } from "./choose.ts";
 import { hasBody, isHopByHop } from "./messages.ts";
 import { podHeaders } from "./pod-headers.ts";
 import { AttemptError, type Inbound, type Outbound, type Transport } from "./transport.ts";
 
-export interface ForwarderPorts {
+export interface ForwarderDeps {
   clock: Clock;
   random: Random;
   balancer: Balancer;
   transports: Readonly<Record<Protocol, Transport>>;
 }
 
-/** A pod's answer, and what the access log tells about the way to it. */
+/** A pod's response, with upstream details for the access log. */
 export interface Forwarded {
   inbound: Inbound;
   target: Target;
@@ -29,24 +29,27 @@ type Message = Pick<Outbound, "method" | "path" | "headers" | "body" | "upgrade"
 
 /** Tries at most this many pods for a request. */
 const TRIES = 3;
-/** A slow mirror gets no more of a body once this much waits for it. */
+/** A mirrored request is dropped once this much of its body is buffered. */
 const MIRROR_BUFFER_BYTES = 1 << 20;
 
-export const TOO_LARGE: Answer = {
+export const TOO_LARGE: LocalResponse = {
   code: 413,
   body: "The body is larger than allowed. For an Ingress, the annotation nginx.ingress.kubernetes.io/proxy-body-size raises the limit.",
 };
 
 /** Sends requests to pods. */
 export class Forwarder {
-  private readonly ports: ForwarderPorts;
+  private readonly ports: ForwarderDeps;
 
-  constructor(ports: ForwarderPorts) {
-    this.ports = ports;
+  constructor(deps: ForwarderDeps) {
+    this.ports = deps;
   }
 
-  /** @param life aborts when the client has gone, and ends the request if we abort it. Returns an `Answer` if no pod gave one */
-  async forward(call: Call, upgrade: string | undefined, life: AbortController): Promise<Forwarded | Answer> {
+  /**
+   * Proxies a request. Returns a `LocalResponse` if no pod responded.
+   * @param abortController aborts when the client disconnects; aborting it cancels the request
+   */
+  async forward(call: Call, upgrade: string | undefined, abortController: AbortController): Promise<Forwarded | LocalResponse> {
     const { rule, request } = call;
     const { limits } = rule;
     const backend = this.withPods(chooseBackend(call, this.ports.random), call);
@@ -54,7 +57,9 @@ export class Forwarder {
     const length = Number(request.headers["content-length"] ?? 0);
     if (limits.body_bytes > 0 && length > limits.body_bytes) return TOO_LARGE;
     const limited =
-      hasBody(request) && limits.body_bytes > 0 && length === 0 ? new BodyLimit(limits.body_bytes, () => life.abort()) : undefined;
+      hasBody(request) && limits.body_bytes > 0 && length === 0
+        ? new BodyLimit(limits.body_bytes, () => abortController.abort())
+        : undefined;
     const message = {
       method: request.method ?? "GET",
       path: rewritePath(rule.rewrite, call.place, call.path, call.match),
@@ -62,51 +67,57 @@ export class Forwarder {
       body: hasBody(request) ? (limited ? request.pipe(limited) : request) : undefined,
       upgrade,
     };
-    const answer = await this.send(call, backend, message, life);
-    return "code" in answer && limited?.exceeded ? TOO_LARGE : answer;
+    const response = await this.send(call, backend, message, abortController);
+    return "code" in response && limited?.exceeded ? TOO_LARGE : response;
   }
 
-  /** Asks the default backend for a page in place of an answer. Returns undefined if it has no pods. */
-  async errorPage(call: Call, code: number, life: AbortController): Promise<Forwarded | Answer | undefined> {
+  /** Fetches a custom error page from the default backend. Returns undefined if that has no endpoints. */
+  async errorPage(call: Call, code: number, abortController: AbortController): Promise<Forwarded | LocalResponse | undefined> {
     const { request } = call;
     const backend = errorBackend(call, code);
     if (!backend?.target || !this.ports.balancer.has(backend.target)) return undefined;
     request.unpipe();
-    request.resume(); // a part of the body may have gone to the pod already, so the default backend gets nothing of it
+    request.resume(); // some of the body may already have gone to the pod, so the default backend gets none
     const headers = withoutHeaders(podHeaders(call, backend), (name) => isHopByHop(name) || name === "content-length");
-    return this.send(call, backend, { method: request.method === "HEAD" ? "HEAD" : "GET", path: "/", headers, body: undefined }, life);
+    return this.send(
+      call,
+      backend,
+      { method: request.method === "HEAD" ? "HEAD" : "GET", path: "/", headers, body: undefined },
+      abortController,
+    );
   }
 
   /** Returns the backend, or the default one if it has no pods. */
   private withPods(backend: Backend | undefined, call: Call): Backend | undefined {
     const { balancer } = this.ports;
     if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target))) return backend;
-    const instead = errorBackend(call, 503);
-    return instead?.target && balancer.has(instead.target) ? instead : backend;
+    const fallback = errorBackend(call, 503);
+    return fallback?.target && balancer.has(fallback.target) ? fallback : backend;
   }
 
-  /** Tries the pods of a backend in turn until one of them answers. */
-  private async send(call: Call, backend: Backend, message: Message, life: AbortController): Promise<Forwarded | Answer> {
+  /** Tries a backend's pods until one responds. */
+  private async send(call: Call, backend: Backend, message: Message, abortController: AbortController): Promise<Forwarded | LocalResponse> {
     const { clock, balancer } = this.ports;
     const { rule, request } = call;
     const { limits } = rule;
-    const target = backend.target!;
-    // The default backend must not change the cookie, which would lead the client to another pod afterwards.
+    const { target } = backend;
+    if (!target) return { code: rule.brokenCode };
+    // The default backend must not change the cookie, which would move the client to another pod.
     const affinity = target === rule.defaultBackend?.target ? undefined : rule.affinity;
     const cookie = affinity && cookieOf(request, affinity.cookie);
     const addresses = balancer.order(target, cookie ? (address) => stickyValue(address) === cookie : undefined);
     if (addresses.length === 0) return { code: 503 };
 
-    const whole = new Deadline(clock, limits.request_ms, life.signal);
+    const overall = new Deadline(clock, limits.request_ms, abortController.signal);
     const common = { ...message, protocol: target.protocol, connect_ms: limits.connect_ms, read_ms: limits.read_ms };
     this.mirror(call, common);
-    const begun_ms = clock.monotonic();
-    let answer: Answer = { code: 502 };
+    const start_ms = clock.monotonic();
+    let response: LocalResponse = { code: 502 };
     for (const address of addresses.slice(0, TRIES)) {
-      const attempt = new Deadline(clock, limits.attempt_ms, whole.signal);
+      const attempt = new Deadline(clock, limits.attempt_ms, overall.signal);
       const end = () => {
         attempt.end();
-        whole.end();
+        overall.end();
       };
       try {
         const inbound = await this.ports.transports[target.protocol].send({ ...common, address, signal: attempt.signal });
@@ -115,20 +126,20 @@ export class Forwarder {
         const sticky = affinity && stickyCookie(affinity, call, address);
         if (sticky) call.extra.push("Set-Cookie", sticky);
         call.ofBackend = backend.responseHeaders;
-        return { inbound, target, address, took_ms: clock.monotonic() - begun_ms };
+        return { inbound, target, address, took_ms: clock.monotonic() - start_ms };
       } catch (error) {
         attempt.end();
         if (!(error instanceof AttemptError)) throw error;
         if (error.unseen) balancer.failed(address);
-        answer = { code: error.timedOut ? 504 : 502 };
-        if (!error.unseen || whole.signal.aborted) break;
+        response = { code: error.timedOut ? 504 : 502 };
+        if (!error.unseen || overall.signal.aborted) break;
       }
     }
-    whole.end();
-    return answer;
+    overall.end();
+    return response;
   }
 
-  /** Sends copies of a request to the rule's mirrors, whose answers nobody sees. */
+  /** Sends copies of a request to the rule's mirrors and discards their responses. */
   private mirror(call: Call, common: Omit<Outbound, "address" | "signal">): void {
     const { random, balancer, transports } = this.ports;
     for (const { target, share } of call.rule.mirrors ?? []) {
@@ -144,16 +155,16 @@ export class Forwarder {
   }
 }
 
-/** Returns the rule's default backend, with headers that tell it what has happened. Their names are those of ingress-nginx. */
+/** Returns the rule's default backend, with ingress-nginx's headers that describe the error. */
 function errorBackend({ rule: { defaultBackend }, request, place }: Call, code: number): Backend | undefined {
   if (!defaultBackend) return undefined;
   const { target, about } = defaultBackend;
-  const happened = [
+  const errorHeaders = [
     ["X-Code", String(code)],
     ["X-Format", headerOf(request, "accept") ?? ""],
     ["X-Original-URI", `${place.path}${place.search}`],
   ] as const;
-  return { weight: 1, target, requestHeaders: { set: [...happened, ...about] } };
+  return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...about] } };
 }
 
 function copyOf(body: Readable): PassThrough {
@@ -169,7 +180,7 @@ function copyOf(body: Readable): PassThrough {
   return copy;
 }
 
-/** Passes a body of unknown length on until it becomes too long. */
+/** Streams a body of unknown length, and fails once it exceeds the limit. */
 class BodyLimit extends Transform {
   exceeded = false;
   private left_bytes: number;
@@ -188,7 +199,7 @@ class BodyLimit extends Transform {
   }
 }
 
-/** A signal that aborts with its parent, or after a time. */
+/** A signal that aborts with its parent, or after a timeout. */
 class Deadline {
   readonly signal: AbortSignal;
   readonly end: () => void;

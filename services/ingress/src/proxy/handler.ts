@@ -1,34 +1,34 @@
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { changeHeaders, type HeaderList, withoutHeaders } from "../routing/change.ts";
+import { changeHeaders, type HeaderList, headerPairs, withoutHeaders } from "../routing/change.ts";
 import { hostOf } from "../routing/hosts.ts";
 import { routedPath } from "../routing/path.ts";
 import type { Route, Rule } from "../routing/route.ts";
 import { type Entry, routeOf } from "../routing/table.ts";
 import { logLine, type Outcome } from "./access-log.ts";
-import { type Answer, type Call, headerOf } from "./call.ts";
+import { type Call, headerOf, type LocalResponse } from "./call.ts";
 import { createChecks } from "./checks.ts";
 import type { Forwarded, Forwarder } from "./forwarder.ts";
-import { cutOff, isHopByHop, type Request, type Response, sendHead } from "./messages.ts";
-import { PacedBody } from "./pace.ts";
+import { abortResponse, isHopByHop, type Request, type Response, sendHead } from "./messages.ts";
+import { ThrottledBody } from "./throttle.ts";
 
-export interface HandlerPorts {
+export interface HandlerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   forwarder: Forwarder;
-  /** Takes a line of the access log. */
+  /** Writes one access log line. */
   accessLog(line: string): void;
   answered(owner: string, code: number, took_ms: number): void;
 }
 
 export interface HandlerConfig {
-  /** Whether X-Forwarded-* of clients can be believed, because only another proxy can reach this one. */
+  /** Whether to trust incoming X-Forwarded-* headers, because only another proxy can reach this one. */
   useForwardedHeaders: boolean;
 }
 
-/** The connection of a client that wants to change to another protocol. */
+/** A client connection that requests a protocol upgrade. */
 export interface Upgrade {
   protocol: string;
   socket: Duplex;
@@ -39,38 +39,47 @@ export type Handler = (entry: Entry, request: Request, response: Response, upgra
 
 const NO_LIMITS = { body_bytes: 0, connect_ms: 0, read_ms: 0 };
 
-/** Answers the requests of all ports. */
-export function createHandler(ports: HandlerPorts, config: HandlerConfig): Handler {
-  const { clock, random, forwarder, log } = ports;
+/** Creates the request handler for all ports. */
+export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler {
+  const { clock, random, forwarder, log } = deps;
   const checks = createChecks(clock);
 
-  const answer = async (call: Call, upgrade: Upgrade | undefined, life: AbortController): Promise<Forwarded | Answer> => {
+  const dispatch = async (
+    call: Call,
+    upgrade: Upgrade | undefined,
+    abortController: AbortController,
+  ): Promise<Forwarded | LocalResponse> => {
     for (const check of checks) {
       const found = check(call);
-      const refused = found instanceof Promise ? await found : found;
-      if (refused) return refused;
+      const rejection = found instanceof Promise ? await found : found;
+      if (rejection) return rejection;
     }
-    return forwarder.forward(call, upgrade?.protocol, life);
+    return forwarder.forward(call, upgrade?.protocol, abortController);
   };
 
-  /** Replaces an answer if the rule has an error page for its code. */
-  const withErrorPage = async (found: Forwarded | Answer, call: Call, entry: Entry, life: AbortController): Promise<Forwarded | Answer> => {
+  /** Replaces a response if the rule has a custom error page for its status code. */
+  const withErrorPage = async (
+    found: Forwarded | LocalResponse,
+    call: Call,
+    entry: Entry,
+    abortController: AbortController,
+  ): Promise<Forwarded | LocalResponse> => {
     const code = "inbound" in found ? found.inbound.code : found.code;
     if (!call.rule.defaultBackend?.codes.includes(code)) return found;
     if ("inbound" in found) found.inbound.body.on("error", () => {}).destroy();
     else call.extra.push(...(found.headers ?? [])); // without WWW-Authenticate, browsers wouldn't ask for the password
-    return (await forwarder.errorPage(call, code, life)) ?? entry.missing;
+    return (await forwarder.errorPage(call, code, abortController)) ?? entry.missing;
   };
 
   return async (entry, request, response, upgrade) => {
-    const begun_ms = clock.monotonic();
-    const life = new AbortController();
-    const call = describe(entry, request, life.signal, random, config);
-    response.on("close", () => life.abort());
-    response.on("error", () => life.abort());
-    const result = await answer(call, upgrade, life)
-      .then((found) => withErrorPage(found, call, entry, life))
-      .catch((error): Answer => {
+    const start_ms = clock.monotonic();
+    const abortController = new AbortController();
+    const call = createCall(entry, request, abortController.signal, random, config);
+    response.on("close", () => abortController.abort());
+    response.on("error", () => abortController.abort());
+    const result = await dispatch(call, upgrade, abortController)
+      .then((found) => withErrorPage(found, call, entry, abortController))
+      .catch((error): LocalResponse => {
         log.error("request failed", { error, owner: call.rule.owner });
         return { code: 500 };
       });
@@ -82,17 +91,17 @@ export function createHandler(ports: HandlerPorts, config: HandlerConfig): Handl
       await relay(call, result, response, upgrade, outcome, clock);
     } else {
       outcome.code = result.code;
-      outcome.sent_bytes = own(call, result, response);
+      outcome.sent_bytes = sendLocalResponse(call, result, response);
     }
-    outcome.took_ms = clock.monotonic() - begun_ms;
+    outcome.took_ms = clock.monotonic() - start_ms;
     outcome.now_ms = clock.now();
-    ports.answered(call.rule.owner, outcome.code, outcome.took_ms);
-    if (call.rule.logged) ports.accessLog(logLine(call, outcome));
+    deps.answered(call.rule.owner, outcome.code, outcome.took_ms);
+    if (call.rule.logged) deps.accessLog(logLine(call, outcome));
   };
 }
 
-/** Finds out everything about a request that its route and its answer depend on. */
-function describe(entry: Entry, request: Request, over: AbortSignal, random: Random, { useForwardedHeaders }: HandlerConfig): Call {
+/** Routes a request and builds its context. */
+function createCall(entry: Entry, request: Request, done: AbortSignal, random: Random, { useForwardedHeaders }: HandlerConfig): Call {
   const [path = "/", ...query] = (request.url ?? "/").split("?");
   const search = query.length > 0 ? `?${query.join("?")}` : "";
   const host = hostOf(headerOf(request, "host") ?? headerOf(request, ":authority"));
@@ -102,13 +111,13 @@ function describe(entry: Entry, request: Request, over: AbortSignal, random: Ran
   const port = Number((useForwardedHeaders && headerOf(request, "x-forwarded-port")) || entry.publicPort);
   const scheme = proto === "https" || (proto === undefined && entry.certificates) ? "https" : "http";
   const routed = routedPath(path);
-  const question = {
+  const attributes = {
     method: request.method ?? "GET",
     path: routed ?? "",
     query: search.slice(1),
     header: (name: string) => headerOf(request, name),
   };
-  const route = routed === undefined ? BAD_PATH : isMisdirected(entry, request, host) ? MISDIRECTED : routeOf(entry, host, question);
+  const route = routed === undefined ? BAD_PATH : isMisdirected(entry, request, host) ? MISDIRECTED : routeOf(entry, host, attributes);
   const { match, rule } = route ?? missingRoute(entry);
   return {
     request,
@@ -119,7 +128,7 @@ function describe(entry: Entry, request: Request, over: AbortSignal, random: Ran
     client: before?.split(",", 1).join("").trim() || peer,
     forwardedFor: before ? `${before}, ${peer}` : peer,
     id: headerOf(request, "x-request-id") ?? Buffer.from(random.bytes(16)).toString("hex"),
-    over,
+    over: done,
     extra: [],
   };
 }
@@ -132,8 +141,8 @@ const BAD_PATH = closedRoute(400, "The path is not valid.");
 const MISDIRECTED = closedRoute(421, "This connection was opened for another host.");
 
 /**
- * Whether a connection with TLS was opened for a host of another listener. Browsers use a connection for all hosts that its
- * certificate names. The answer 421 makes them open another one.
+ * Whether a TLS connection's SNI name belongs to a different listener than the request's host. Browsers reuse a connection for all hosts in
+ * its certificate, and a 421 makes them open a new one.
  */
 function isMisdirected({ certificates, listeners }: Entry, { socket }: Request, host: string): boolean {
   const { servername } = socket as TLSSocket & { servername?: string | false };
@@ -149,18 +158,18 @@ function missingRoute(entry: Entry): Route {
   return route;
 }
 
-/** Sends an answer of the proxy itself. @returns the length of its body */
-function own(call: Call, { code, headers = [], body }: Answer, response: Response): number {
+/** Sends a response generated by the proxy. @returns the length of its body */
+function sendLocalResponse(call: Call, { code, headers = [], body }: LocalResponse, response: Response): number {
   const text = code === 204 || (code >= 300 && code < 400) ? "" : `${body ?? `${code} ${STATUS[code] ?? ""}`.trim()}\n`;
   const length = code === 204 ? [] : ["Content-Length", String(Buffer.byteLength(text))];
   const type = text ? ["Content-Type", "text/plain; charset=utf-8"] : [];
   const all = changeHeaders([...headers, ...call.extra, ...type, ...length], call.rule.responseHeaders);
-  // The rest of a body that nobody reads would keep the connection from being used again.
+  // An unread request body would prevent the connection from being reused.
   call.request.resume();
-  const silent = text === "" || call.request.method === "HEAD";
-  sendHead(response, code, all, silent);
-  if (!silent) response.end(text);
-  return silent ? 0 : text.length;
+  const noBody = text === "" || call.request.method === "HEAD";
+  sendHead(response, code, all, noBody);
+  if (!noBody) response.end(text);
+  return noBody ? 0 : text.length;
 }
 
 const STATUS: Record<number, string> = {
@@ -172,7 +181,7 @@ const STATUS: Record<number, string> = {
   504: "Gateway Time-out",
 };
 
-/** Passes a pod's answer on. Resolves when it has ended or the client has gone. */
+/** Streams a pod's response to the client. Resolves when it is complete or the client has disconnected. */
 function relay(
   call: Call,
   { inbound }: Forwarded,
@@ -184,11 +193,11 @@ function relay(
   const kept = withoutHeaders(inbound.headers, isHopByHop);
   const changed = changeHeaders(changeHeaders(kept, call.rule.responseHeaders), call.ofBackend);
   const headers = call.extra.length > 0 ? overridden(changed, call.extra) : changed;
-  if (inbound.upgraded && upgrade) return join(inbound.code, headers, inbound.upgraded, upgrade);
+  if (inbound.upgraded && upgrade) return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
   return new Promise((resolve) => {
     const { body } = inbound;
     const { pace } = call.rule;
-    const paced = pace ? new PacedBody(clock, pace) : undefined;
+    const paced = pace ? new ThrottledBody(clock, pace) : undefined;
     response.on("close", () => paced?.destroy());
     response.on("close", resolve);
     response.on("finish", resolve);
@@ -200,30 +209,26 @@ function relay(
     const sent = paced ? body.pipe(paced) : body;
     sent.on("end", () => {
       const trailers = inbound.trailers();
-      if (trailers.length > 0) response.addTrailers(Object.fromEntries(pairs(trailers)));
+      if (trailers.length > 0) response.addTrailers(Object.fromEntries(headerPairs(trailers)));
       response.end();
     });
-    body.on("error", () => cutOff(response));
+    body.on("error", () => abortResponse(response));
     body.on("close", () => {
-      if (!body.readableEnded) cutOff(response);
+      if (!body.readableEnded) abortResponse(response);
     });
     sent.pipe(response, { end: false });
   });
 }
 
-/** The proxy's own CORS headers replace those of the pod, because browsers refuse answers that have them twice. */
+/** The proxy's CORS headers replace the pod's, because browsers reject responses with duplicates. */
 function overridden(headers: HeaderList, extra: HeaderList): HeaderList {
-  const names = new Set(pairs(extra).map(([name]) => name.toLowerCase()));
+  const names = new Set(headerPairs(extra).map(([name]) => name.toLowerCase()));
   return [...withoutHeaders(headers, (name) => name.startsWith("access-control-") && names.has(name)), ...extra];
 }
 
-function pairs(list: HeaderList): [string, string][] {
-  return Array.from({ length: list.length / 2 }, (_, i) => [list[2 * i]!, list[2 * i + 1]!]);
-}
-
 /** Connects both ends after an upgrade. Resolves when either has closed. */
-function join(code: number, headers: HeaderList, pod: { socket: Duplex; head: Buffer }, client: Upgrade): Promise<void> {
-  const lines = pairs(headers).map(([name, value]) => `${name}: ${value}`);
+function spliceSockets(code: number, headers: HeaderList, pod: { socket: Duplex; head: Buffer }, client: Upgrade): Promise<void> {
+  const lines = headerPairs(headers).map(([name, value]) => `${name}: ${value}`);
   const head = [`HTTP/1.1 ${code} Switching Protocols`, "Connection: Upgrade", `Upgrade: ${client.protocol}`, ...lines, "", ""].join(
     "\r\n",
   );

@@ -7,14 +7,14 @@ import { AttemptError, type Inbound, type Outbound, type Transport } from "./tra
 
 /** Idle connections to each pod that are kept for the next request, as many as ingress-nginx keeps in total. */
 const IDLE_MAX = 320;
-/** Idle connections are closed after this time. It is shorter than the time-outs of common servers, which would close them while we send. */
+/** Idle timeout. It is shorter than that of common servers, which could otherwise close a connection while a request is being sent. */
 const IDLE_MS = 4_000;
 
 /** Sends requests to pods by HTTP/1.1. */
 export function createHttp1(clock: Clock): Transport {
   const options = { keepAlive: true, maxFreeSockets: IDLE_MAX, timeout: IDLE_MS, scheduling: "lifo" } as const;
   const plain = new http.Agent(options);
-  // Like nginx, we don't check certificates of pods unless told to: they rarely have ones that a public authority has signed.
+  // Like nginx by default, don't verify pods' certificates, which are rarely signed by a public CA.
   const secure = new https.Agent({ ...options, rejectUnauthorized: false });
   return {
     send: (outbound) =>
@@ -47,19 +47,19 @@ function start(
     setHost: false,
   });
   let connected = false;
-  let answer: http.IncomingMessage | undefined;
-  const abort = () => request.destroy(new AttemptError("given up", { timedOut: true }));
+  let received: http.IncomingMessage | undefined;
+  const abort = () => request.destroy(new AttemptError("aborted", { timedOut: true }));
   signal.addEventListener("abort", abort, { once: true });
 
   const connect = (socket: Socket) => {
     const begin = () => {
       connected = true;
       timer?.cancel();
-      // The body is only read once there is a connection, so that another pod can still get all of it if this one doesn't answer.
+      // The body is only read once connected, so that the request can be retried on another pod if the connection fails.
       if (body) body.pipe(request);
     };
-    const late = () => request.destroy(new AttemptError("no connection in time", { unseen: true, timedOut: true }));
-    const timer = socket.connecting ? clock.setTimeout(late, outbound.connect_ms) : undefined;
+    const onTimeout = () => request.destroy(new AttemptError("connect timeout", { unseen: true, timedOut: true }));
+    const timer = socket.connecting ? clock.setTimeout(onTimeout, outbound.connect_ms) : undefined;
     if (!timer) return begin();
     socket.once(isTls ? "secureConnect" : "connect", begin);
     socket.once("close", () => timer.cancel());
@@ -67,12 +67,12 @@ function start(
   request.on("socket", connect);
   if (read_ms > 0) {
     request.setTimeout(read_ms, () => {
-      if (answer?.readableLength) return; // the client reads slowly, and not the pod sends slowly
-      request.destroy(new AttemptError(`no answer within ${read_ms} ms`, { timedOut: true }));
+      if (received?.readableLength) return; // the client is slow, not the pod
+      request.destroy(new AttemptError(`no response within ${read_ms} ms`, { timedOut: true }));
     });
   }
   request.on("response", (response) => {
-    answer = response;
+    received = response;
     response.on("close", () => signal.removeEventListener("abort", abort));
     resolve({
       code: response.statusCode!,
@@ -83,15 +83,15 @@ function start(
     });
   });
   request.on("upgrade", (response, socket, head) => {
-    answer = response;
+    received = response;
     const upgraded = { socket, head };
     resolve({ code: response.statusCode!, headers: response.rawHeaders, body: response, ended: true, trailers: () => [], upgraded });
   });
   request.on("error", (error) => {
     signal.removeEventListener("abort", abort);
-    if (answer) return; // the reader of the response gets this error from the response itself
+    if (received) return; // the reader of the response gets this error from the response itself
     body?.unpipe(request);
-    // A pod may close an idle connection at the moment at which we use it again.
+    // A pod may close an idle connection just as it is being reused.
     const raced = request.reusedSocket && !body && (error as NodeJS.ErrnoException).code === "ECONNRESET";
     const unseen = !connected || (raced && /^(GET|HEAD|OPTIONS|PUT|DELETE)$/.test(outbound.method));
     reject(error instanceof AttemptError ? error : new AttemptError(error.message, { unseen }));

@@ -1,6 +1,6 @@
 import http2 from "node:http2";
 import type { Clock, Timer } from "@flotilla/base";
-import { withoutHeaders } from "../routing/change.ts";
+import { headerPairs, withoutHeaders } from "../routing/change.ts";
 import { splitAddress } from "./balancer.ts";
 import { isHopByHop } from "./messages.ts";
 import { AttemptError, type Inbound, type Outbound, type Transport } from "./transport.ts";
@@ -47,8 +47,8 @@ export function createHttp2(clock: Clock): Transport {
 function connected(session: http2.ClientHttp2Session, { connect_ms }: Outbound, clock: Clock): Promise<http2.ClientHttp2Session> {
   if (!session.connecting) return Promise.resolve(session);
   return new Promise((resolve, reject) => {
-    const late = () => session.destroy(new AttemptError("no connection in time", { unseen: true, timedOut: true }));
-    const timer: Timer = clock.setTimeout(late, connect_ms);
+    const onTimeout = () => session.destroy(new AttemptError("connect timeout", { unseen: true, timedOut: true }));
+    const timer: Timer = clock.setTimeout(onTimeout, connect_ms);
     const failed = (error?: Error) => {
       timer.cancel();
       reject(error instanceof AttemptError ? error : new AttemptError(error?.message ?? "connection closed", { unseen: true }));
@@ -75,30 +75,30 @@ function start(
     ":path": outbound.path,
     ":scheme": outbound.protocol === "h2" ? "https" : "http",
   };
-  const own = withoutHeaders(outbound.headers, isHopByHop);
-  for (let i = 0; i < own.length; i += 2) {
-    const name = own[i]!.toLowerCase();
-    if (name === "host") headers[":authority"] = own[i + 1];
-    else if (name !== "te" || own[i + 1] === "trailers") {
+  const endToEnd = withoutHeaders(outbound.headers, isHopByHop);
+  for (const [rawName, value] of headerPairs(endToEnd)) {
+    const name = rawName.toLowerCase();
+    if (name === "host") headers[":authority"] = value;
+    else if (name !== "te" || value === "trailers") {
       const before = headers[name];
-      headers[name] = before === undefined ? own[i + 1] : `${before}${name === "cookie" ? "; " : ", "}${own[i + 1]}`;
+      headers[name] = before === undefined ? value : `${before}${name === "cookie" ? "; " : ", "}${value}`;
     }
   }
   const stream = session.request(headers, { endStream: body === undefined });
   let trailers: string[] = [];
-  let answered = false;
+  let responded = false;
   const abort = () => stream.close(NGHTTP2_CANCEL);
   signal.addEventListener("abort", abort, { once: true });
   if (read_ms > 0) {
     stream.setTimeout(read_ms, () => {
-      if (stream.readableLength === 0) abort(); // otherwise the client reads slowly, and not the pod sends slowly
+      if (stream.readableLength === 0) abort(); // otherwise the client is slow, not the pod
     });
   }
   stream.on("trailers", (_headers, _flags, raw: string[]) => {
     trailers = raw;
   });
   stream.on("response", (head, flags, raw: string[]) => {
-    answered = true;
+    responded = true;
     resolve({
       code: Number(head[":status"]),
       headers: withoutHeaders(raw, (name) => name.startsWith(":")),
@@ -113,10 +113,10 @@ function start(
   });
   stream.on("close", () => {
     signal.removeEventListener("abort", abort);
-    if (answered) return;
+    if (responded) return;
     body?.unpipe(stream);
     const timedOut = stream.rstCode === NGHTTP2_CANCEL;
-    reject(new AttemptError(failure?.message ?? "no answer", { unseen: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body, timedOut }));
+    reject(new AttemptError(failure?.message ?? "no response", { unseen: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body, timedOut }));
   });
   body?.pipe(stream);
 }

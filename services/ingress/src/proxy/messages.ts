@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2";
 import { hasLength } from "@flotilla/base";
-import type { HeaderList } from "../routing/change.ts";
+import { type HeaderList, headerPairs } from "../routing/change.ts";
 
-/** A client's request and our answer, in HTTP/1.1 or HTTP/2. Node gives both nearly the same methods. */
+/** An HTTP/1.1 or HTTP/2 request and response. Node gives both versions nearly the same API. */
 export type Request = IncomingMessage | Http2ServerRequest;
 export type Response = ServerResponse | Http2ServerResponse;
 
@@ -13,7 +13,7 @@ export function isHttp2(message: Request | Response): boolean {
   return "stream" in message;
 }
 
-/** Headers that concern a single connection and must not be passed on (RFC 9110, section 7.6.1). */
+/** Hop-by-hop headers, which must not be forwarded (RFC 9110, section 7.6.1). */
 const HOP_BY_HOP = new Set(["connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade", "http2-settings"]);
 export const isHopByHop = (name: string): boolean => HOP_BY_HOP.has(name);
 
@@ -31,10 +31,9 @@ export function sendHead(response: Response, code: number, headers: HeaderList, 
     return;
   }
   const values = new Map<string, string[]>();
-  for (let i = 0; i < headers.length; i += 2) {
-    const name = headers[i]!.toLowerCase();
+  for (const [rawName, value] of headerPairs(headers)) {
+    const name = rawName.toLowerCase();
     const known = values.get(name);
-    const value = headers[i + 1]!;
     if (known) known.push(value);
     else values.set(name, [value]);
   }
@@ -45,8 +44,8 @@ export function sendHead(response: Response, code: number, headers: HeaderList, 
   else response.writeHead(code);
 }
 
-/** Ends the connection or the stream, so that the client notices that the answer is incomplete. */
-export function cutOff(response: Response): void {
+/** Aborts the connection or stream, so that the client sees that the response is incomplete. */
+export function abortResponse(response: Response): void {
   if (isHttp2(response)) response.stream.destroy();
   else response.destroy();
 }

@@ -1,9 +1,9 @@
 import { BlockList, isIP } from "node:net";
 
-/** The compiled networks of each list. Lists belong to rules, so they are forgotten together with these. */
+/** Compiled CIDR lists. The keys belong to rules, so entries are garbage collected with them. */
 const compiled = new WeakMap<readonly string[], BlockList>();
 
-/** Whether an address is in one of the networks, which are written as "10.0.0.0/8" or as a single address. */
+/** Whether an address is in one of the networks, given as CIDRs or single IPs. */
 export function isWithin(networks: readonly string[], address: string): boolean {
   let list = compiled.get(networks);
   if (!list) {
@@ -21,6 +21,6 @@ export function isWithin(networks: readonly string[], address: string): boolean 
 
 export function isNetwork(text: string): boolean {
   const [ip = "", bits, ...more] = text.split("/");
-  const size = { 0: -1, 4: 32, 6: 128 }[isIP(ip)]!;
-  return size > 0 && more.length === 0 && (bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= size));
+  const size = { 4: 32, 6: 128 }[isIP(ip)];
+  return size !== undefined && more.length === 0 && (bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= size));
 }

@@ -2,8 +2,8 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { deleteOldest } from "@flotilla/base";
 import { compare } from "bcryptjs";
 
-/** Number of correct passwords that are remembered, because a slow hash would otherwise be computed for each request. */
-const REMEMBERED = 1000;
+/** Number of verified passwords to cache, because a slow hash would otherwise be computed for each request. */
+const CACHE_SIZE = 1000;
 /** htpasswd accepts no longer ones. MD5-crypt hashes the whole password a few thousand times, for clients that aren't authenticated yet. */
 const PASSWORD_BYTES_MAX = 256;
 
@@ -17,13 +17,14 @@ export class PasswordChecks {
     if (encoded === undefined) return undefined;
     const text = Buffer.from(encoded, "base64").toString("utf8");
     const colon = text.indexOf(":");
-    const [name, password] = [text.slice(0, Math.max(0, colon)), text.slice(colon + 1)];
+    const name = text.slice(0, Math.max(0, colon));
+    const password = text.slice(colon + 1);
     const hash = users.get(name);
     if (colon < 0 || hash === undefined || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) return undefined;
     const key = createHash("sha256").update(`${hash}\n${password}`).digest("base64");
     if (this.known.has(key)) return name;
     if (!(await matchesHash(password, hash))) return undefined;
-    if (this.known.size >= REMEMBERED) deleteOldest(this.known);
+    if (this.known.size >= CACHE_SIZE) deleteOldest(this.known);
     this.known.add(key);
     return name;
   }
@@ -41,7 +42,8 @@ async function matchesHash(password: string, hash: string): Promise<boolean> {
 }
 
 function equal(a: string, b: string): boolean {
-  const [left, right] = [Buffer.from(a), Buffer.from(b)];
+  const left = Buffer.from(a);
+  const right = Buffer.from(b);
   return left.length === right.length && timingSafeEqual(left, right);
 }
 

@@ -4,7 +4,7 @@ import { type Call, headerOf } from "./call.ts";
 import { hasBody, isHopByHop } from "./messages.ts";
 
 /** Headers that the proxy writes itself, so that pods can rely on them. */
-const OWN = new Set([
+const PROXY_HEADERS = new Set([
   "host",
   "expect", // the proxy has already sent "100 Continue"
   "x-request-id",
@@ -17,11 +17,11 @@ const OWN = new Set([
   "x-scheme",
 ]);
 
-/** Returns the headers with which a request goes on to a pod. They tell where it came from, with the names that ingress-nginx uses. */
+/** Returns the headers of the upstream request, including ingress-nginx's X-Forwarded-* headers. */
 export function podHeaders(call: Call, backend: Backend): HeaderList {
   const { request, place, rule, client } = call;
   const host = headerOf(request, "host") ?? headerOf(request, ":authority") ?? place.host;
-  const headers = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || OWN.has(name) || name.startsWith(":"));
+  const headers = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || PROXY_HEADERS.has(name) || name.startsWith(":"));
   headers.push(
     "Host",
     rule.rewrite?.host ?? host,

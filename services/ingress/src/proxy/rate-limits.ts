@@ -2,16 +2,16 @@ import { type Clock, deleteOldest } from "@flotilla/base";
 import type { RateLimit } from "../routing/route.ts";
 import { isWithin } from "./networks.ts";
 
-/** The number of clients that are remembered. Beyond it, the one whose last request is the oldest is forgotten. */
+/** Maximum number of tracked clients. The least recently seen one is evicted. */
 const CLIENTS_MAX = 20_000;
 
 interface Seen {
-  /** Requests beyond the rate. They become fewer as time passes. */
+  /** Requests in excess of the rate (a leaky bucket). */
   excess: number;
   at_ms: number;
 }
 
-/** Counts the requests of each client, as nginx does it with `limit_req` and `nodelay`. */
+/** Limits each client's request rate, like nginx's `limit_req` with `nodelay`. */
 export class RateLimits {
   private readonly clock: Clock;
   private readonly seen = new Map<string, Seen>();
@@ -20,7 +20,7 @@ export class RateLimits {
     this.clock = clock;
   }
 
-  /** Whether a client may send another request. Refused requests don't count. @param owner the object that has the limit */
+  /** Whether a client may send another request. Rejected requests don't count. @param owner the object that defines the limit */
   allows({ perSecond, burst, exempt }: RateLimit, owner: string, client: string): boolean {
     if (exempt && isWithin(exempt, client)) return true;
     const key = `${owner} ${perSecond} ${client}`;

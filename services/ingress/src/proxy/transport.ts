@@ -2,7 +2,7 @@ import type { Duplex, Readable } from "node:stream";
 import type { HeaderList } from "../routing/change.ts";
 import type { Protocol } from "../routing/route.ts";
 
-/** One attempt to have a request answered by a pod. */
+/** One attempt to send a request to a pod. */
 export interface Outbound {
   /** "host:port". */
   address: string;
@@ -10,16 +10,16 @@ export interface Outbound {
   method: string;
   /** Path and query. */
   path: string;
-  /** Without headers that concern a single connection, but with "host". */
+  /** Includes "host", but no hop-by-hop headers. */
   headers: HeaderList;
   /** Undefined if the request has none. */
   body: Readable | undefined;
-  /** The client wants to go on with this protocol after the answer, such as "websocket". */
+  /** The protocol that the client wants to upgrade to, such as "websocket". */
   upgrade?: string;
   connect_ms: number;
-  /** Longest pause between two pieces of the answer; 0 means no limit. */
+  /** Read timeout between two chunks of the response; 0 means no limit. */
   read_ms: number;
-  /** Aborts if the client has gone or the time for the request is over. */
+  /** Aborts if the client disconnects or the request times out. */
   signal: AbortSignal;
 }
 
@@ -27,18 +27,18 @@ export interface Inbound {
   code: number;
   headers: HeaderList;
   body: Readable;
-  /** Whether the headers were all that came. */
+  /** True if the headers ended the response. */
   ended: boolean;
   /** The headers after the body, which are known once it has ended. */
   trailers(): HeaderList;
-  /** Set if the pod accepted the upgrade: the rest of the connection, and what has already come of it. */
+  /** Set if the pod accepted the upgrade: the socket, and the bytes already read from it. */
   upgraded?: { socket: Duplex; head: Buffer };
 }
 
 /** Why an attempt failed. */
 export class AttemptError extends Error {
   override name = "AttemptError";
-  /** Whether the pod can't have seen the request, so that it can go to another one without being carried out twice. */
+  /** Whether the request is safe to retry on another pod, without being executed twice. */
   readonly unseen: boolean;
   readonly timedOut: boolean;
 

@@ -3,8 +3,8 @@ import { beforeFirst } from "@flotilla/base";
 const NAME_LENGTH_MAX = 253;
 
 /**
- * Finds what belongs to a host name. An exact name goes before "*.example.com", a longer wildcard before a shorter one, and ""
- * stands for all hosts that no other entry matches.
+ * Maps hostnames to values. An exact name takes precedence over "*.example.com", a longer wildcard over a shorter one, and "" matches all
+ * remaining hosts.
  */
 export class HostTable<T> {
   private readonly values = new Map<string, T>();
@@ -42,7 +42,7 @@ export class HostTable<T> {
   }
 }
 
-/** The host name in a Host header, in lower case and without the port and a closing dot. */
+/** Returns the hostname in a Host header, in lowercase and without the port or a trailing dot. */
 export function hostOf(header: string | undefined): string {
   if (!header) return "";
   const name = header.startsWith("[") ? header.slice(0, header.indexOf("]") + 1) : beforeFirst(header, ":");

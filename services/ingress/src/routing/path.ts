@@ -14,23 +14,24 @@ export function routedPath(raw: string): string | undefined {
     return undefined; // a URIError: the path isn't valid UTF-8, or has a stray "%"
   }
   const kept: string[] = [];
-  const parts = decoded.split("/");
-  for (const part of parts) {
-    if (part === "..") {
-      if (kept.pop() === undefined) return undefined; // it leads above the root
-    } else if (part !== "" && part !== ".") kept.push(part);
+  const segments = decoded.split("/");
+  for (const segment of segments) {
+    if (segment === "..") {
+      if (kept.pop() === undefined) return undefined; // escapes the root
+    } else if (segment !== "" && segment !== ".") kept.push(segment);
   }
-  const isFolder = kept.length > 0 && ["", ".", ".."].includes(parts.at(-1)!);
-  return `/${kept.join("/")}${isFolder ? "/" : ""}`;
+  const last = segments.at(-1);
+  const trailingSlash = kept.length > 0 && (last === "" || last === "." || last === "..");
+  return `/${kept.join("/")}${trailingSlash ? "/" : ""}`;
 }
 
 /** The lookbehind keeps the search linear in a path with many slashes. */
-export const withoutEndSlash = (path: string): string => path.replace(/(?<!\/)\/+$/, "");
+export const trimTrailingSlash = (path: string): string => path.replace(/(?<!\/)\/+$/, "");
 
 /** @param path as returned by `routedPath` */
 export function matchesPath(match: PathMatch, path: string): boolean {
   if (match.kind === "regex") return match.pattern.test(path);
   if (match.kind === "exact") return path === match.value;
-  const prefix = withoutEndSlash(match.value);
+  const prefix = trimTrailingSlash(match.value);
   return path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/");
 }

@@ -30,6 +30,6 @@ test("nested repetitions don't take exponential time", () => {
   assert.deepEqual(pattern.groups(path), []);
 });
 
-test("lookarounds, backreferences and large programs are refused", () => {
+test("lookarounds, backreferences and large programs are rejected", () => {
   for (const source of ["^/(?!api)", "(a)\\1", "a{600}b{600}"]) assert.throws(() => new Pattern(source), /error parsing regexp/);
 });

@@ -50,7 +50,7 @@ export interface Rewrite {
 /** The protocol towards the pods: HTTP/1.1 or HTTP/2, each of them with or without TLS. */
 export type Protocol = "http" | "https" | "h2c" | "h2";
 
-/** The port of a service whose ready pods answer. */
+/** A Service port, whose ready endpoints receive the requests. */
 export interface Target {
   /** "namespace/name". */
   service: string;
@@ -78,7 +78,7 @@ export interface Cors {
   maxAge_seconds: number;
 }
 
-/** A cookie that leads a client to the same pod again. */
+/** Cookie-based session affinity. */
 export interface Affinity {
   cookie: string;
   /** What follows the cookie's value, such as "; Path=/; HttpOnly". */
@@ -87,7 +87,7 @@ export interface Affinity {
   secure: "always" | "with-tls";
 }
 
-/** Requests that go to another backend than the others, to try out a new version. */
+/** Sends some requests to an alternative backend, for testing a new version. */
 export interface Canary {
   header?: { name: string; value?: string; pattern?: Pattern };
   cookie?: string;
@@ -108,7 +108,7 @@ export interface BasicAuth {
   users: ReadonlyMap<string, string>;
 }
 
-/** A server that is asked about each request. Only an answer of 2xx lets the request pass. */
+/** An external server that authorizes each request. Only a 2xx response lets the request through. */
 export interface ExternalAuth {
   url: string;
   method?: string;
@@ -120,9 +120,9 @@ export interface Limits {
   /** 0 means no limit. */
   body_bytes: number;
   connect_ms: number;
-  /** Longest pause between two pieces of an answer. 0 means no limit. */
+  /** Read timeout between two chunks of a response. 0 means no limit. */
   read_ms: number;
-  /** Time for the whole request, and for one attempt at a pod. Undefined means no limit. */
+  /** Timeouts for the entire request and for each attempt. Undefined means no limit. */
   request_ms?: number;
   attempt_ms?: number;
 }
@@ -142,19 +142,19 @@ export interface ConnectionLimit {
   exempt?: readonly string[] | undefined;
 }
 
-/** How fast an answer goes to the client. */
-export interface Pace {
+/** The bandwidth limit of a response. */
+export interface BandwidthLimit {
   perSecond_bytes: number;
-  /** The first part of an answer, which isn't slowed down. */
+  /** Number of initial bytes that aren't throttled. */
   after_bytes: number;
 }
 
-/** Answers for the pods if none is ready, or if their answer has one of the `codes`. */
+/** Handles requests if no pod is ready, or if the response has one of the `codes`. */
 export interface DefaultBackend {
-  /** Undefined: the proxy answers as for an unknown host. */
+  /** Undefined: the proxy responds as for an unknown host. */
   target: Target | undefined;
   codes: readonly number[];
-  /** Headers that tell the backend where the request would have gone. */
+  /** Headers that identify the request's original backend. */
   about: readonly (readonly [name: string, value: string])[];
 }
 
@@ -163,7 +163,7 @@ export interface Rule {
   /** The object that the rule comes from, for the access log: "Ingress default/web". */
   owner: string;
   logged: boolean;
-  /** Answers every request with this code, because the object asks for something that would otherwise be left open to everybody. */
+  /** Fails closed: every request gets this status code, because the object needs a feature without which it would be exposed. */
   closed?: { code: number; why: string };
   httpsOnly?: boolean;
   allow?: readonly string[];
@@ -182,8 +182,8 @@ export interface Rule {
   canaries?: readonly Canary[];
   backends: readonly Backend[];
   defaultBackend?: DefaultBackend;
-  pace?: Pace;
-  /** The answer if the chosen backend has no target: ingress-nginx sends 503, and the Gateway API requires 500. */
+  pace?: BandwidthLimit;
+  /** The status code if the chosen backend has no target: ingress-nginx sends 503, and the Gateway API requires 500. */
   brokenCode: 500 | 503;
   limits: Limits;
 }

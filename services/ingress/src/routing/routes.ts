@@ -2,8 +2,8 @@ import { zip } from "@flotilla/base";
 import { matchesPath } from "./path.ts";
 import type { Match, Route, ValueMatch } from "./route.ts";
 
-/** The parts of a request that decide about its route. */
-export interface Question {
+/** The request attributes that routes match on. */
+export interface RequestAttributes {
   method: string;
   /** As returned by `routedPath`. */
   path: string;
@@ -36,17 +36,17 @@ export function sortRoutes(routes: readonly Route[]): Route[] {
     .map(({ route }) => route);
 }
 
-export const findRoute = (routes: readonly Route[], question: Question): Route | undefined =>
-  routes.find(({ match }) => matches(match, question));
+export const findRoute = (routes: readonly Route[], request: RequestAttributes): Route | undefined =>
+  routes.find(({ match }) => matches(match, request));
 
-function matches({ path, method, headers, query }: Match, question: Question): boolean {
-  if (method !== undefined && method !== question.method) return false;
-  if (!matchesPath(path, question.path)) return false;
-  if (headers && !headers.every((wanted) => holds(wanted, question.header(wanted.name)))) return false;
+function matches({ path, method, headers, query }: Match, request: RequestAttributes): boolean {
+  if (method !== undefined && method !== request.method) return false;
+  if (!matchesPath(path, request.path)) return false;
+  if (headers && !headers.every((wanted) => matchesValue(wanted, request.header(wanted.name)))) return false;
   if (!query || query.length === 0) return true;
-  const parameters = new URLSearchParams(question.query);
-  return query.every((wanted) => holds(wanted, parameters.get(wanted.name) ?? undefined));
+  const parameters = new URLSearchParams(request.query);
+  return query.every((wanted) => matchesValue(wanted, parameters.get(wanted.name) ?? undefined));
 }
 
-const holds = ({ value }: ValueMatch, found: string | undefined): boolean =>
+const matchesValue = ({ value }: ValueMatch, found: string | undefined): boolean =>
   found !== undefined && (typeof value === "string" ? value === found : value.test(found));

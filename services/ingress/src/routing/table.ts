@@ -1,6 +1,6 @@
 import type { HostTable } from "./hosts.ts";
 import type { Route } from "./route.ts";
-import { findRoute, type Question } from "./routes.ts";
+import { findRoute, type RequestAttributes } from "./routes.ts";
 
 /** A certificate chain with its private key, both PEM. */
 export interface Certificate {
@@ -22,7 +22,7 @@ export interface Entry {
   /** Certificates by host name. Undefined: the port speaks plain HTTP. */
   certificates: HostTable<Certificate> | undefined;
   listeners: HostTable<Listener>;
-  /** The answer to requests without a route. */
+  /** The response to requests without a route. */
   missing: { code: number; body: string };
 }
 
@@ -30,8 +30,8 @@ export interface RoutingTable {
   entries: readonly Entry[];
 }
 
-/** Finds the route of a request. The most specific listener and host decide alone: there is no way back to less specific ones. */
-export function routeOf(entry: Entry, host: string, question: Question): Route | undefined {
+/** Finds a request's route. Only the most specific listener and host are considered, with no fallback to less specific ones. */
+export function routeOf(entry: Entry, host: string, request: RequestAttributes): Route | undefined {
   const routes = entry.listeners.find(host)?.routes.find(host);
-  return routes && findRoute(routes, question);
+  return routes && findRoute(routes, request);
 }

@@ -19,7 +19,7 @@ import { realClock } from "@flotilla/testing/real-clock.ts";
 import { createIngress } from "../assemble.ts";
 import { createMetrics } from "../metrics.ts";
 
-/** What a pod got, which it sends back as JSON. */
+/** The request that a pod received, which it echoes as JSON. */
 export interface Echo {
   pod: string;
   method: string;
@@ -32,11 +32,11 @@ export interface Reply {
   code: number;
   headers: IncomingHttpHeaders;
   text: string;
-  /** The pod's answer, or an empty object if the proxy answered itself. */
+  /** The pod's response, or an empty object if the proxy responded itself. */
   echo: Partial<Echo>;
 }
 
-export interface Ask {
+export interface TestRequest {
   host?: string;
   path?: string;
   method?: string;
@@ -81,14 +81,14 @@ export class IngressFixture {
     }
   }
 
-  /** Makes a service whose pods echo what they get. @returns the servers, in the order of the names */
+  /** Creates a Service whose pods echo requests. @returns the servers, in the order of the names */
   async service(name: string, pods: readonly string[] = [name], port: object = {}): Promise<http.Server[]> {
     const servers = pods.map((pod) => http.createServer((request, response) => void echo(pod, request, response)));
     await this.serve(name, servers, port);
     return servers;
   }
 
-  /** Makes a service with these servers as its pods. */
+  /** Creates a Service with these servers as its pods. */
   async serve(name: string, servers: readonly Server[], port: object = {}): Promise<void> {
     const numbers = await Promise.all(servers.map((server) => listen(server)));
     this.servers.push(...servers);
@@ -137,7 +137,7 @@ export class IngressFixture {
     body,
     tls = false,
     port = this.port(tls),
-  }: Ask): Promise<Reply> {
+  }: TestRequest): Promise<Reply> {
     const options = { host: "127.0.0.1", port, path, method, headers: { host, ...headers }, agent: false as const };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const secure = { ...options, servername: host, rejectUnauthorized: false };
@@ -150,11 +150,11 @@ export class IngressFixture {
     return { code: response.statusCode!, headers: response.headers, text, echo: isEcho ? JSON.parse(text) : {} };
   }
 
-  /** Repeats the request until the answer is as expected, because the proxy learns of new objects a moment later. */
-  async settled(ask: Ask, expected: (reply: Reply) => boolean): Promise<Reply> {
+  /** Retries the request until the response is as expected, because the proxy picks up new objects asynchronously. */
+  async settled(options: TestRequest, expected: (reply: Reply) => boolean): Promise<Reply> {
     let last: Reply | undefined;
     await until(async () => {
-      last = await this.ask(ask);
+      last = await this.ask(options);
       return expected(last);
     });
     return last!;

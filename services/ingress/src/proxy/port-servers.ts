@@ -21,8 +21,8 @@ const CONNECTIONS_MAX = 16_384;
 /** As nginx's http2_max_concurrent_streams. Node's default is unlimited. */
 const HTTP2_SETTINGS = { maxConcurrentStreams: 128 };
 
-/** Listens on the ports of the routing table. Requests follow the table that is valid when they come. */
-export class Ports {
+/** Listens on the ports of the routing table. Each request uses the table that is current when it arrives. */
+export class PortServers {
   private readonly open = new Map<number, Listening>();
   private readonly contexts = new WeakMap<Certificate, SecureContext>();
   private readonly handler: Handler;
@@ -30,21 +30,21 @@ export class Ports {
   private readonly clock: Clock;
   private readonly address: string;
 
-  constructor(handler: Handler, ports: { log: Logger; clock: Clock }, address: string) {
+  constructor(handler: Handler, deps: { log: Logger; clock: Clock }, address: string) {
     this.handler = handler;
-    this.log = ports.log;
-    this.clock = ports.clock;
+    this.log = deps.log;
+    this.clock = deps.clock;
     this.address = address;
   }
 
-  /** Resolves when all ports of the table listen, or a message says why they don't. */
+  /** Resolves when every port in the table is listening, or its error has been logged. */
   async update({ entries }: RoutingTable): Promise<void> {
     const wanted = new Map(entries.map((entry) => [entry.port, entry]));
     for (const [port, listening] of this.open) {
       const entry = wanted.get(port);
       if (entry && (entry.certificates === undefined) === (listening.entry.certificates === undefined)) {
         listening.entry = entry;
-        // Clients that send no host name get this one.
+        // The default certificate, for clients without SNI.
         const certificate = entry.certificates?.find("");
         if (certificate && listening.server instanceof TlsServer) listening.server.setSecureContext(certificate);
       } else {
@@ -55,12 +55,14 @@ export class Ports {
     await Promise.all(entries.filter(({ port }) => !this.open.has(port)).map((entry) => this.listen(entry)));
   }
 
-  /** Returns where an entry listens. Those of tests have the port 0 or less, which means any free one. */
+  /** Returns an entry's actual port. Tests configure ports of 0 or less, which mean any free port. */
   numberOf(port: number): number {
-    return (this.open.get(port)!.server.address() as AddressInfo).port;
+    const listening = this.open.get(port);
+    if (!listening) throw new Error(`not listening on port ${port}`);
+    return (listening.server.address() as AddressInfo).port;
   }
 
-  /** Stops listening. Resolves when the requests that run have ended. */
+  /** Stops listening. Resolves when in-flight requests have finished. */
   async close(): Promise<void> {
     const all = [...this.open.values()];
     this.open.clear();
@@ -93,7 +95,7 @@ export class Ports {
     });
   }
 
-  /** Lets the usual handler answer, on a connection that may go on with another protocol afterwards. */
+  /** Runs the regular handler for an Upgrade request. */
   private upgrade(entry: Entry, request: IncomingMessage, socket: Socket, head: Buffer): void {
     socket.on("error", () => {});
     const response = new ServerResponse(request);
@@ -108,8 +110,8 @@ export class Ports {
       allowHTTP1: true,
       settings: HTTP2_SETTINGS,
       SNICallback: (name, done) => done(null, this.context(listening.entry, name)),
-      // Clients that send no host name get the certificate for "".
-      ...listening.entry.certificates!.find(""),
+      // Clients without SNI get the certificate for "".
+      ...listening.entry.certificates?.find(""),
     };
     const server = http2.createSecureServer(options, handle);
     server.on("upgrade", upgrade);
@@ -136,13 +138,13 @@ export class Ports {
 type OnRequest = (request: IncomingMessage | Http2ServerRequest, response: ServerResponse | Http2ServerResponse) => void;
 type OnUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer) => void;
 
-/** A port without TLS, for HTTP/1.1 and HTTP/2. The first bytes of a connection tell which of them it is. */
+/** A plaintext server for HTTP/1.1 and h2c, which it distinguishes by a connection's first bytes. */
 function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade): Server {
-  const one = http.createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, handle);
-  one.on("upgrade", upgrade);
-  const two = http2.createServer({ settings: HTTP2_SETTINGS }, handle);
-  two.on("sessionError", () => {});
-  two.on("session", (session) => connections.session(session));
+  const h1 = http.createServer({ keepAliveTimeout: IDLE_MS, requestTimeout: 0 }, handle);
+  h1.on("upgrade", upgrade);
+  const h2 = http2.createServer({ settings: HTTP2_SETTINGS }, handle);
+  h2.on("sessionError", () => {});
+  h2.on("session", (session) => connections.session(session));
   return net.createServer({ noDelay: true }, (socket) => {
     connections.opened(socket);
     socket.on("error", () => {});
@@ -150,9 +152,9 @@ function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade):
       const first: Buffer | null = socket.read();
       if (!first) return;
       socket.unshift(first);
-      const isTwo = first.toString("latin1", 0, HTTP2_PREFACE.length) === HTTP2_PREFACE;
-      if (isTwo) connections.began(socket); // its session knows when it can end
-      (isTwo ? two : one).emit("connection", socket);
+      const isHttp2 = first.toString("latin1", 0, HTTP2_PREFACE.length) === HTTP2_PREFACE;
+      if (isHttp2) connections.began(socket); // the session tracks when it is idle
+      (isHttp2 ? h2 : h1).emit("connection", socket);
     });
   });
 }

@@ -1,6 +1,6 @@
 import { type EndpointSlice, EndpointSlices, type Namespace, Namespaces, type Service, Services } from "@flotilla/api";
 import type { Informer, InformerFactory } from "@flotilla/client";
-import { type ClusterFacts, endpointsOf, serviceIPs } from "./facts.ts";
+import { type ClusterState, endpointsOf, serviceIPs } from "./cluster-state.ts";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const IMPORTED_NAME = "multicluster.kubernetes.io/service-name";
@@ -25,7 +25,7 @@ export function clusterInformers(factory: InformerFactory): ClusterInformers {
   };
 }
 
-export function createClusterFacts({ namespaces, services, slices }: ClusterInformers): ClusterFacts {
+export function createClusterState({ namespaces, services, slices }: ClusterInformers): ClusterState {
   const endpoints = (namespace: string, service: string) => endpointsOf(slices.lister.byIndex("service", `${namespace}/${service}`));
   return {
     namespaceExists: (name) => namespaces.lister.get(name) !== undefined,
@@ -46,7 +46,7 @@ export function createClusterFacts({ namespaces, services, slices }: ClusterInfo
   };
 }
 
-/** The name under which clusters offer a Service together. */
+/** Index key: the multicluster service name of an imported Service. */
 const importedAs = ({ metadata }: Service): string[] => {
   const name = metadata.labels?.[IMPORTED_NAME];
   return name ? [`${metadata.namespace}/${name}`] : [];

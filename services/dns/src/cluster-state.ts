@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 
-/** An address behind a service, with a host name of its own. Questions about headless services are answered from these. */
+/** An endpoint address of a Service, with its own hostname. Queries for headless Services are answered from these. */
 export interface Endpoint {
   ip: string;
   /** The label in front of the service's name: the pod's hostname, or its address written with dashes if it has none. */
@@ -8,11 +8,11 @@ export interface Endpoint {
   ports: { name: string; protocol: string; port: number }[];
 }
 
-/** What the zone must know of the cluster's objects. The informers' caches provide it. */
-export interface ClusterFacts {
+/** The cluster state that the zone needs, backed by the informer caches. */
+export interface ClusterState {
   namespaceExists(name: string): boolean;
   service(namespace: string, name: string): Service | undefined;
-  /** The Service by which this cluster reaches one that several clusters offer under this name. */
+  /** The derived Service for an imported multicluster Service of this name. */
   importedService(namespace: string, name: string): Service | undefined;
   /** The ready endpoints of a service. With publishNotReadyAddresses the slices mark all endpoints as ready. */
   endpoints(namespace: string, service: string): Endpoint[];

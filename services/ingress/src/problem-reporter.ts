@@ -1,8 +1,8 @@
 import type { KubeObject } from "@flotilla/api";
 import type { EventRecorder } from "@flotilla/client";
 
-/** Tells users by events what is wrong with their objects. Each problem is told once, until it is gone and comes back. */
-export class Teller {
+/** Records problems with objects as Warning events. Each problem is recorded once, and again only if it recurs after being fixed. */
+export class ProblemReporter {
   private told = new Map<string, ReadonlySet<string>>();
   private readonly recorder: EventRecorder;
 

@@ -1,16 +1,16 @@
 import { Transform } from "node:stream";
 import type { Clock, Timer } from "@flotilla/base";
-import type { Pace } from "../routing/route.ts";
+import type { BandwidthLimit } from "../routing/route.ts";
 
-/** Passes an answer on no faster than allowed, as nginx does it with `limit_rate`. */
-export class PacedBody extends Transform {
+/** Throttles a response body, like nginx's `limit_rate`. */
+export class ThrottledBody extends Transform {
   private readonly clock: Clock;
-  private readonly pace: Pace;
+  private readonly pace: BandwidthLimit;
   private readonly begun_ms: number;
   private sent_bytes = 0;
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, pace: Pace) {
+  constructor(clock: Clock, pace: BandwidthLimit) {
     super();
     this.clock = clock;
     this.pace = pace;
@@ -29,11 +29,11 @@ export class PacedBody extends Transform {
           this.timer = this.clock.setTimeout(send, wait_ms);
           return;
         }
-        // The client gets a piece each tenth of a second, so that the answer flows evenly.
-        const piece = rest.subarray(0, free_bytes > 0 ? free_bytes : Math.ceil(perSecond_bytes / 10));
-        this.sent_bytes += piece.length;
-        rest = rest.subarray(piece.length);
-        this.push(piece);
+        // Sends a chunk every 100 ms for a smooth rate.
+        const slice = rest.subarray(0, free_bytes > 0 ? free_bytes : Math.ceil(perSecond_bytes / 10));
+        this.sent_bytes += slice.length;
+        rest = rest.subarray(slice.length);
+        this.push(slice);
       }
       done();
     };
