@@ -10,11 +10,11 @@ import { Certificates } from "./tls/certificates.ts";
 export interface ApiServer extends Component {
   readonly port: number;
   readonly grpcPort: number;
-  /** Resolves when the server is ready: its caches are filled, and default objects such as namespaces and roles exist. */
+  /** Resolves when the server is ready: its caches are synced, and default objects such as namespaces and roles exist. */
   readonly bootstrapped: Promise<void>;
 }
 
-/** Starts an API server. It listens at once, but answers with 503 until it is ready (see `bootstrapped`). */
+/** Starts an API server. It listens immediately, but returns 503 until it is ready (see `bootstrapped`). */
 export async function createApiServer(deps: MainDeps & Pick<CoreDeps, "onEtcdRestored">, config: Config): Promise<ApiServer> {
   const certificates = new Certificates(deps, config.tls.files, config.tls.texts);
   const cryptography = {

@@ -18,14 +18,14 @@ import { type CertificateFiles, Certificates, type CertificateTexts } from "./tl
 export interface Config {
   /** `history_max` is explained at EtcdConfig, in storage/etcd/client.ts. */
   etcd: { servers: string[]; tls: { ca?: string; cert?: string; key?: string }; history_max?: number };
-  /** Time between two compactions of the store. 0 turns them off. */
+  /** The etcd compaction interval. 0 disables compaction. */
   compaction_ms: number;
   tolerations: { notReady_seconds: number; unreachable_seconds: number };
   bindAddress: string;
   securePort: number;
   grpcPort: number;
   advertiseAddress: string;
-  /** The server's certificate and key, and the CAs of client certificates. The files are read again when they change. */
+  /** The server's certificate and key, and the CAs of client certificates. The files are reloaded when they change. */
   tls: { files: CertificateFiles; texts: CertificateTexts };
   tokenFile: string | undefined;
   authentication: AuthenticationSettings;

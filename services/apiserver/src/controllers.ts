@@ -48,7 +48,7 @@ export class Controllers {
     const { signal } = this.stopping;
     const retried = (work: () => Promise<void>) => retryUntilSuccess(this.deps.kernel, signal, work);
     const kernel = await fillCaches(this.deps.kernel);
-    // Admission plug-ins read what they need from the caches.
+    // Admission plugins read what they need from the caches.
     hooks.finish("generic-apiserver-start-informers", "storage-readiness", "start-apiserver-admission-initializer");
 
     // Objects in the form of an older version are rewritten before anything else reads them.

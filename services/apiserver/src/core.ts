@@ -35,7 +35,7 @@ import { UsageCollector } from "./usage/collector.ts";
 import type { Cryptography } from "./validation/certificate-checks.ts";
 
 export interface CoreDeps extends MainDeps {
-  /** Opens connections to the store. By default they use real sockets. */
+  /** Opens connections to etcd. By default they use real sockets. */
   dial?: Dial;
   /** Called if etcd was restored from a snapshot, after which the server must restart. Without it, a restore goes unnoticed. */
   onEtcdRestored?: (reason: string) => void;

@@ -21,7 +21,7 @@ export class FileReload {
   private readonly user: FileUser;
   private readonly read: (path: string) => Promise<string>;
   private used: readonly string[];
-  /** The contents that were read last, even if `use` has refused them. The same contents aren't tried twice. */
+  /** The contents that were read last, even if `use` has rejected them. The same contents aren't tried twice. */
   private seen: readonly string[];
   private complaint: string | undefined;
   private timer: Timer | undefined;

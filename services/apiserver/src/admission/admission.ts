@@ -7,14 +7,14 @@ export interface Admission {
   validate(attributes: AdmissionAttributes, object: KubeObject | undefined, old: KubeObject | undefined): Promise<void>;
 }
 
-/** Combines plug-ins, which run in the given order. The mutating ones run again if a webhook or policy has changed the object. */
+/** Combines plugins, which run in the given order. The mutating ones run again if a webhook or policy has changed the object. */
 export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission {
   const mutating = plugins.filter((plugin) => plugin.mutate);
   const prechecking = plugins.filter((plugin) => plugin.precheck);
   const validating = plugins.filter((plugin) => plugin.validate);
   const mutateOnce = async (attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined) => {
     for (const plugin of mutating) {
-      // Most plug-ins return no promise. Awaiting them would only delay the request.
+      // Most plugins return no promise. Awaiting them would only delay the request.
       const pending = plugin.mutate?.(attributes, object, old);
       if (pending) await pending;
     }

@@ -17,7 +17,7 @@ const chosen = (enable: string[], disable: string[] = []) =>
     .map(({ name }) => name)
     .filter((name) => name !== "RBACEscalation");
 
-test("upstream's default plug-ins run in upstream's order", () => {
+test("upstream's default plugins run in upstream's order", () => {
   assert.deepEqual(chosen([]), [
     "NamespaceLifecycle",
     "LimitRanger",
@@ -47,7 +47,7 @@ test("upstream's default plug-ins run in upstream's order", () => {
   assert.ok(!chosen([], ["ServiceAccount", "PodNodeSelector"]).includes("ServiceAccount"));
 });
 
-test("flags with unknown, missing or contradictory plug-ins are refused", () => {
+test("flags with unknown, missing or contradictory plugins are rejected", () => {
   const wrong = (enable: string[], disable: string[], message: string) => assert.throws(() => chosen(enable, disable), { message });
   wrong(["PodPolicy"], [], 'enable-admission-plugins plugin "PodPolicy" is unknown');
   wrong(["RBACEscalation"], [], 'enable-admission-plugins plugin "RBACEscalation" is unknown');

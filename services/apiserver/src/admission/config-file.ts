@@ -5,7 +5,7 @@ import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
 import { LEVELS, levelVersionOf, type Policy } from "./pod-security/policy.ts";
 import { NO_SETTINGS, type PodSecuritySettings } from "./pod-security/settings.ts";
 
-/** The settings of plug-ins that come from the file of --admission-control-config-file. */
+/** The settings of plugins that come from the file of --admission-control-config-file. */
 export interface PluginSettings {
   podSecurity: PodSecuritySettings;
 }

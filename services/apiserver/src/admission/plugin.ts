@@ -14,7 +14,7 @@ export interface AdmissionAttributes {
   /** Whether the client omitted the name, so that the current one was assigned later. */
   readonly wasNameless?: boolean;
   readonly subresource: string;
-  /** Kind of the objects that plug-ins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
+  /** Kind of the objects that plugins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
   readonly shown?: ResourceDefinition;
   /** The request's query, which has the options of a create or update. */
   readonly query?: URLSearchParams | undefined;
@@ -32,8 +32,8 @@ export interface AdmissionAttributes {
 }
 
 /**
- * An admission plug-in, which may change or refuse objects before they are written. Its methods throw an ApiError to refuse a request.
- * plugins/index.ts lists all plug-ins in their order.
+ * An admission plugin, which may change or reject objects before they are written. Its methods throw an ApiError to reject a request.
+ * plugins/index.ts lists all plugins in their order.
  */
 export interface AdmissionPlugin {
   readonly name: string;

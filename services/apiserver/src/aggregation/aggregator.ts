@@ -106,7 +106,7 @@ export class Aggregator {
     };
   }
 
-  /** Refuses a call over gRPC to an extension server's group. Calls over gRPC have no path that could be forwarded. */
+  /** Rejects a call over gRPC to an extension server's group. Calls over gRPC have no path that could be forwarded. */
   private refuseGrpc({ group, version }: RequestInfo): undefined {
     if (!this.byName.has(`${version}.${group}`)) return undefined;
     throw apiError("BadRequest", `${group}/${version} is served by an extension API server, which is reached over REST alone`);
@@ -128,7 +128,7 @@ export class Aggregator {
     };
   }
 
-  /** Fetches the document with this path from all available extension servers. Those that don't return one are left out. */
+  /** Fetches the document with this path from all available extension servers. Those that don't return one are omitted. */
   async documents(path: string): Promise<{ group: string; version: string; json: unknown; hash: string }[]> {
     const reachable = [...this.byName.values()].filter(({ available }) => available);
     const results = await Promise.allSettled(reachable.map(({ api }) => this.client.getJson(api, path)));

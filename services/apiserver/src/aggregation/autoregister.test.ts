@@ -27,7 +27,7 @@ test("each locally served version gets an APIService, and user-created ones are 
   await run(1_000);
   assert.deepEqual(names(".example.com"), ["v1.example.com", "v1.theirs.example.com", "v2.example.com"]);
   store.seed("customresourcedefinitions", crd("v2"));
-  // A deleted APIService is only created again if it belongs to a custom resource.
+  // A deleted APIService is only recreated if it belongs to a custom resource.
   for (const name of ["v2.example.com", "v1.apps"]) store.unseed("apiservices", name);
   await run(1_000);
   assert.deepEqual([names(".example.com"), names("apps")], [["v1.theirs.example.com", "v2.example.com"], []]);

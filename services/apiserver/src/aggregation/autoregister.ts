@@ -32,7 +32,7 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
     reconcile: async (name) => {
       const of = builtin.get(name);
       if (of) {
-        // If a user deletes the APIService of a built-in group, it isn't created again.
+        // If a user deletes the APIService of a built-in group, it isn't recreated.
         if (created.has(name)) return;
         if (LEFT_TO_ADDONS.has(of.group)) await removeManaged(name);
         else await ensure(kernel, definition, "", localService(of, builtinPriority(of.group, of.version), "onstart", kernel.clock.now()));

@@ -6,7 +6,7 @@ export interface RemoteVersion {
   group: string;
   version: string;
   available: boolean;
-  /** Items of the APIResourceList. Undefined if the server has never answered. */
+  /** Items of the APIResourceList. Undefined until the first successful discovery request. */
   resources: LegacyResource[] | undefined;
 }
 
@@ -72,8 +72,8 @@ function sortedVersions(group: string, versions: readonly string[], priorities: 
 }
 
 /**
- * Merges the lists of aggregated discovery (APIGroupDiscoveryList). A server that doesn't answer is shown with its last known
- * resources, marked as Stale.
+ * Merges the lists of aggregated discovery (APIGroupDiscoveryList). A server that doesn't respond is shown with its last known resources,
+ * marked as Stale.
  */
 export function mergeAggregated(local: Json, remotes: readonly RemoteVersion[], priorities: Priorities): Json {
   const groups = new Map<string, Json>(

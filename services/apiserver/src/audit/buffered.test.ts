@@ -49,7 +49,7 @@ function setup(more: Partial<BatchOptions> = {}) {
   return { clock, sink, losses, backend, record };
 }
 
-test("a full batch is sent at once, any other after its waiting time", async () => {
+test("a full batch is sent immediately, any other after its waiting time", async () => {
   const { clock, sink, record } = setup();
   await record(4);
   assert.deepEqual(sink.batches, ["1 2 3"]);

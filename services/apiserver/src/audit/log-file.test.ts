@@ -96,7 +96,7 @@ test("a partially written line is truncated when the disk is full", () =>
     assert.equal(readFileSync(path, "utf8"), `${"a".repeat(400)}\nc\n`);
   }));
 
-test("a file that can't be opened is reported at once", () =>
+test("a file that can't be opened is reported immediately", () =>
   inTempDir(async (dir, open) => {
     assert.throws(() => open({ path: dir }), /EISDIR/);
   }));

@@ -8,11 +8,11 @@ import { type Clock, hasErrorCode, type Logger, silentLogger } from "@flotilla/b
 export interface LogFileOptions {
   /** Path of the file, or "-" for standard output. */
   path: string;
-  /** Size at which the file is rotated. 0 turns rotation off. */
+  /** Size at which the file is rotated. 0 disables rotation. */
   maxSize_bytes: number;
   /** Number of rotated files to keep. 0 keeps all. */
   maxBackups: number;
-  /** Age at which rotated files are deleted. 0 keeps them for ever. */
+  /** Age at which rotated files are deleted. 0 keeps them forever. */
   maxAge_ms: number;
   /** Whether rotated files are compressed. */
   compress: boolean;

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from "@flotilla/base";
 import type { AuditMetrics } from "./metrics.ts";
 
-/** Reports that a plug-in has lost events, and why. */
+/** Reports that a plugin has lost events, and why. */
 export type ReportLoss = (plugin: string, count: number, error: Error) => void;
 
 /** Minimum interval between log lines per plugin, since thousands of events are lost while a receiver is down. */

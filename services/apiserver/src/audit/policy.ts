@@ -50,7 +50,7 @@ export class AuditPolicy {
   }
 }
 
-/** @throws Error naming the field that is wrong. */
+/** @throws Error naming the field that is invalid. */
 export function parseAuditPolicy(text: string): AuditPolicy {
   const policy = (parse(text, KUBERNETES_YAML) ?? {}) as Record<string, unknown>;
   if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1")

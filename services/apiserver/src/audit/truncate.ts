@@ -10,8 +10,8 @@ export interface TruncateOptions {
 const TRUNCATED = "audit.k8s.io/truncated";
 
 /**
- * Divides events into batches that aren't too long. Events that are too long lose their bodies, and are left out if that doesn't
- * suffice (upstream's plugin/truncate). Pure.
+ * Divides events into batches that aren't too long. Events that are too long lose their bodies, and are omitted if that doesn't suffice
+ * (upstream's plugin/truncate). Pure.
  */
 export function fit(
   events: readonly AuditEvent[],

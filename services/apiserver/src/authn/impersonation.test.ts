@@ -101,7 +101,7 @@ test("a name that no service account can have is that of an ordinary user", () =
   assert.equal((act([`impersonate users/${user}`], { user }) as string[])[0], "impersonate");
 });
 
-test("headers without a user are refused", () => {
+test("headers without a user are rejected", () => {
   assert.equal(
     act([], { user: "", groups: ["a"], extra: { k: ["v"] } }),
     'requested &user.DefaultInfo{Name:"", UID:"", Groups:[]string{"a"}, Extra:map[string][]string{"k":[]string{"v"}}} without impersonating a user name',

@@ -27,7 +27,7 @@ const NODE_NAME = "authentication.kubernetes.io/node-name";
 
 const hasOnlyName = ({ uid, groups, extra }: Wanted): boolean => !uid && groups.length === 0 && Object.keys(extra).length === 0;
 
-/** The constrained modes. Each function tells whether its mode applies to the user that the caller wants to act as. */
+/** The constrained modes. Each function reports whether its mode applies to the user that the caller wants to act as. */
 const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
   "associated-node": (wanted, { name, extra }) =>
     hasOnlyName(wanted) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(wanted.user) ?? null),
@@ -77,7 +77,7 @@ function userOf(wanted: Wanted, constrained: boolean): User {
   return { name, groups, extra, ...(uid ? { uid } : {}) };
 }
 
-/** The error for headers that ask to impersonate groups, a UID or extra fields without a user; upstream prints Go's value. */
+/** The error for impersonating groups, a UID or extra fields without a user; upstream prints Go's value. */
 function missingUserError({ groups, uid = "", extra }: Wanted): ApiError {
   const list = (values: readonly string[]) => `[]string{${values.map((value) => JSON.stringify(value)).join(", ")}}`;
   const entries = Object.entries(extra).map(([key, values]) => `${JSON.stringify(key)}:${list(values)}`);

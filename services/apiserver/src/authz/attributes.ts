@@ -4,10 +4,7 @@ import type { RequestInfo } from "../request/request-info.ts";
 import type { Attributes } from "./authorizer.ts";
 
 const VERBS_WITH_SELECTOR = new Set(["list", "watch", "deletecollection"]);
-/**
- * Returns the fields that must have a certain value. The selector's other terms are left out, since they only narrow the result
- * further.
- */
+/** Returns the fields that must have a certain value. The selector's other terms are omitted, since they only narrow the result further. */
 export function requirements(fieldSelector: string | undefined): { field: string; value: string }[] {
   if (!fieldSelector || fieldSelector.includes("\\")) return [];
   return fieldSelector.split(",").flatMap((term) => {

@@ -6,7 +6,7 @@ import { createAuthorizer } from "./modes.ts";
 
 const create = (...modes: string[]) => createAuthorizer(new MemoryStore() as never, modes);
 
-test("unknown and repeated modes are refused, and at least one is required", () => {
+test("unknown and repeated modes are rejected, and at least one is required", () => {
   assert.throws(() => create("constructor"), { message: 'authorization-mode "constructor" is not a valid mode' });
   assert.throws(() => create("RBAC", "Node", "RBAC"), { message: 'authorization-mode "RBAC" has mode specified more than once' });
   assert.throws(() => create(), { message: "at least one authorization-mode must be passed" });

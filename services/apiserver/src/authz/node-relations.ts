@@ -17,8 +17,8 @@ export type Kind =
   | "resourceslices";
 
 /**
- * Finds out whether an object is related to a node: as one of its pods, or because one of its pods refers to it. It reads the
- * caches, whereas upstream maintains a graph.
+ * Determines whether an object is related to a node: as one of its pods, or because one of its pods refers to it. It reads the caches,
+ * whereas upstream maintains a graph.
  */
 export class NodeRelations {
   private readonly store: Pick<EtcdStore, "cache">;

@@ -12,7 +12,7 @@ const KEY_LENGTH_MAX = 1_024;
 
 interface Grant {
   rules: readonly PolicyRule[];
-  /** Why the rules apply to a user or, if the role doesn't exist, what is wrong. */
+  /** Why the rules apply to a user or, if the role doesn't exist, what is invalid. */
   reason: string;
   broken?: boolean;
 }

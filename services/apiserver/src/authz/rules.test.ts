@@ -55,7 +55,7 @@ test("permissions for the same kind are shown as one rule", () => {
   assert.deepEqual(compact(missing), [rule("get list", "core", "pods"), rule("get list", "core", "secrets")]);
 });
 
-test("a rule with millions of combinations is refused before they are listed", () => {
+test("a rule with millions of combinations is rejected before they are listed", () => {
   const many = Array.from({ length: 100 }, (_, index) => `x${index}`).join(" ");
   assert.throws(() => uncovered([], [rule(many, many, many, many)]), { code: 413 });
 });

@@ -9,7 +9,7 @@ import { kernelRig } from "../registry/testing/kernel.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { KubernetesService } from "./kubernetes-service.ts";
 
-test("the endpoints are the running servers, and a server that stops is removed at once", async () => {
+test("the endpoints are the running servers, and a server that stops is removed immediately", async () => {
   const { store, kernel, run, stop } = kernelRig();
   const serviceRanges = [parseCidr("10.96.0.0/16")!];
   const ports = new Allocator(kernel.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });

@@ -28,8 +28,8 @@ export interface Advertised {
 }
 
 /**
- * Maintains the Service `kubernetes`, whose endpoints are the addresses of all running API servers. Each server has a key with a
- * lease in the store, and every server writes the same endpoints from these keys.
+ * Maintains the Service `kubernetes`, whose endpoints are the addresses of all running API servers. Each server has a key with a lease in
+ * etcd, and every server writes the same endpoints from these keys.
  */
 export class KubernetesService {
   private readonly kernel: LoadedKernel;

@@ -21,14 +21,14 @@ type LegacyTokenDeps = Pick<Kernel, "clock" | "log" | "definitions" | "store">;
  */
 export class LegacyTokenUse {
   private readonly kernel: LegacyTokenDeps;
-  /** UIDs of the Secrets that are being labelled, so that many simultaneous requests cause one write. */
+  /** UIDs of the Secrets that are being labeled, so that many simultaneous requests cause one write. */
   private readonly labeling = new Set<string>();
 
   constructor(kernel: LegacyTokenDeps) {
     this.kernel = kernel;
   }
 
-  /** Returns at once. The request with the token doesn't wait for the label. */
+  /** Returns immediately. The request with the token doesn't wait for the label. */
   note({ metadata }: Secret): void {
     const { uid = "", name = "", namespace = "" } = metadata;
     if (this.isRecent(metadata.labels?.[LAST_USED]) || this.labeling.has(uid)) return;

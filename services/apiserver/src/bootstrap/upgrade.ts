@@ -4,7 +4,7 @@ import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 
-/** Key under which the store keeps the Kubernetes version to which all objects have been upgraded. */
+/** Key under which etcd keeps the Kubernetes version to which all objects have been upgraded. */
 const KEY = "/flotilla/objects-version";
 const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
 
@@ -17,14 +17,14 @@ export async function upgradeStored(kernel: LoadedKernel): Promise<void> {
   const mark = await kernel.store.read(KEY);
   if (mark?.object["version"] === VERSION) return;
   for (const definition of kernel.definitions.all()) {
-    // A kind can have several versions, but only the one that is stored is upgraded. Custom resources depend on their
-    // definitions, so they are left out.
+    // A kind can have several versions, but only the one that is stored is upgraded. Custom resources depend on their definitions, so they
+    // are omitted.
     if (!definition.storage || definition.storage.toStored || definition.custom) continue;
     await logApiErrors(kernel, definition, async () => {
       for (const { object, lease } of [...cacheOf(kernel, definition).scan(keyPrefix(definition, ""))]) {
         const { namespace = "", name = "" } = object.metadata;
         const change = (current: KubeObject) => upgraded(definition, current);
-        // Objects with a lease are left out, since the store deletes them soon.
+        // Objects with a lease are omitted, since etcd deletes them soon.
         if (lease === "0") await logApiErrors(kernel, definition, () => modifyStored(kernel, definition, namespace, name, change));
       }
     });

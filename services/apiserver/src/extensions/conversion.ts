@@ -59,8 +59,8 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
 }
 
 /**
- * Returns the converted objects of a webhook's answer. In v1beta1, the answer needn't repeat the type and the UID of the request.
- * @throws Error if the answer is invalid or reports a failure
+ * Returns the converted objects of a webhook's response. In v1beta1, the response needn't repeat the type and the UID of the request.
+ * @throws Error if the response is invalid or reports a failure
  */
 function objectsOf(answer: unknown, apiVersion: string, uid: string): unknown[] {
   const review = isObject(answer) ? answer : {};
@@ -77,7 +77,7 @@ function objectsOf(answer: unknown, apiVersion: string, uid: string): unknown[] 
 
 const IDENTITY = { name: "name", namespace: "namespace", uid: "UID" } as const;
 
-/** Says what is invalid in a converted object, or returns undefined. */
+/** Describes what is invalid in a converted object, or returns undefined. */
 function problemOf(before: KubeObject, after: KubeObject, desired: string, index: number): string | undefined {
   const at = `object at index ${index}`;
   if (!isObject(after)) return `${at}: no object`;

@@ -79,7 +79,7 @@ async function setTerminatingCondition(kernel: Kernel, name: string): Promise<vo
   }).catch(ignoreNotFound);
 }
 
-/** Removes this server's finalizer. If no other finalizers are left, the definition is removed from the store. */
+/** Removes this server's finalizer. If no other finalizers are left, the definition is removed from etcd. */
 function removeFinalizer(kernel: Kernel, name: string): Promise<void> {
   const { store } = kernel;
   const crds = crdDefinition(kernel);

@@ -25,7 +25,7 @@ function factor(times: number): string {
   return `${times.toFixed(times < 1.5 ? 6 : 1)}x`;
 }
 
-/** Adds up the costs of one schema's expressions, and remembers the expensive ones for the error message. */
+/** Sums the costs of one schema's expressions, and records the expensive ones for the error message. */
 export class SchemaCost {
   private total = 0;
   private readonly expensive: { field: string; cost: number }[] = [];

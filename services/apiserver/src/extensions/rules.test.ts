@@ -33,7 +33,7 @@ test("a list of type map in another order is unchanged", () => {
   assert.deepEqual(update(ruled(byKey(INTEGER), "size(self) < 2"), [b, a], [a, b]).errors, []);
 });
 
-test("an unchanged value is refused if its rule can't be evaluated, or if it has members outside of the schema", () => {
+test("an unchanged value is rejected if its rule can't be evaluated, or if it has members outside of the schema", () => {
   const schema = ruled({ ...object({ x: INTEGER }), "x-kubernetes-preserve-unknown-fields": true }, "self.x < 5");
   assert.deepEqual(update(schema, {}).errors, ['spec: Invalid value: "object": no such key: x evaluating rule: self.x < 5']);
   assert.deepEqual(update(schema, { x: 9, other: 1 }).errors, ["spec: Invalid value: failed rule: self.x < 5"]);
@@ -49,6 +49,6 @@ test("the items of a long list find their old versions without a search for each
   assert.equal(update(byKey(ruled(INTEGER, "self < 5")), items, items.toReversed()).warnings.length, items.length);
 });
 
-test("a stored rule that doesn't compile refuses every value", () => {
+test("a stored rule that doesn't compile rejects every value", () => {
   assert.match(update(ruled(INTEGER, "self.nothing()"), 1).errors.join(), /^spec: Invalid value: "integer": rule compile error: /);
 });

@@ -39,7 +39,7 @@ interface CompiledRule {
   comparesOld: boolean;
 }
 
-/** A rule that doesn't compile. New definitions with one are refused, but an older version of the server may have stored one. */
+/** A rule that doesn't compile. New definitions with one are rejected, but an older version of the server may have stored one. */
 interface BrokenRule {
   error: unknown;
 }
@@ -53,7 +53,7 @@ interface RuleNode {
   items: RuleNode | undefined;
 }
 
-/** Returns undefined if there are no rules. A rule that doesn't compile refuses every value, so that none gets past it unchecked. */
+/** Returns undefined if there are no rules. A rule that doesn't compile rejects every value, so that none gets past it unchecked. */
 export function compileRules(schema: Structural): RuleCheck | undefined {
   const root = ruleNodeOf(schema, true);
   if (!root) return undefined;
@@ -147,7 +147,7 @@ function compileRule(schema: Structural, rule: Rule, resource: boolean): Compile
   return { rule, program, message, fieldPath: fieldPath.replace(/^\[/, ".["), comparesOld: usesOldSelf(program) };
 }
 
-/** Returns undefined also if the expression doesn't compile. The rule's static message is used then. */
+/** Returns undefined even if the expression doesn't compile. The rule's static message is used then. */
 function messageProgram(schema: Structural, rule: Rule, resource: boolean): Program | undefined {
   try {
     return compileMessage(schema, rule, resource)?.program;
@@ -157,7 +157,7 @@ function messageProgram(schema: Structural, rule: Rule, resource: boolean): Prog
   }
 }
 
-/** Says why an expression was refused. @param what names the expression, if it isn't the rule itself */
+/** Describes why an expression was rejected. @param what names the expression, if it isn't the rule itself */
 export const compileProblem = (error: unknown, what = ""): string =>
   error instanceof CompileError ? `${what}compilation failed: ${error.message}` : (error as Error).message;
 
@@ -174,7 +174,7 @@ interface Visit {
 }
 
 class Run {
-  /** The errors about values that haven't changed. They don't refuse an update (KEP-4008, ratcheting). */
+  /** The errors about values that haven't changed. They don't reject an update (KEP-4008, ratcheting). */
   readonly tolerated = new FieldErrors();
   private readonly errors: FieldErrors;
   private readonly subject: "object" | "default";
@@ -250,7 +250,7 @@ class Run {
   }
 }
 
-/** Adds the error about a value that a rule refuses. Objects and lists would make the message too long. */
+/** Adds the error about a value that a rule rejects. Objects and lists would make the message too long. */
 function refuse({ reason }: Rule, value: unknown, field: string, detail: string, errors: FieldErrors): void {
   const isLong = typeof value === "object";
   switch (reason) {

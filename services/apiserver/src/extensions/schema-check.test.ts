@@ -41,7 +41,7 @@ const list = (items: JsonSchema, more: object = {}) => ({ type: "array", items, 
 const map = (additionalProperties: JsonSchema, more: object = {}) => ({ type: "object", additionalProperties, ...more });
 const at = (index: number) => `x-kubernetes-validations[${index}]`;
 
-test("a rule that may become too expensive is refused, and the error contains the factor and a hint", () => {
+test("a rule that may become too expensive is rejected, and the error contains the factor and a hint", () => {
   const twice = (more: object) =>
     object({ words: list({ ...text, maxLength: 63 }, more) }, rules("self.words.all(a, self.words.all(b, a == b))"));
   for (const [spec, ...wanted] of [

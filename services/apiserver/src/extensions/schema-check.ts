@@ -81,7 +81,7 @@ const ORDER = ["metadata", "spec.group", "spec.scope", "spec.versions[", "spec.v
 
 function rank({ field, message }: FieldError): number {
   if (message.endsWith("field is immutable") || field.includes("api-approved.kubernetes.io")) return ORDER.length;
-  // Missing schemas are looked for before the versions are checked one by one.
+  // Missing schemas are reported before the per-version checks.
   if (field.endsWith(".schema.openAPIV3Schema") && message === "Required value") return ORDER.indexOf("spec.scope");
   // So are defaults.
   if (field === "spec.preserveUnknownFields" && message.includes("defaults")) return ORDER.indexOf("spec.scope");
@@ -122,7 +122,7 @@ class RuleChecks {
       occurrences: multiplied(schemaContext.occurrences, elementsMax(schema)),
     };
     const atomic: SchemaContext = { ...inside, uncorrelated: inside.uncorrelated ?? path };
-    // The members of an object are matched with their old versions by their names, also if it is atomic. Other map types are errors.
+    // The members of an object are matched with their old versions by their names, even if it is atomic. Other map types are errors.
     const members = [undefined, "granular", "atomic"].includes(mapType) ? inside : atomic;
     for (const [name, property] of properties) this.schema(property, `${path}.properties[${name}]`, members);
     if (typeof additional === "object") this.schema(additional, `${path}.additionalProperties`, inside);

@@ -87,7 +87,7 @@ export class ServedKinds {
     served?.retirement.retire();
   }
 
-  /** Stops serving a definition that was deleted. Its last changes would otherwise stay in memory for ever. */
+  /** Stops serving a definition that was deleted. Its last changes would otherwise stay in memory forever. */
   remove(crd: Stored<CustomResourceDefinition>): void {
     const definition = this.of(crd.metadata.name);
     this.withdraw(crd);

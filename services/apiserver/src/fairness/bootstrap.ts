@@ -32,7 +32,7 @@ async function ensureAll(
       apiVersion: `${FLOW_GROUP}/v1`,
       metadata: { ...metadata, generation: 1, annotations: { [AUTO_UPDATE]: "true" } },
       spec: structuredClone(spec),
-      // The controller adds the condition that tells whether the priority level exists.
+      // The controller adds the condition that reports whether the priority level exists.
       status: {},
     };
     definition.defaults(object);

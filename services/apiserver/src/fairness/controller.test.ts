@@ -4,7 +4,7 @@ import { kernelRig } from "../registry/testing/kernel.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startFlowControl } from "./controller.ts";
 
-test("a flow schema's condition tells whether its priority level exists, and deleted default objects are created again", async () => {
+test("a flow schema's condition reports whether its priority level exists, and deleted default objects are recreated", async () => {
   const { store, kernel, run, stop } = kernelRig();
   startFlowControl(kernel, stop.signal);
   store.failWrites(2);

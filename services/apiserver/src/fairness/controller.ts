@@ -12,7 +12,7 @@ const SCHEMAS = "flowschemas";
 const LEVELS = "prioritylevelconfigurations";
 /** Schemas and their levels are often created together. This delay avoids writing the condition twice. */
 const DEBOUNCE_MS = 100;
-/** Period in which deleted default objects are created again, as upstream does. */
+/** Period in which deleted default objects are recreated, as upstream does. */
 const ENSURE_MS = 60_000;
 
 const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfiguration.name ?? "";

@@ -104,7 +104,7 @@ test("each level keeps seats that no other level may use", async () => {
   assert.ok(seats <= 100, `${seats} seats are taken`);
 });
 
-test("a level without queues refuses requests that find no free seat", async () => {
+test("a level without queues rejects requests that find no free seat", async () => {
   const { fairness } = setup(10);
   const held = new Held(fairness);
   for (let i = 0; i < 20; i++) held.ask("nobody", callOf("nobody", undefined, []));
@@ -114,7 +114,7 @@ test("a level without queues refuses requests that find no free seat", async () 
   assert.match(held.failed[0]!, /Too many requests, please try again later\./);
 });
 
-test("a request that waits too long is refused, and a cancelled request leaves its queue", async () => {
+test("a request that waits too long is rejected, and a canceled request leaves its queue", async () => {
   const { clock, fairness } = setup(10);
   const held = new Held(fairness);
   for (let i = 0; i < 20; i++) held.ask("a");
@@ -232,7 +232,7 @@ test("if one user floods a level, the requests of another user still wait only b
       .catch(() => REPLY);
   };
   let stop = false;
-  // These are 40 connections of the same user. Each sends its next request as soon as the last one is answered.
+  // 40 connections of the same user. Each sends its next request as soon as the previous one completes.
   const flood = Array.from({ length: 40 }, async () => {
     while (!stop) {
       await serve("flood");

@@ -23,7 +23,7 @@ export interface FlowControllerDeps {
 export interface FairnessConfig {
   /** Seats of the whole server: the sum of --max-requests-inflight and --max-mutating-requests-inflight. */
   seats: number;
-  /** A request that waits longer is refused. */
+  /** A request that waits longer is rejected. */
   waitMax_ms: number;
 }
 

@@ -1,7 +1,7 @@
 import type { Call } from "../request/call.ts";
 import { deal } from "./shuffle-shard.ts";
 
-/** Why a request was refused. The values are those of upstream's metrics. */
+/** Why a request was rejected. The values are those of upstream's metrics. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out" | "cancelled";
 
 export interface LevelLimits {
@@ -11,7 +11,7 @@ export interface LevelLimits {
   lendable: number;
   /** How many seats of other levels it may borrow. */
   borrowable: number;
-  /** If this is undefined, the level has no queues, and a request that finds no free seat is refused at once. */
+  /** If this is undefined, the level has no queues, and a request that finds no free seat is rejected immediately. */
   queuing: { queues: number; handSize: number; queueLengthMax: number } | undefined;
 }
 
@@ -56,7 +56,7 @@ const ESTIMATE_SECONDS = 0.003;
 export class PriorityLevel {
   readonly name: string;
   limits: LevelLimits;
-  /** Whether the level's configuration was deleted. The level is removed when its last request has ended. */
+  /** Whether the level's configuration was deleted. The level is removed once it has drained. */
   quiescing = false;
   seatsRunning = 0;
   running = 0;

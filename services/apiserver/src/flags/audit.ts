@@ -53,7 +53,7 @@ const MEGABYTE = 1024 * 1024;
 /** Maximum number of in-flight webhook requests. This bounds the events in memory if the receiver doesn't respond. */
 const POSTS_MAX = 15;
 
-/** @throws FlagError if a flag has a wrong value; Error that names a file if it can't be read */
+/** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
 export async function auditConfig(flags: Given, clock: Clock): Promise<AuditConfig> {
   if (flags["audit-log-format"] !== "json")
     throw new FlagError(`invalid audit log format ${flags["audit-log-format"]}, allowed formats are "json"`);

@@ -7,7 +7,7 @@ export const REQUEST_BYTES_MAX = BODY_BYTES_MAX + 64 * 1024;
 /** No request type has more than seven fields, and the only repeated one, `dry_run`, has a single valid value. */
 const FIELDS_MAX = 64;
 
-/** Returns the service with decoders that refuse a request of very many fields, each of which takes two bytes to send and more to keep. */
+/** Returns the service with decoders that reject a request of very many fields, each of which takes two bytes to send and more to keep. */
 export function withBoundedRequests<S extends Service>(service: S): S {
   const methods = Object.entries(service).map(([name, method]) => {
     const requestDeserialize = (bytes: Buffer) => {

@@ -50,7 +50,7 @@ async function credentialsOf(pair?: KeyPair, authorization?: string) {
   return calls.pop()!;
 }
 
-test("a caller is identified by its certificate or token, and a certificate of an unknown authority is rejected", async () => {
+test("a caller is identified by its certificate or token, and a certificate of an unknown CA is rejected", async () => {
   const pair = issue(ca, { subject, usages: ["client"] }, env);
   const jane = await credentialsOf(pair);
   const fingerprint = createHash("sha256").update(new X509Certificate(pair.cert).raw).digest("hex");
@@ -96,7 +96,7 @@ test("a large request is read only from an authenticated caller, and only up to 
   assert.deepEqual([tooLarge.error.code, tooLarge.call], [Code.RESOURCE_EXHAUSTED, undefined]);
 });
 
-test("a request with very many fields is refused before it is decoded", async () => {
+test("a request with very many fields is rejected before it is decoded", async () => {
   const { error, call } = await create({ dryRun: Array(1000).fill("All") }, "Bearer good");
   assert.deepEqual([error.code, call], [Code.INVALID_ARGUMENT, undefined]);
 });

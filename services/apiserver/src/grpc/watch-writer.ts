@@ -6,7 +6,7 @@ import type { WatchSink, WatchSource } from "../request/reply.ts";
 
 /** If more bytes than this wait to be sent, the client is disconnected, as over REST. */
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
-/** Highest number of events in one message. Sharing a message is efficient, but messages must not become too large. */
+/** Maximum number of events in one message. Sharing a message is efficient, but messages must not become too large. */
 const EVENTS_MAX = 500;
 
 /** Streams a watch until `signal` aborts, which means that the call has finished. Events from the same change are sent in one message. */

@@ -25,8 +25,8 @@ export function certificateOf(socket: TLSSocket): CertificateCredentials {
 }
 
 /**
- * If front proxies are configured, TLS accepts the authorities of users and of
- * proxies. This finds out which of them signed the new connection's certificate.
+ * If front proxies are configured, TLS accepts the CAs of users and of proxies. This determines which of them signed the new connection's
+ * certificate.
  */
 export function identify(socket: TLSSocket, clientCa: string | undefined, config: RequestHeaderConfig): void {
   if (config.clientCa === undefined || !socket.authorized) return;
@@ -104,7 +104,7 @@ function protocolToken(headers: IncomingMessage["headers"]): Pick<Credentials, "
   const others = offered.filter((name) => !name.startsWith(TOKEN_PROTOCOL));
   if (!isNonEmpty(tokens)) return {};
   headers["sec-websocket-protocol"] = others.join(", ");
-  // An empty token is refused later.
+  // An empty token is rejected later.
   if (tokens.length > 1 || others.length === 0) return { bearerToken: "" };
   return { bearerToken: Buffer.from(tokens[0].slice(TOKEN_PROTOCOL.length), "base64url").toString() };
 }

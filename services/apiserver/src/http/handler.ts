@@ -44,8 +44,8 @@ export class HttpHandler {
   private running = 0;
   private stopping = false;
   /**
-   * The latest response of each version of HTTP, which nobody reads. If an idle server has none, V8 forgets the layout of requests and
-   * responses, and may keep them as hash tables from then on. Requests then take about a tenth longer.
+   * Retains the latest response per HTTP version; it is never read. If an idle server has none, V8 discards the hidden classes of requests
+   * and responses, and may keep them in dictionary mode from then on. Requests then take about 10% longer.
    */
   private readonly latest: ServerResponse[] = [];
 
@@ -171,7 +171,7 @@ export class HttpHandler {
     if (request.complete) return;
     const isShort = Number(request.headers["content-length"]) <= DISCARD_BYTES_MAX;
     if (request.httpVersionMajor === 1 && !isShort) response.setHeader("Connection", "close");
-    // Closing at once would reset the connection before the client has read the answer.
+    // Closing at once would reset the connection before the client has read the response.
     response.once("finish", () => this.deps.clock.setTimeout(() => request.complete || request.destroy(), LINGER_MS));
   }
 

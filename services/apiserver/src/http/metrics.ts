@@ -7,7 +7,7 @@ import { type Labels, RequestSeries } from "./request-series.ts";
 
 const VERBS: Record<string, string> = { create: "POST", update: "PUT" };
 
-/** Returns a function that tells whether a request names a resource and a subresource that exist. */
+/** Returns a function that reports whether a request names a resource and a subresource that exist. */
 export const servedBy =
   (definitions: { find(group: string, version: string, resource: string): Pick<ResourceDefinition, "subresources"> | undefined }) =>
   ({ group, version, resource, subresource }: RequestInfo): boolean => {
@@ -25,9 +25,7 @@ export class RequestMetrics {
   private readonly byLabels = new Map<string, RequestSeries>();
   private readonly inflight = { mutating: 0, readOnly: 0 };
 
-  /**
-   * @param isServed tells whether a resource exists. Others aren't used as labels, since clients could invent any number of them
-   */
+  /** @param isServed reports whether a resource exists. Others aren't used as labels, since clients could invent any number of them */
   constructor(clock: Clock, isServed: (info: RequestInfo) => boolean) {
     this.clock = clock;
     this.isServed = isServed;

@@ -56,7 +56,7 @@ export function protobufOf(object: { apiVersion?: string; kind?: string }): Buff
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** Formats a Status as protobuf if the client prefers that, and as JSON otherwise. An unknown Accept header is no error here. */
+/** Formats a Status as protobuf if the client prefers that, and as JSON otherwise. An unknown Accept header is not an error here. */
 export function renderStatus(status: Status, accept: string | undefined): Rendered {
   const wantsProtobuf = (accept ?? "").trimStart().startsWith(PROTOBUF_MEDIA_TYPE);
   if (wantsProtobuf) return { contentType: PROTOBUF_MEDIA_TYPE, body: protobufOf(status) };

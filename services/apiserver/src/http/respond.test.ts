@@ -22,7 +22,7 @@ test("JSON is pretty-printed for interactive clients and on request", async () =
   assert.equal(await answer("/metrics", "curl/8.5.0", "text/plain"), plain);
 });
 
-test("warnings that are too long together are cut off, and the last ones are left out", () => {
+test("warnings that are too long together are cut off, and the last ones are omitted", () => {
   const warnings = Array.from({ length: 100 }, (_, index) => String(index).padEnd(300, "x"));
   assert.deepEqual(
     warningHeaders(warnings)["Warning"],

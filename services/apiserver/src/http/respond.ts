@@ -69,7 +69,7 @@ const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 const WARNINGS_CHARS_MAX = 4096;
 const SHORT_WARNING_CHARS = 256;
 
-/** Clients and proxies refuse long headers. So if the warnings are too long together, each is cut and the last ones are left out. */
+/** Clients and proxies reject long headers. So if the warnings are too long together, each is cut and the last ones are omitted. */
 function shortened(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
   const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);

@@ -17,8 +17,7 @@ export interface HttpConfig extends HttpHandlerConfig {
 }
 
 /**
- * TLS accepts client certificates of the authorities for users and for front
- * proxies. credentials.ts finds out which of them signed a certificate.
+ * TLS accepts client certificates of the CAs for users and for front proxies. credentials.ts determines which of them signed a certificate.
  */
 function trusting({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeaderConfig): SecureContextOptions {
   const cas = [ca, clientCa].filter((one) => one !== undefined);

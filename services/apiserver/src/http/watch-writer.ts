@@ -121,10 +121,7 @@ class ResponseSink implements WatchSink {
     this.parts.push(OPEN[type]!, object, CLOSE);
   }
 
-  /**
-   * @param annotated whether the object's annotations are needed. They
-   * are then sent even if the client asked for rows without objects
-   */
+  /** @param annotated whether the object's annotations are needed. They are then sent even if the client requested rows without objects */
   private table(objects: KubeObject[], annotated = false): object {
     const { format, now } = this.options;
     const includeObject = annotated && this.options.includeObject === "None" ? "Metadata" : this.options.includeObject;

@@ -15,7 +15,7 @@ describe("limits, security levels and policies in a running server", () => {
 
   const pod = (name: string, more: object = {}) => ({ metadata: { name }, spec: { containers: [{ name: "c", image: "i", ...more }] } });
 
-  test("a LimitRange sets defaults and refuses pods, and a quota counts exactly even with many requests at once", async () => {
+  test("a LimitRange sets defaults and rejects pods, and a quota counts exactly even with many requests at once", async () => {
     const path = await createNamespace(admin, "limited");
     const limits = [{ type: "Container", max: { cpu: "1" }, default: { cpu: "200m" }, defaultRequest: { cpu: "100m" } }];
     assert.equal((await admin.post(`${path}/limitranges`, { metadata: { name: "l" }, spec: { limits } })).status, 201);

@@ -181,7 +181,7 @@ test("an extension server that fails becomes unavailable, and available again wh
   await available("True Passed");
 });
 
-test("an extension server with a certificate of another authority isn't trusted", async () => {
+test("an extension server with a certificate of another CA isn't trusted", async () => {
   await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: Buffer.from(harness.authorities.etcdCa.cert).toString("base64") } });
   await available("False FailedDiscoveryCheck");
   await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: null, insecureSkipTLSVerify: true } });

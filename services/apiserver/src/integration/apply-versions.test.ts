@@ -1,4 +1,4 @@
-// Field managers that use different versions of a kind. Upstream's server gives the same answers, unless a test says otherwise.
+// Field managers that use different versions of a kind. Upstream's server gives the same responses, unless a test says otherwise.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -94,7 +94,7 @@ test("a field has the same owners under each of its names", async () => {
   assert.deepEqual(owners(await v2.merge("c", { spec: { color: "blue", crate: null } })), { b: "replicas", c: "color" });
 });
 
-test("an apply removes what it leaves out, unless a manager of another version owns it", async () => {
+test("an apply removes what it omits, unless a manager of another version owns it", async () => {
   const { v1, v2 } = widget("prune");
   await v1.apply("a", { spec: { size: 1, chroma: "red", box: { x: "1", y: "2" } } });
   await v2.apply("b", { spec: { color: "red", crate: { x: "1" } } });
@@ -124,7 +124,7 @@ test("the webhook isn't called while all managers use the storage version", asyn
   assert.equal(hooks.asked.length, asked);
 });
 
-test("while the webhook fails, an apply is refused, and an update succeeds without managers", async (context) => {
+test("while the webhook fails, an apply is rejected, and an update succeeds without managers", async (context) => {
   const { v1, v2 } = widget("failure");
   await v2.apply("b", { spec: { replicas: 1 } });
   hooks.answers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
@@ -168,6 +168,6 @@ test("managers keep their fields while their version isn't served, and lose them
   await define("unserved", [versionOf("v1"), versionOf("v2", false)]);
   assert.match((await v1.apply("c", { spec: { size: 2 } })).json.message, /conflict with "b": .spec.replicas$/);
   await define("removed", [versionOf("v1")]);
-  // Upstream refuses every apply from now on, until an update has removed all managers.
+  // Upstream rejects every apply from now on, until an update has removed all managers.
   assert.deepEqual(owners(await v1.apply("c", { spec: { size: 2 } })), { a: "chroma", c: "size" });
 });

@@ -50,7 +50,7 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
     return stdout;
   }
 
-  test("a secret is encrypted in the store, and users with permission read it as plain text", async () => {
+  test("a secret is encrypted in etcd, and users with permission read it as plain text", async () => {
     await rest.call("POST", SECRETS, { metadata: { name: "a" }, stringData: { password: "correct horse" } });
     const raw = stored("secrets", "a");
     assert.match(raw, /^k8s:enc:aesgcm:v1:key1:/);

@@ -23,7 +23,7 @@ export async function made(answer: Promise<Answer>): Promise<Answer> {
   return got;
 }
 
-/** Fails unless the request is refused with this status. */
+/** Fails unless the request is rejected with this status. */
 export async function refused(status: number, answer: Promise<Answer>, message?: RegExp): Promise<void> {
   const got = await answer;
   assert.equal(got.status, status, got.text);

@@ -6,7 +6,7 @@ import { issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import type { Harness } from "./harness.ts";
 
-/** A server that receives audit events over mutual TLS. It can also refuse them or be stopped. */
+/** A server that receives audit events over mutual TLS. It can also reject them or be stopped. */
 export class AuditReceiver {
   readonly events: any[] = [];
   /** The number of events in each accepted post. */
@@ -14,7 +14,7 @@ export class AuditReceiver {
   /** The common names in the clients' certificates. */
   readonly clients = new Set<string>();
   refusals = 0;
-  /** How many of the next posts are refused. */
+  /** How many of the next posts are rejected. */
   refuse = 0;
   private server: Server | undefined;
   private port = 0;
@@ -50,7 +50,7 @@ export class AuditReceiver {
     await this.listen();
   }
 
-  /** Uses certificates of the harness's authority, which is created only when the harness starts. */
+  /** Uses certificates of the harness's CA, which is created only when the harness starts. */
   trust({ authorities }: Harness): void {
     const env = { now_ms: Date.now(), random: systemRandom };
     const own = issue(authorities.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);

@@ -43,7 +43,7 @@ export class Caller {
     return new Caller(harness, issueAdmin(harness.authorities, { now_ms: Date.now(), random: systemRandom }));
   }
 
-  /** Returns a client with a certificate of the cluster's authority. */
+  /** Returns a client with a certificate of the cluster's CA. */
   static named(harness: Harness, commonName: string, ...organizations: string[]): Caller {
     const env = { now_ms: Date.now(), random: systemRandom };
     return new Caller(harness, issue(harness.authorities.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));

@@ -6,7 +6,7 @@ import { eventually } from "@flotilla/testing";
 import { CoreV1Api, type Informer, KubeConfig, makeInformer, type V1ConfigMap } from "@kubernetes/client-node";
 import { Harness } from "./harness.ts";
 
-/** Tests with the client libraries that many programs use. */
+/** Tests with the client libraries that many clients use. */
 describe("client libraries", () => {
   const harness = new Harness();
   before(() => harness.start(2));

@@ -36,11 +36,11 @@ before(async () => {
 });
 after(() => harness.stop());
 
-test("all replicas serve a new definition at once", async () => {
+test("all replicas serve a new definition immediately", async () => {
   assert.equal(await apply(crd("stable.example.com")), "customresourcedefinition.apiextensions.k8s.io/crontabs.stable.example.com created");
   const started = Date.now();
   for (const replica of [0, 1]) await eventually(`replica ${replica}`, async () => (await admin.ask(CRONTABS, { replica })).status === 200);
-  // This usually takes about 50 ms. The limit is much higher because the machine may be busy.
+  // This usually takes about 50 ms. The limit is much higher because the host may be busy.
   assert.ok(Date.now() - started < 20_000);
   const { json } = await admin.ask(`${CRDS}/crontabs.stable.example.com`);
   assert.deepEqual(
@@ -85,7 +85,7 @@ test("the status is changed only through its subresource", async () => {
   assert.equal(main.json.status.replicas, 4);
 });
 
-test("invalid objects are refused with upstream's messages", async () => {
+test("invalid objects are rejected with upstream's messages", async () => {
   const unchecked =
     "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
   const noScale = ".spec.replicas: Invalid value: 0: .spec.replicas accessor error: x is of the type string, expected int64";
@@ -118,7 +118,7 @@ test("invalid objects are refused with upstream's messages", async () => {
   assert.equal(changed.json.message, 'CronTab.stable.example.com "a" is invalid: spec.image: Invalid value: image is immutable');
 });
 
-test("unknown fields are removed, reported or refused, and fields marked for preservation stay", async () => {
+test("unknown fields are removed, reported or rejected, and fields marked for preservation stay", async () => {
   const spec = { foo: 1, extra: { any: { thing: [1] } }, env: [{ name: "a", bar: 2 }] };
   const made = await admin.post(`${CRONTABS}?dryRun=All`, cronTab("b", spec));
   assert.equal(made.status, 201);
@@ -178,7 +178,7 @@ test("a second definition doesn't get names that are already used", async () => 
   await admin.delete(`${CRDS}/others.stable.example.com`);
 });
 
-test("definitions with invalid schemas or rules are refused", async () => {
+test("definitions with invalid schemas or rules are rejected", async () => {
   const wrong = crd("wrong.example.com");
   wrong.spec.versions[0]!.schema.openAPIV3Schema.properties.spec = {
     type: "object",
@@ -224,7 +224,7 @@ test("the URLs of OpenAPI documents depend only on their content, so all replica
   assert.deepEqual(properties.spec.properties.replicas, { type: "integer", minimum: 1, maximum: 10, default: 1 });
 });
 
-test("a watch ends if its definition changes", async () => {
+test("a watch is closed if its CRD changes", async () => {
   const { json: list } = await admin.ask(CRONTABS);
   const started = Date.now();
   const watching = admin.ask(`${CRONTABS}?watch=true&timeoutSeconds=300&resourceVersion=${list.metadata.resourceVersion}`);

@@ -1,6 +1,6 @@
 /**
- * Objects that the server creates are created again if they are deleted. Kinds
- * that it serves by default can be replaced by those that users install.
+ * Objects that the server creates are recreated if they are deleted. Kinds that it serves by default can be replaced by those that users
+ * install.
  */
 
 import assert from "node:assert/strict";
@@ -40,7 +40,7 @@ describe("default objects and kinds", () => {
 
   test("metrics.k8s.io is served here unless metrics-server is installed", async () => {
     const name = "v1beta1.metrics.k8s.io";
-    // The API server uses a new APIService only a moment after it has stored it.
+    // The API server picks up a new APIService asynchronously.
     const answers = (wanted: number) =>
       eventually(`the answer is ${wanted}`, async () => (await admin.ask("/apis/metrics.k8s.io/v1beta1/nodes")).status === wanted);
     await answers(200);

@@ -52,7 +52,7 @@ describe("expressions in a running server", () => {
     "x-kubernetes-validations": [{ rule: "self.words.all(a, self.words.exists_one(b, a == b))", message: "words must be unique" }],
   });
 
-  test("a rule that may become too expensive is refused until its lists have a maximum length", async () => {
+  test("a rule that may become too expensive is rejected until its lists have a maximum length", async () => {
     const rule = "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule";
     const hint =
       "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
@@ -97,7 +97,7 @@ describe("expressions in a running server", () => {
     assert.ok(next.includes(`oldSelf cannot be used on the uncorrelatable portion of the schema within ${at}.properties[all]`), next);
   });
 
-  test("a policy with an invalid expression is refused", async () => {
+  test("a policy with an invalid expression is rejected", async () => {
     assert.equal(
       await apply(policy("wrong", { validations: [{ expression: "object.spec.replicas <= params.max" }] })),
       'The ValidatingAdmissionPolicy "wrong" is invalid: spec.validations[0].expression: Invalid value: "object.spec.replicas <= params.max": ' +

@@ -189,7 +189,7 @@ describe("one API over two transports", () => {
         (error: Error) => error,
       );
     let error = await answer();
-    // The API server uses a new APIService only a moment after it has stored it.
+    // The API server picks up a new APIService asynchronously.
     while (isApiError(error, "NotFound")) error = await answer();
     assert.equal(error.message, "widgets.example.com/v1 is served by an extension API server, which is reached over REST alone");
     await assert.rejects(clients.get("REST")!.list(widgets), (e) => isApiError(e, "ServiceUnavailable"));

@@ -10,7 +10,7 @@ import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/cl
 import { programOf } from "@flotilla/testing/programs.ts";
 import { Caller } from "./caller.ts";
 
-/** How long an API server may take to start. A busy machine may need more than a minute. */
+/** How long an API server may take to start. A busy host may need more than a minute. */
 const READY_MS_MAX = 200_000;
 
 /** Only a kubectl that hangs should ever reach this limit. */
@@ -44,7 +44,7 @@ export class Harness {
   private ports: number[] = [];
   /** The gRPC port of the first replica. */
   private grpcPort = 0;
-  /** The cluster's certificate authorities. Tests can use them to issue more certificates. */
+  /** The cluster's CAs. Tests can use them to issue more certificates. */
   authorities!: ReturnType<typeof createClusterCas>;
   private readonly options: HarnessOptions;
 

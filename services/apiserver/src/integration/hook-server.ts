@@ -6,7 +6,7 @@ import type { Harness } from "./harness.ts";
 
 export type Review = { uid: string; [field: string]: any };
 
-/** A webhook server over TLS. Each path has its own function that answers requests. */
+/** A webhook server over TLS, with one handler per path. */
 export class HookServer {
   readonly asked: { path: string; request: Review }[] = [];
   readonly answers = new Map<string, (request: Review) => object | Promise<object>>();
@@ -47,7 +47,7 @@ export class HookServer {
   }
 }
 
-/** Returns a mutating webhook's answer with a JSON patch. */
+/** Returns a mutating webhook's response with a JSON patch. */
 export const patch = (...operations: object[]): object => ({
   allowed: true,
   patchType: "JSONPatch",

@@ -31,8 +31,8 @@ describe("kubectl on every kind", () => {
         .every((line) => line.endsWith(" created")),
       created,
     );
-    // The server itself sets this condition, which tells whether the schema's
-    // priority level exists. All other fields are as they were written.
+    // The server itself sets this condition, which reports whether the schema's priority level exists. All other fields are as they were
+    // written.
     await run("wait", "--for=condition=Dangling=False", "flowschema/batch", "--timeout=5m");
     const tables = (await run("get", "-o", "wide", "-f", MANIFEST))
       .replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, "TIME")

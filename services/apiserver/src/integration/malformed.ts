@@ -140,7 +140,7 @@ function query(random: Random): string {
     const value = name.endsWith("Selector")
       ? pick(random, SELECTORS)
       : pick(random, ["", "-1", "x", "true", "0", "999999999999999999999", "All", "\u0000", "e30", "{}"]);
-    // These values ask for no watch. All others would, and a watch would only keep the connection open.
+    // These values disable watching. Any other would start a watch, which would only keep the connection open.
     return name === "watch" ? pick(random, ["watch=0", "watch=False"]) : `${name}=${encodeURIComponent(value)}`;
   });
   return [...parts, ...(random.next() < 0.05 ? ["%%%", "a=b=c", "=&&="] : [])].join("&");

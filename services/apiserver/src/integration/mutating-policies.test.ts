@@ -50,7 +50,7 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
   const run = (name: string, more = "") => kubectl(`run ${name} --image=nginx${more}`);
   const read = (name: string, path: string) => kubectl(`get pod ${name} -o jsonpath={${path}}`);
 
-  test("a sidecar is added if an annotation asks for it", async () => {
+  test("a sidecar is added if an annotation requests it", async () => {
     const matchConditions = [
       { name: "asked-for", expression: "object.metadata.?annotations[?'inject-sidecar'].orValue('') == 'enabled'" },
       { name: "not-there-yet", expression: "!object.spec.?initContainers.orValue([]).exists(c, c.name == 'proxy')" },
@@ -91,7 +91,7 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
     await kubectl("delete mutatingadmissionpolicy mirror");
   });
 
-  test("a policy is refused if its expression doesn't return a patch", async () => {
+  test("a policy is rejected if its expression doesn't return a patch", async () => {
     const [wrong] = policy("wrong", { mutations: [{ patchType: "ApplyConfiguration", applyConfiguration: { expression: "object" } }] });
     assert.equal(
       await apply(wrong!),

@@ -53,13 +53,13 @@ describe("an API server in operation", () => {
       .split("\n")
       .map((line) => JSON.parse(line));
 
-  test("a timeout that is no duration is refused", async () => {
+  test("a timeout that is not a duration is rejected", async () => {
     const { status, body } = await rest.call("GET", `${PATH}?timeout=soon`);
     assert.deepEqual([status, body.message], [400, 'invalid timeout specified in the request URL - time: invalid duration "soon"']);
     for (const timeout of ["0s", "3m", ""]) assert.equal((await rest.call("GET", `/version?timeout=${timeout}`)).status, 200);
   });
 
-  test("a request for an unsupported response format is refused", async () => {
+  test("a request for an unsupported response format is rejected", async () => {
     const as = (kind: string) => ({ headers: { accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` } });
     const list = await rest.call("GET", PATH, undefined, as("PartialObjectMetadata"));
     const problem = "you requested PartialObjectMetadata, but the requested object is a list (*v1.ConfigMapList)";
@@ -70,7 +70,7 @@ describe("an API server in operation", () => {
     assert.equal((await rest.call("HEAD", "/healthz")).status, 200);
   });
 
-  test("a client can use its connection again after a request that was refused before its body was read", async () => {
+  test("a client can use its connection again after a request that was rejected before its body was read", async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     const admin = Caller.admin(harness);
     const connections = new Set<unknown>();
@@ -121,7 +121,7 @@ describe("an API server in operation", () => {
     for (const code of codes) assert.ok(code === 200 || code === 429, `${code}`);
   });
 
-  test("a flow schema's condition tells whether its level exists, mandatory objects can't be changed, and the queues can be inspected", async () => {
+  test("a flow schema's condition reports whether its level exists, mandatory objects can't be changed, and the queues can be inspected", async () => {
     const group = "/apis/flowcontrol.apiserver.k8s.io/v1";
     const rules = [
       {

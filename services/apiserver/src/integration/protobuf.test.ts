@@ -103,7 +103,7 @@ describe("protobuf replies", () => {
     assert.deepEqual([metadata.name, data], ["a", { k: "v" }]);
   });
 
-  test("kubectl, whose typed clients ask for protobuf, can read the responses", async () => {
+  test("kubectl, whose typed clients request protobuf, can read the responses", async () => {
     const described = await harness.kubectl(kubectl(), ["describe", "deployment", "d"]);
     assert.match(described.stdout, /Name: +d\n(.|\n)*Image: +nginx/, described.stderr);
     assert.match((await harness.kubectl(kubectl(), ["describe", "service", "s"])).stdout, /TargetPort: +8080\/TCP/);

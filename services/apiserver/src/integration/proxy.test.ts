@@ -103,7 +103,7 @@ describe("requests that are forwarded to pods", () => {
     const rest = new Rest(harness);
     const page = `<a href="${POD}/p/proxy/next">next</a>`;
     assert.equal((await rest.call("GET", `${POD}/p/proxy/page`)).body, page);
-    const zipped = await run(["get", "--raw", `${POD}/p/proxy/page`]); // Go's HTTP client asks for gzip by default.
+    const zipped = await run(["get", "--raw", `${POD}/p/proxy/page`]); // Go's HTTP client requests gzip by default.
     assert.equal(zipped, page);
     rest.close();
   });
@@ -112,7 +112,7 @@ describe("requests that are forwarded to pods", () => {
     assert.match(await run(["get", "--raw", `${POD}/p/proxy/teapot`]), /418|GET \/teapot/);
   });
 
-  test("errors tell what doesn't exist", async () => {
+  test("errors name the missing object", async () => {
     assert.match(
       await run(["get", "--raw", `${POD}/p:1/proxy/`]),
       /\(ServiceUnavailable\): error trying to reach service: connect ECONNREFUSED 127.0.0.1:1/,
@@ -142,7 +142,7 @@ describe("requests that are forwarded to pods", () => {
     assert.equal(answer, "echo hello");
   });
 
-  test("if an upgrade is refused, the client can read the response", async () => {
+  test("if an upgrade is rejected, the client can read the response", async () => {
     const plain = createServer((_request, response) => {
       response.writeHead(403, { "x-why": "no" });
       response.write("not ");
@@ -159,7 +159,7 @@ describe("requests that are forwarded to pods", () => {
     }
   });
 
-  test("a user without permission is refused", async () => {
+  test("a user without permission is rejected", async () => {
     assert.match(await run(["get", "--raw", `${POD}/p/proxy/`], { user: "jane" }), /Forbidden/);
   });
 });

@@ -15,7 +15,7 @@ const CASES = readFileSync(new URL("differential/recorded.jsonl", import.meta.ur
   .map((line) => JSON.parse(line) as RecordedCase);
 
 /** The responses were recorded from upstream's kube-apiserver. `npm run compare -- api --record` records them again. */
-describe("answers of upstream's kube-apiserver to the same requests", () => {
+describe("responses of upstream's kube-apiserver to the same requests", () => {
   const harness = new Harness();
   let client: Client;
   let resources: Map<string, Resource>;
@@ -44,7 +44,7 @@ describe("answers of upstream's kube-apiserver to the same requests", () => {
         const dialogue = new Dialogue(client);
         for (const step of stepsOf(recorded, resource, name)) answer = await dialogue.ask(step);
         for (const url of urlsOf(recorded, resource, name)) await client.ask({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
-        // The name of the object is part of some answers.
+        // The name of the object is part of some responses.
         const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as Answer;
         const { differences } = judge(renamed, answer!);
         if (differences.length > 0) different.push(`${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`);

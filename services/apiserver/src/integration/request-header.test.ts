@@ -55,7 +55,7 @@ describe("a front proxy in front of the API server", () => {
     assert.equal(await whoami(new Caller(harness, proxy), { "X-Remote-Group": "system:masters" }), 401);
   });
 
-  test("a proxy with another name or with a certificate of another authority isn't trusted", async () => {
+  test("a proxy with another name or with a certificate of another CA isn't trusted", async () => {
     const { frontProxyCa, ca } = harness.authorities;
     const named = (commonName: string, authority: KeyPair) =>
       new Caller(harness, issue(authority, { subject: { commonName, organizations: ["system:masters"] }, usages: ["client"] }, env()));

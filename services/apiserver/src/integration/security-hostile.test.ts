@@ -105,8 +105,7 @@ describe("hostile requests", () => {
     for (const target of ["\0", "/api/\0", "*", "http://evil/api/v1/secrets", "x", ""]) {
       assert.doesNotMatch(await raw(get(target)), /"kind":"Secret/, JSON.stringify(target));
     }
-    // The server refuses after one megabyte. A client that is still
-    // writing may find the connection closed before it reads the response.
+    // The server rejects after one megabyte. A client that is still writing may find the connection closed before it reads the response.
     assert.ok([0, 431].includes(statusOf(await raw(get(`/${"x".repeat(2_000_000)}`)))));
     const headers = Array.from({ length: 100_000 }, (_, i) => `X-${i}: ${"y".repeat(20)}\r\n`).join("");
     assert.ok([0, 431].includes(statusOf(await raw(`GET / HTTP/1.1\r\nHost: x\r\n${headers}\r\n`))));
@@ -200,7 +199,7 @@ describe("hostile requests", () => {
       while (left-- > 0) {
         const request = malformedRequest(random);
         let { status, json } = await admin.ask(request.path, { ...request, agent });
-        // A busy machine may answer too late once, but not each time.
+        // On a loaded host a request may time out once, but not every time.
         if (status === 504) ({ status, json } = await admin.ask(request.path, { ...request, agent }));
         // As upstream, some errors about patches have the code 500 without a reason. Unexpected errors have one.
         if (status >= 500 && json?.reason !== undefined) assert.fail(`${status} for ${JSON.stringify(request).slice(0, 2_000)}`);

@@ -39,7 +39,7 @@ describe("attacks on the API server with wrong credentials", () => {
     await refused(403, nobody.ask("/api"));
   });
 
-  test("certificates: of another authority, expired, not yet valid, or for servers", async () => {
+  test("certificates: of another CA, expired, not yet valid, or for servers", async () => {
     const stranger = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
     await refused(401, new Caller(harness, issue(stranger, masters, env())).ask(SECRETS));

@@ -57,7 +57,7 @@ describe("address ranges of services", () => {
     await eventually("the end of the range", async () => (await rest.call("GET", `${RANGES}/more`)).status === 404);
   });
 
-  test("invalid ranges and addresses are refused", async () => {
+  test("invalid ranges and addresses are rejected", async () => {
     const problem = async (path: string, body: object) => (await rest.call("POST", path, body)).body.message;
     const range = (...cidrs: string[]) => problem(RANGES, { metadata: { name: "x" }, spec: { cidrs } });
     assert.match(await range(), /spec.cidrs: Required value: at least one CIDR required$/);

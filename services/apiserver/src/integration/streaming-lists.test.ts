@@ -45,7 +45,7 @@ describe("streaming lists", () => {
     assert.ok(isMark(events[2]!));
   });
 
-  test("in a Table the bookmark's row has the annotation, even for clients that ask for rows without objects", async () => {
+  test("in a Table the bookmark's row has the annotation, even for clients that request rows without objects", async () => {
     const agent = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
     const { events } = await rest.watch(`${PATH}?${STREAM}&includeObject=None`, (seen) => seen.length >= 3, 0, agent);
     const rows = events.map(({ object }) => object.rows[0].object);

@@ -38,7 +38,7 @@ describe("admission webhook requests and responses", () => {
     admin = Caller.admin(harness);
     await createNamespace(admin, "ns");
     reset();
-    // This policy would refuse all reviews if policies applied to them.
+    // This policy would reject all reviews if policies applied to them.
     const matchConstraints = { resourceRules: [{ ...ALL, apiGroups: ["authorization.k8s.io", "authentication.k8s.io"] }] };
     await configure("validatingadmissionpolicies", { spec: { matchConstraints, validations: [{ expression: "false" }] } });
     await configure("validatingadmissionpolicybindings", { spec: { policyName: "all", validationActions: ["Deny"] } });
@@ -64,7 +64,7 @@ describe("admission webhook requests and responses", () => {
     harness.stop();
   });
 
-  test("webhooks may change or refuse a review, but policies and a missing namespace don't matter", async () => {
+  test("webhooks may change or reject a review, but policies and a missing namespace don't matter", async () => {
     patching({ op: "add", path: "/spec/groups", value: ["system:masters"] });
     const local = await admin.post(`${AUTHORIZATION}/namespaces/missing/localsubjectaccessreviews`, REVIEW);
     assert.equal(local.json.status.allowed, true, local.text);

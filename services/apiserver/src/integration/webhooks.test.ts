@@ -33,7 +33,7 @@ describe("admission webhooks of a running server", () => {
   }
   const remove = (kind: "mutating" | "validating", name: string) => admin.delete(`${CONFIGURATIONS}/${kind}webhookconfigurations/${name}`);
 
-  test("a mutating webhook changes the object, and a validating one sees the change and refuses with its own message", async () => {
+  test("a mutating webhook changes the object, and a validating one sees the change and rejects with its own message", async () => {
     const path = await createNamespace(admin, "hooked");
     hooks.answers.set("/label", () => patch({ op: "add", path: "/metadata/labels", value: { seen: "yes" } }));
     hooks.answers.set("/check", ({ object }: Review) =>
@@ -80,7 +80,7 @@ describe("admission webhooks of a running server", () => {
     await remove("validating", "check");
   });
 
-  test("if a webhook can't be reached, Fail refuses and Ignore continues, and a slow webhook gets as much time as it is configured for", async () => {
+  test("if a webhook can't be reached, Fail rejects and Ignore continues, and a slow webhook gets as much time as it is configured for", async () => {
     const path = await createNamespace(admin, "broken");
     const nowhere = { url: "https://127.0.0.1:1/x" };
     await configure("Validating", "broken", { name: "broken.example.com", clientConfig: nowhere, timeoutSeconds: 20, ...only("broken") });

@@ -73,7 +73,7 @@ export class ReservationRepair {
 
   /**
    * Creates missing records, since Services of an earlier version have none. Resolves when that is done, so that the server can then
-   * allocate addresses and ports. Repairs go on until the signal aborts.
+   * allocate addresses and ports. Repairs continue until the signal aborts.
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.adopt();

@@ -1,8 +1,8 @@
 import type { ResourceDefinition, Service } from "@flotilla/api";
 
 /**
- * Lets the API warn about SCTP ports of Services, since Flotilla's kube-proxy can't forward them. They are not refused, because
- * another kube-proxy may run in the cluster. Returns all other definitions unchanged.
+ * Lets the API warn about SCTP ports of Services, since Flotilla's kube-proxy can't forward them. They are not rejected, because another
+ * kube-proxy may run in the cluster. Returns all other definitions unchanged.
  */
 export function withSctpWarning(definition: ResourceDefinition): ResourceDefinition {
   if (definition.group !== "" || definition.resource !== "services") return definition;

@@ -26,7 +26,7 @@ function world(...ranges: object[]) {
   const ports = { store, clock, random: seededRandom(3), log: silentLogger };
   const addresses = new ServiceAddresses(ports);
   const taken = () => cachedObjects(store, "ipaddresses").map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`);
-  /** Advances the clock, and lets the store finish its requests. */
+  /** Advances the clock, and lets pending storage requests finish. */
   const pass = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
@@ -93,7 +93,7 @@ test("services of an earlier version get their IPAddress before new addresses ar
   stop.abort();
 });
 
-test("a deleted IPAddress is created again, and one without a Service is removed after a minute", async () => {
+test("a deleted IPAddress is recreated, and one without a Service is removed after a minute", async () => {
   const w = world(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", service("web", "10.0.0.7"));
   const stop = new AbortController();

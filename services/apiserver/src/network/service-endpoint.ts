@@ -7,8 +7,8 @@ export interface Address {
 }
 
 /**
- * Returns an address of a Service that this process can reach. This is a ready pod, chosen at random, since cluster IPs work only
- * on machines with a kube-proxy. The cluster IP is returned only for Services without pods and selector.
+ * Returns an address of a Service that this process can reach. This is a ready pod, chosen at random, since cluster IPs work only on nodes
+ * with a kube-proxy. The cluster IP is returned only for Services without pods and selector.
  * @throws Error with upstream's message if the service or the port doesn't exist, or no pod is ready
  */
 export function serviceEndpoint(

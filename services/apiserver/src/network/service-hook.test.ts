@@ -57,7 +57,7 @@ function rig(families = IPV4) {
 const service = (spec: Service["spec"]): KubeObject =>
   ({ apiVersion: "v1", kind: "Service", metadata: { name: "s", namespace: "ns" }, spec: { ports: [{ port: 80 }], ...spec } }) as KubeObject;
 
-/** Returns the spec as it is stored, or the error that refuses it. */
+/** Returns the spec as it is stored, or the error that rejects it. */
 async function made(spec: Service["spec"]): Promise<NonNullable<Service["spec"]> | string> {
   const object = service(spec);
   try {
@@ -69,7 +69,7 @@ async function made(spec: Service["spec"]): Promise<NonNullable<Service["spec"]>
   }
 }
 
-test("an IPv4 cluster refuses other families with upstream's messages", async () => {
+test("an IPv4 cluster rejects other families with upstream's messages", async () => {
   for (const [spec, wanted] of [
     [{ ipFamilies: ["IPv6"] }, 'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster'],
     [

@@ -96,7 +96,7 @@ async function allocateAddresses(network: Reservations, service: Service, old: S
   spec.clusterIP = addresses[0];
 }
 
-/** Claims the address that the client asks for, or any free one. @throws ApiError Invalid if the address isn't available */
+/** Claims the address that the client requests, or any free one. @throws ApiError Invalid if the address isn't available */
 async function allocateAddress(
   { addresses }: Reservations,
   service: Service,
@@ -128,7 +128,7 @@ const isClaimed = (claims: readonly Companion[], { key }: Companion): boolean =>
 
 const full = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
 
-/** Claims the port that the client asks for, or any free one. @throws what `refuse` returns if the port isn't available */
+/** Claims the port that the client requests, or any free one. @throws what `reject` returns if the port isn't available */
 async function allocatePort(
   { ports }: Reservations,
   owner: string,

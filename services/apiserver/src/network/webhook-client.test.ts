@@ -34,7 +34,7 @@ describe("the webhook client", () => {
     return client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: ca }, {}, timeout_ms);
   };
 
-  test("valid and invalid answers", async () => {
+  test("valid and invalid responses", async () => {
     assert.deepEqual(await post("/"), { ok: true });
     await assert.rejects(post("/text"), /the response is not valid JSON/);
     await assert.rejects(post("/no"), /an error on the server .* has prevented the request from succeeding/);
@@ -55,7 +55,7 @@ describe("the webhook client", () => {
     assert.equal(asked, before + 1);
   });
 
-  test("if a kept connection was closed, the request is repeated once on a new one", async () => {
+  test("if a kept connection was closed, the request is retried once on a new one", async () => {
     assert.deepEqual(await post("/"), { ok: true });
     const before = asked;
     await assert.rejects(post("/close"), /EOF/);

@@ -12,7 +12,7 @@ export interface WebhookTarget {
   caBundle?: string;
 }
 
-/** Limit for the size of an answer. Regular answers are much smaller. */
+/** Limit for the size of a response. Regular responses are much smaller. */
 const RESPONSE_BYTES_MAX = 10 * 1024 * 1024;
 /** How many idle connections per webhook are kept for later calls. */
 const IDLE_CONNECTIONS_MAX = 16;
@@ -21,7 +21,7 @@ const AGENTS_MAX = 200;
 
 export class WebhookError extends Error {
   override name = "WebhookError";
-  /** Whether the webhook was too slow, wasn't reached, or sent an invalid answer. */
+  /** Whether the webhook was too slow, wasn't reached, or sent an invalid response. */
   readonly kind: "timeout" | "connection" | "response";
 
   constructor(kind: "timeout" | "connection" | "response", message: string, options?: ErrorOptions) {
@@ -56,7 +56,7 @@ export class WebhookClient {
   }
 
   /**
-   * Returns the answer, parsed from JSON.
+   * Returns the response, parsed from JSON.
    * @throws WebhookError with the messages of Go's HTTP client
    */
   async post(target: WebhookTarget, body: object, timeout_ms: number, signal?: AbortSignal): Promise<unknown> {
@@ -171,7 +171,7 @@ function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
   return `https://${name}.${namespace}.svc:${port}${path.startsWith("/") ? path : `/${path}`}?${query}`;
 }
 
-/** Returns upstream's error message for an answer that isn't a success. */
+/** Returns upstream's error message for a response that isn't a success. */
 function rejection(status: number, text: string): string {
   const own = statusMessage(text) ?? REJECTIONS[status];
   if (own !== undefined) return own;
@@ -193,7 +193,7 @@ const REJECTIONS: Record<number, string> = {
   504: "the server was unable to return a response in the time allotted, but may still be processing the request",
 };
 
-/** Returns the message of an answer that is a Status. */
+/** Returns the message of a response that is a Status. */
 function statusMessage(text: string): string | undefined {
   try {
     const { kind, status, message } = readJson(text) as Record<string, unknown>;

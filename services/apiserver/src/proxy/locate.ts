@@ -36,7 +36,7 @@ export async function locateNode(kernel: Kernel, { name, port }: ProxyName): Pro
   return { host: address.address, port: portNumber(port) };
 }
 
-/** Returns the name of a service's port. @param asked the port's number or name. It may be "" if there is only one port */
+/** Returns the name of a service's port. @param requested the port's number or name. It may be "" if there is only one port */
 function servicePort(service: Service, requested: string): string {
   const ports = service.spec?.ports ?? [];
   const found =

@@ -34,7 +34,7 @@ export function proxyOperations(kubelets: KubeletClient): [string, Operation][] 
 function proxyTo(locate: Locate): Operation {
   return async (kernel, call): Promise<Reply> => {
     const { prefix, rest } = splitProxyPath(call.info.path);
-    // Browsers read a redirect to "//host/…" as another host, so such paths are refused.
+    // Browsers read a redirect to "//host/…" as another host, so such paths are rejected.
     if (prefix.startsWith("//")) throw noSuchPath();
     const query = call.query.size === 0 ? "" : `?${call.query}`;
     const target = parseProxyName(call.info.name);

@@ -24,7 +24,7 @@ export type SpecialOperations = ReadonlyMap<string, Operation>;
 
 const GENERIC: Record<string, Operation> = { get, list, watch, create, update, patch, delete: remove, deletecollection: removeCollection };
 
-/** Paths such as /api/v1//pods or /api/v1/../x. They are refused, since different programs read them differently. */
+/** Paths such as /api/v1//pods or /api/v1/../x. They are rejected, since different clients read them differently. */
 const UNCLEAN = /\/(?:\/|\.{1,2}(?:\/|$))/;
 
 /** Finds the operation for a request and runs it. All requests for resources pass through this function. */
@@ -50,7 +50,7 @@ export async function dispatch(kernel: Kernel, special: SpecialOperations, call:
   return operation(kernel, scoped, def);
 }
 
-/** Refuses a request if the client doesn't accept the format of the response. This must happen before anything is written. */
+/** Rejects a request if the client doesn't accept the format of the response. This must happen before anything is written. */
 function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void {
   if (info.subresource !== "") {
     if (isMutating(info) && !isLongRunning({ info })) negotiate(accept, def.custom === undefined || info.subresource === "scale");

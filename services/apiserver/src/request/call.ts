@@ -26,7 +26,7 @@ export interface Credentials {
    * in the proxy's certificate, and the user whose request it forwards.
    */
   frontProxy?: { commonName: string; user: User };
-  /** Whether the client sent a certificate that no trusted authority has signed. */
+  /** Whether the client sent a certificate that no trusted CA has signed. */
   badCertificate?: boolean;
   impersonate?: { user: string; uid?: string; groups: string[]; extra: Record<string, string[]> };
 }

@@ -23,7 +23,7 @@ export const alreadyExists = (def: Named, name: string): ApiError =>
 export const conflict = (def: Named, name: string, why: string): ApiError =>
   apiError("Conflict", `Operation cannot be fulfilled on ${qualified(def)} ${JSON.stringify(name)}: ${why}`, details(def, name));
 
-/** Says that an object has another UID or version than the client expects. */
+/** Describes that an object has another UID or version than the client expects. */
 export const unexpected = (field: "UID" | "ResourceVersion", expected: string, actual: string): string =>
   `Precondition failed: ${field} in precondition: ${expected}, ${field} in object meta: ${actual}`;
 
@@ -36,7 +36,7 @@ export const MODIFIED = "the object has been modified; please apply your changes
 export const forbidden = (def: Named, name: string, why: string): ApiError =>
   apiError("Forbidden", `${qualified(def)}${name === "" ? "" : ` ${JSON.stringify(name)}`} is forbidden: ${why}`, details(def, name));
 
-/** What upstream's client says about a name that can't be part of a URL. */
+/** Upstream's client error for a name that isn't a valid path segment. */
 export const invalidName = (name: string, problems: readonly string[]): string =>
   `invalid resource name ${JSON.stringify(name)}: [${problems.join(" ")}]`;
 

@@ -2,10 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
 import type { KubeObject, ResourceDefinition, Status } from "@flotilla/api";
 
-/**
- * An object with its JSON from the store. Most responses send the
- * JSON unchanged, so `object` is parsed only when it is first read.
- */
+/** An object with its JSON from etcd. Most responses send the JSON unchanged, so `object` is parsed only when it is first read. */
 export interface StoredObject {
   readonly json: Buffer;
   readonly object: KubeObject;
@@ -26,7 +23,7 @@ export interface WatchSink {
    */
   bookmark(revision: number, initial: boolean): void;
   error(status: Status): void;
-  /** Sends the collected events. All events of one change of the store are sent together. */
+  /** Sends the buffered events. All events of one etcd revision are sent together. */
   flush(): void;
   end(): void;
   /** Whether the send buffer is over its limit because the client reads too slowly. The watch is then closed. */
@@ -70,7 +67,7 @@ class EntryReply {
 /** The destination of a stream: an HTTP response or a WebSocket. */
 export interface StreamResponse extends Writable {
   writeHead(code: number, headers: Record<string, string | string[]>): unknown;
-  /** Sends the headers at once, so that the client knows that the stream has begun. */
+  /** Sends the headers immediately, so that the client knows that the stream has begun. */
   flushHeaders(): void;
 }
 

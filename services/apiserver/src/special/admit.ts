@@ -22,11 +22,11 @@ import { accessDenied } from "../request/errors.ts";
 import { isTrue } from "../request/request-info.ts";
 
 /**
- * Runs admission for a request that creates nothing in the store, such as an eviction, a binding, a token request or a review.
+ * Runs admission for a request that creates nothing in etcd, such as an eviction, a binding, a token request or a review.
  * @param kind the kind of `object`
- * @param check validates and completes the object after the mutating plug-ins, so that the validating ones only see valid objects
+ * @param check validates and completes the object after the mutating plugins, so that the validating ones only see valid objects
  * @returns what `check` returns
- * @throws ApiError if admission refuses the request
+ * @throws ApiError if admission rejects the request
  */
 export function admitUnstored<T>(
   kernel: Pick<Kernel, "admission">,
@@ -88,7 +88,7 @@ function admit<T>(
   });
 }
 
-/** Returns a definition with which admission plug-ins can read and change an object of another kind than the resource's. */
+/** Returns a definition with which admission plugins can read and change an object of another kind than the resource's. */
 const shownAs = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDefinition => ({
   ...definition,
   ...kind,

@@ -46,7 +46,7 @@ export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinitio
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const pods = kernel.definitions.get("", "v1", "pods");
   const { namespace } = call.info;
-  // A real write would find out whether the cache is outdated.
+  // A real write would find out whether the cache is stale.
   if (options.dryRun) await kernel.store.fresh();
   await modifyStored(kernel, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);

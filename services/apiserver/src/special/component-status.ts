@@ -18,12 +18,12 @@ export interface Component {
 }
 
 const PROBE_MS_MAX = 20_000;
-/** Only this much of an answer is shown. */
+/** Only this much of a response is shown. */
 const BODY_CHARS_MAX = 1024;
 
 /**
- * Returns the components that upstream checks, at the addresses that it uses: the
- * scheduler and the controller manager on this host, and all members of the store.
+ * Returns the components that upstream checks, at the addresses that it uses: the scheduler and the controller manager on this host, and
+ * all etcd members.
  */
 export function controlPlane(clock: Clock, etcd: EtcdConfig): Component[] {
   return [
@@ -59,7 +59,7 @@ function reason(error: NodeJS.ErrnoException & { address?: string; port?: number
   return error.code === "ECONNREFUSED" ? `dial tcp ${error.address}:${error.port}: connect: connection refused` : error.message;
 }
 
-/** Reads a key from a member of the store, since a member that accepts connections may still be unable to serve requests. */
+/** Reads a key from an etcd member, since a member that accepts connections may still be unable to serve requests. */
 async function probeMember(clock: Clock, address: string, { tls, dial }: EtcdConfig): Promise<Health> {
   const channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
   try {

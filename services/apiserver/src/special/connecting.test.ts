@@ -61,7 +61,7 @@ test("an admission policy may change the command and its options", async () => {
   assert.equal(await exec(["create"], "POST", "stdin=true&stdout=1&command=ls", store), "stdout=true&command=nice&command=ls");
 });
 
-test("an admission policy may refuse a request to a proxy because of its path", async () => {
+test("an admission policy may reject a request to a proxy because of its path", async () => {
   const resourceRules = [{ operations: ["CONNECT"], apiGroups: [""], apiVersions: ["v1"], resources: ["nodes/proxy"] }];
   const spec = { matchConstraints: { resourceRules }, validations: [{ expression: "object.path == '/metrics'" }] };
   const store = new MemoryStore()

@@ -55,7 +55,7 @@ test("of several concurrent evictions, only as many succeed as the budget allows
   assert.equal(left(), 2);
 });
 
-test("a dry run uses up nothing, and says whether the budget allows the eviction", async () => {
+test("a dry run consumes no disruption, and reports whether the budget allows the eviction", async () => {
   const allowed = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   assert.deepEqual([await allowed.evict("a", "dryRun=All"), await allowed.evict("b", "dryRun=All")], ["evicted", "evicted"]);
   assert.equal(allowed.left(), 4);

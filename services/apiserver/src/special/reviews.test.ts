@@ -61,7 +61,7 @@ test("a selector for a node can't be smuggled into the value of another field", 
   assert.equal(((await list([trick])) as Answer["status"]).allowed, false);
 });
 
-test("malformed selectors and metadata are refused", async () => {
+test("malformed selectors and metadata are rejected", async () => {
   const at = "spec.resourceAttributes";
   const selector = { rawSelector: "a=b", requirements: [{ key: "", operator: "In" }] };
   const spec = { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: selector, labelSelector: {} } };
@@ -89,7 +89,7 @@ test("the errors of a label selector come requirement by requirement", async () 
   assert.deepEqual(fields, ["requirements[0].values[0]", "requirements[1].values"]);
 });
 
-test("a list of rules tells if it isn't complete", async () => {
+test("a rules review reports an incomplete list", async () => {
   const rules = (user: User) => ask("selfsubjectrulesreviews", { namespace: "ns" }, user);
   assert.deepEqual(await rules({ name: "jane", groups: ["dev"] }), {
     resourceRules: [rule],

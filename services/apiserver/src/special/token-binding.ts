@@ -7,7 +7,7 @@ import { cachedObject } from "../storage/cached.ts";
 
 const KINDS: Record<string, "pods" | "secrets" | "nodes"> = { Pod: "pods", Secret: "secrets", Node: "nodes" };
 
-/** The object to which a new token shall be bound. */
+/** The object to which a new token is to be bound. */
 export interface BoundObjectReference {
   kind?: string;
   apiVersion?: string;
@@ -21,7 +21,7 @@ export interface Binding {
   node?: Reference;
 }
 
-/** Looks up the object to which a token for this service account shall be bound, and for a pod also its node (KEP-4193). */
+/** Looks up the object to which a token for this service account is to be bound, and for a pod also its node (KEP-4193). */
 export async function bindingOf(kernel: Kernel, namespace: string, account: string, reference: BoundObjectReference): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
   // Only the group counts. References without one are about the core group, whatever version they name.
@@ -49,6 +49,6 @@ function podBinding({ store }: Kernel, account: string, { spec }: Pod, pod: Refe
   const { nodeName } = spec;
   if (!nodeName) return { pod };
   const uid = cachedObject(store, "nodes", "", nodeName)?.metadata.uid;
-  // If the node's object is missing, the token still tells on which node the pod runs.
+  // If the node's object is missing, the token still reports on which node the pod runs.
   return { pod, node: { name: nodeName, ...(uid ? { uid } : {}) } };
 }

@@ -71,7 +71,7 @@ test("a configured limit shortens a token with a warning, but not the year of a 
   assert.deepEqual(await request(spec, { maxExpiration_seconds: 7200 }), [YEAR, 3607, 3607, "w1"]);
 });
 
-test("a request for another account, or for an earlier one of the same name, is refused", async () => {
+test("a request for another account, or for an earlier one of the same name, is rejected", async () => {
   assert.match((await request({}, {}, { name: "other" })) as string, /must match the service account name if specified/);
   assert.match((await request({}, {}, { uid: "a0" })) as string, /\(a0\) does not match the UID of the service account \(a1\)/);
   assert.match((await request({ expirationSeconds: 599 })) as string, /may not specify a duration less than 10 minutes/);

@@ -78,7 +78,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
 }
 
 /**
- * Fills in what a request has left out, and discards its status. Returns its spec.
+ * Fills in what a request has omitted, and discards its status. Returns its spec.
  * @throws ApiError if the request is meant for another service account, or is invalid
  */
 function complete(request: KubeObject, account: Stored, apiAudiences: readonly string[], now_ms: number) {

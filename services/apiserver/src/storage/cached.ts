@@ -88,8 +88,8 @@ interface Kinds {
 }
 
 /**
- * Kinds that restrict what users may do. If one of their objects can't be read, requests fail, since they would otherwise pass
- * unchecked. For all other kinds, the server goes on without the object. For example, a role that can't be read grants nothing.
+ * Kinds that restrict what users may do. If one of their objects can't be read, requests fail, since they would otherwise pass unchecked.
+ * For all other kinds, the server continues without the object. For example, a role that can't be read grants nothing.
  */
 const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
   "limitranges",

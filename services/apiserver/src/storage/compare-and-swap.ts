@@ -7,12 +7,9 @@ const CONFLICT_RETRIES_MAX = 50;
 
 /** The result of an attempt. */
 export type Attempt<T> =
-  /**
-   * The attempt has succeeded. `unchanged` means that nothing was
-   * written. This is valid only if the attempt saw the newest object.
-   */
+  /** The attempt has succeeded. `unchanged` means that nothing was written. This is valid only if the attempt saw the latest object. */
   | { result: T; unchanged?: boolean }
-  /** Another writer has changed the object meanwhile. This is the newest version, or undefined if it was deleted. */
+  /** Another writer has changed the object in the meantime. This is the latest version, or undefined if it was deleted. */
   | { newer: Entry | undefined };
 
 /**

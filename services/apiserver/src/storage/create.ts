@@ -7,7 +7,7 @@ import { EtcdStore } from "./etcd-store.ts";
 
 export interface StorageConfig {
   etcd: EtcdConfig;
-  /** Time between two compactions. 0 turns them off. */
+  /** Time between two compactions. 0 disables them. */
   compaction_ms: number;
   /** Undefined if nothing is encrypted at rest. */
   encryption: EncryptionConfig | undefined;

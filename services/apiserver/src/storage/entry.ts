@@ -57,8 +57,7 @@ export class Entry {
 }
 
 /**
- * Encodes an object for the store. The resourceVersion is omitted and
- * metadata comes third, so that withResourceVersion can insert it quickly.
+ * Encodes an object for etcd. The resourceVersion is omitted and metadata comes third, so that withResourceVersion can insert it quickly.
  */
 export function encodeForStorage(object: KubeObject): Buffer {
   const { kind, apiVersion, metadata } = object;

@@ -10,7 +10,7 @@ import { resourcePrefix } from "./keys.ts";
 const KEY = `${resourcePrefix("pods", "ns")}a`;
 const pod = (uid: string, more: object = {}) => Buffer.from(JSON.stringify({ metadata: { name: "a", uid }, ...more }));
 
-/** Creates a pod while the store has `found` under its key, which it got at revision 7. */
+/** Creates a pod while etcd has `found` under its key, which it got at revision 7. */
 async function create(attempts: number, found: Buffer): Promise<string> {
   const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} });
   const kv = KeyValue.create({ key: Buffer.from(KEY), value: found, createRevision: 7, modRevision: 9 });

@@ -144,7 +144,7 @@ export class EtcdStore {
   }
 
   /**
-   * Resolves when the caches have reached a revision that a client asks for.
+   * Resolves when the caches have reached a revision that a client requests.
    * @throws ApiError Timeout with upstream's message "Too large resource version"
    */
   reach(revision: number): Promise<true> {
@@ -165,7 +165,7 @@ export class EtcdStore {
   }
 
   /**
-   * The listener is called if etcd turns out to have been restored from a snapshot. Its error makes clients list again.
+   * The listener is called if etcd turns out to have been restored from a snapshot. Its error makes clients relist.
    * @throws ApiError Expired if that has happened already
    */
   onRestored(listener: (error: ApiError) => void): () => void {
@@ -174,16 +174,16 @@ export class EtcdStore {
     return () => this.restoredListeners.delete(listener);
   }
 
-  /** Reads the newest version of a key from the store itself, not from the cache. */
+  /** Reads the latest version of a key from etcd itself, not from the cache. */
   async read(key: string): Promise<Entry | undefined> {
     const { kvs } = await this.client.range(RangeRequest.create({ key: Buffer.from(key) }));
     return kvs[0] && this.entryOf(kvs[0]);
   }
 
   /**
-   * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far, by reading the store's
-   * history. This fills all caches at once, since after a restart all clients reconnect.
-   * @throws ApiError Expired if the store has compacted these changes, or if there are too many
+   * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far, by reading etcd's history. This fills
+   * all caches at once, since after a restart all clients reconnect.
+   * @throws ApiError Expired if etcd has compacted these changes, or if there are too many
    */
   recall(resource: string, revision: number): Promise<void> {
     const run = async () => {
@@ -250,7 +250,7 @@ export class EtcdStore {
     const kv = currentOf(response);
     const current = kv && this.entryOf(kv);
     if (attempts > 1 && kv && current) {
-      // An earlier attempt may have succeeded although its answer was lost. Then the key already has the new value, or an even newer one
+      // An earlier attempt may have succeeded although its response was lost. Then the key already has the new value, or an even newer one
       // if a controller has changed the new object since.
       if (kv.value.equals(sealed)) return { ok: true, entry: current };
       const created = entryOfStored(key, value, kv.createRevision, lease);
@@ -298,8 +298,8 @@ export class EtcdStore {
       for (const kv of values) this.take(kv, (cache, entry) => cache.load(entry));
       return;
     }
-    // The store compacted its history while this server had no watch. So the
-    // caches are compared with the store, and each difference becomes an event.
+    // etcd compacted its history while this server had no watch. So the caches are diffed against the new list, and each difference becomes
+    // an event.
     const present = new Set<string>();
     for (const kv of values.sort((a, b) => a.modRevision - b.modRevision)) {
       present.add(kv.key.toString());
@@ -344,7 +344,7 @@ export class EtcdStore {
     try {
       into(cache, this.entryOf(kv, key));
     } catch (error) {
-      // Only a bad value leads to an API error here, also if a watch is the first to parse it.
+      // Only a bad value leads to an API error here, even if a watch is the first to parse it.
       if (!isApiError(error)) throw error;
       const reason = error.message.replace("Internal error occurred: ", "");
       this.log.error("a stored value cannot be read", { key, error: reason });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { FlushPacer } from "./flush-pacer.ts";
 
-test("a single change is sent at once, and many changes share one flush per period, including the last ones", () => {
+test("a single change is sent immediately, and many changes share one flush per period, including the last ones", () => {
   const clock = new FakeClock();
   const flushed: number[] = [];
   const pacer = new FlushPacer(clock, 4, () => flushed.push(clock.monotonic()));

@@ -5,12 +5,12 @@ import type { Companion } from "./etcd-store.ts";
 export interface StoreHook {
   /**
    * Runs after validation and before the write. It may set fields of `object`. Returns the records that are written in the same
-   * transaction, so nothing has to be undone if the write fails. It runs again if one of them has changed meanwhile.
+   * transaction, so nothing has to be undone if the write fails. It runs again if one of them has changed in the meantime.
    */
   beforeWrite?(object: KubeObject, old: KubeObject | undefined): Promise<readonly Companion[]>;
   /** Runs in place of `beforeWrite` for dry runs. Sets the same fields of `object`, but reserves nothing. */
   beforeDryRun?(object: KubeObject, old: KubeObject | undefined): Promise<void>;
-  /** Throws the error with which `beforeWrite` would refuse the object. Reserves nothing. */
+  /** Throws the error with which `beforeWrite` would reject the object. Reserves nothing. */
   checkWrite?(object: KubeObject, old: KubeObject | undefined): Promise<void>;
   /** Returns the changes of records that are made together with the deletion of an object. */
   beforeRemove?(object: KubeObject): Promise<readonly Companion[]>;

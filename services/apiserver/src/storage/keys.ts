@@ -1,7 +1,7 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { WatchCache } from "./watch-cache.ts";
 
-/** The prefix of all keys that API servers use in the store. Only this file defines the format of keys. */
+/** The prefix of all keys that API servers use in etcd. Only this file defines the format of keys. */
 export const ETCD_PREFIX = "/registry/";
 
 /**
@@ -41,7 +41,7 @@ const UPSTREAM_PREFIXES: Readonly<Record<string, string>> = {
   services: "services/specs",
 };
 
-/** Returns the key that upstream's errors name. They leave out the prefix of all keys in dry runs. */
+/** Returns the key that upstream's errors name. They omit the prefix of all keys in dry runs. */
 export function upstreamKey(def: ResourceDefinition, key: string, dryRun: boolean): string {
   const { group, resource } = def.storage!;
   const storageResource = def.custom ? `${group}/${resource}` : (UPSTREAM_PREFIXES[resource] ?? resource);

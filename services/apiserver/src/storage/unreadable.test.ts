@@ -18,7 +18,7 @@ const rules = (...fills: number[]) => {
 const home = (resource: string) => ({ group: "", resource });
 const lost = new Transformer(rules(2), home);
 
-/** A server that has key 1, and the values that the store sends to it. */
+/** A server that has key 1, and the values that etcd sends to it. */
 function rig() {
   const transformer = new Transformer(rules(1), home);
   const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} }, transformer);
@@ -74,7 +74,7 @@ test("a change that another server has encrypted with a new key is shown as soon
   assert.equal(cache.get(`${SECRETS}b`)!.revision, 11);
 });
 
-test("a value that isn't JSON affects only its own object, also if a watch finds it first", () => {
+test("a value that isn't JSON affects only its own object, even if a watch finds it first", () => {
   const { store } = rig();
   const storageResource = resourcePrefix("pods", "ns");
   const pods = store.cache("pods");

@@ -1,6 +1,6 @@
 /**
- * Shows stored objects in the API version that a client uses. Only this file converts objects. If a webhook has to convert some of
- * them, the functions return a promise, so no caller can go on with an object that is still in another version.
+ * Shows stored objects in the API version that a client uses. Only this file converts objects. If a webhook has to convert some of them,
+ * the functions return a promise, so no caller can continue with an object that is still in another version.
  */
 import { groupVersion, jsonText, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
 import { Entry, encodeForStorage } from "./entry.ts";
@@ -9,9 +9,9 @@ import { Entry, encodeForStorage } from "./entry.ts";
 const views = new WeakMap<ResourceDefinition, WeakMap<Entry, Entry | Promise<Entry>>>();
 
 /**
- * Returns stored objects in the API version of `def`, in the same order. If they are stored in that version, these are the same
- * entries, and `entries` isn't iterated.
- * @throws ApiError if the webhook fails. The next call asks it again
+ * Returns stored objects in the API version of `def`, in the same order. If they are stored in that version, these are the same entries,
+ * and `entries` isn't iterated.
+ * @throws ApiError if the webhook fails. The next call retries
  */
 export function viewsOf(def: ResourceDefinition, entries: Iterable<Entry>): Iterable<Entry> | Promise<Iterable<Entry>> {
   const { fromStored, convert } = def.storage ?? {};

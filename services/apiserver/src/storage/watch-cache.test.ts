@@ -25,7 +25,7 @@ test("lists objects in the order of their keys, whatever the order of the writes
   assert.equal(names(cache, PODS, `${PODS}a`), "b c");
 });
 
-test("a key that is deleted and created again is listed once", () => {
+test("a key that is deleted and recreated is listed once", () => {
   const cache = cacheWith("a", "b");
   cache.remove(`${PODS}a`, 11);
   assert.equal(names(cache), "b");
@@ -33,7 +33,7 @@ test("a key that is deleted and created again is listed once", () => {
   assert.equal(names(cache), "a b");
 });
 
-test("the keys of deleted objects are forgotten even if nobody lists them", () => {
+test("the keys of deleted objects are dropped even without a list", () => {
   const cache = cacheWith("stays");
   for (let i = 0, revision = 11; i < 1000; i++) {
     cache.put(entry(`event-${i}`, revision++));
@@ -84,7 +84,7 @@ test("the history is limited, so an old watch expires, but a recent one misses n
   assert.equal(count, 1_000);
 });
 
-test("the changes of a resource that is gone are forgotten, and watches don't miss that", () => {
+test("the history of a removed resource is dropped, and older watches expire", () => {
   const cache = cacheWith();
   cache.put(entry("a", 11));
   cache.remove(`${PODS}a`, 12);

@@ -116,7 +116,7 @@ export class WatchCache {
     if (bad.length > 0) throw corrupt(bad);
   }
 
-  /** Like `scan`, but leaves out what can't be read. */
+  /** Like `scan`, but omits what can't be read. */
   *readable(prefix: string, after = ""): Generator<Entry> {
     const keys = this.sortedKeys();
     for (let i = firstNot(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
@@ -154,16 +154,13 @@ export class WatchCache {
     if (this.entries.get(entry.key)?.revision !== entry.revision) this.put(entry, Math.max(entry.revision, this.lastRevision));
   }
 
-  /** Deletes what the store no longer has, after changes were lost. @param present all keys that the store has */
+  /** Deletes what etcd no longer has, after changes were lost. @param present all keys that etcd has */
   retain(present: ReadonlySet<string>, revision: number): void {
     const known = new Set([...this.entries.keys(), ...this.unreadable.keys()]);
     for (const key of known) if (!present.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
   }
 
-  /**
-   * Adds older changes that were read from the store, from `revision`
-   * up to `forgottenRevision`. Watches may then begin at `revision`.
-   */
+  /** Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches may then begin at `revision`. */
   recall(revision: number, changes: Change[]): void {
     assert(revision <= this.forgotten, "what is known is not recalled again");
     assert((changes.at(-1)?.revision ?? 0) <= this.forgotten, "recalled changes end where the history begins");
@@ -200,9 +197,9 @@ export class WatchCache {
   }
 
   /**
-   * Calls `listener` with each change after `revision`. It gets known changes at once, and later ones when they arrive. `revision` can
-   * be newer than this cache, if another API server has sent it to the client. Then changes that the client knows are left out, since
-   * they would take it back in time.
+   * Calls `listener` with each change after `revision`. It gets known changes immediately, and later ones when they arrive. `revision` can
+   * be newer than this cache, if another API server has sent it to the client. Then changes that the client knows are omitted, since they
+   * would take it back in time.
    * @returns a function that ends the subscription
    * @throws ApiError Expired if the history doesn't go back that far
    */
@@ -218,7 +215,7 @@ export class WatchCache {
     return () => this.listeners.delete(later);
   }
 
-  /** Forgets all changes, because the resource doesn't exist any more. A watch that begins before its last one gets an Expired error. */
+  /** Drops the history, because the resource no longer exists. A watch that starts before its last change gets an Expired error. */
   forgetHistory(): void {
     this.history = [];
     this.forgotten = this.lastRevision;

@@ -35,7 +35,7 @@ export class KubeletClient {
   private readonly store: EtcdStore;
   private readonly addressTypes: readonly string[];
   private readonly agent = new Agent({ keepAlive: true, timeout: IDLE_MS });
-  /** If no certificate authority is configured, the certificates of kubelets aren't verified, as upstream. */
+  /** If no CA is configured, the certificates of kubelets aren't verified, as upstream. */
   readonly tls: { ca?: string; cert?: string; key?: string; rejectUnauthorized: boolean };
 
   constructor(store: EtcdStore, { addressTypes, ca, cert, key }: KubeletConfig) {
@@ -86,7 +86,7 @@ export class KubeletClient {
     });
   }
 
-  /** Opens a connection to the kubelet with another protocol. @throws ApiError with the kubelet's message if it refuses */
+  /** Opens a connection to the kubelet with another protocol. @throws ApiError with the kubelet's message if it rejects */
   upgrade(nodeName: string, request: KubeletRequest): Promise<{ socket: Duplex; head: Buffer }> {
     const outgoing = this.open(nodeName, request);
     return new Promise((resolve, reject) => {

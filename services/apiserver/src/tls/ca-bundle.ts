@@ -19,8 +19,8 @@ export function certificatesOf(bundle: string): X509Certificate[] {
 }
 
 /**
- * Returns whether one of the authorities issued the client's certificate, directly or through the intermediate ones in `chain`.
- * TLS has already verified the certificate (dates, purposes, constraints), but against several sets of authorities together.
+ * Returns whether one of the CAs issued the client's certificate, directly or through the intermediate ones in `chain`. TLS has already
+ * verified the certificate (dates, purposes, constraints), but against several sets of CAs together.
  */
 export function isIssuedBy(chain: readonly X509Certificate[], cas: readonly X509Certificate[]): boolean {
   for (const [index, certificate] of chain.entries()) {

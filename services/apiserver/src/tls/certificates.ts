@@ -3,7 +3,7 @@ import { createSecureContext } from "node:tls";
 import type { Clock, Logger } from "@flotilla/base";
 import { FileReload } from "../file-reload.ts";
 
-/** PEM texts of the server's certificate and key, and of the authorities whose client certificates it accepts. */
+/** PEM texts of the server's certificate and key, and of the CAs whose client certificates it accepts. */
 export interface CertificateTexts {
   cert: string;
   key: string;
@@ -17,9 +17,8 @@ export interface CertificateFiles {
 }
 
 /**
- * Holds the serving certificate and the client authorities, and reads them again if their
- * files change. New connections use the new ones, and open connections stay. A new certificate
- * is used only when it fits the key, since the two files are written one after the other.
+ * Holds the serving certificate and the client CAs, and reads them again if their files change. New connections use the new ones, and open
+ * connections stay. A new certificate is used only when it fits the key, since the two files are written one after the other.
  */
 export class Certificates {
   private readonly reload: FileReload;

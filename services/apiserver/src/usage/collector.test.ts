@@ -6,7 +6,7 @@ import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { UsageCollector } from "./collector.ts";
 
-/** A kubelet that answers after `kubelet.delay_ms`, with the number of the call as its memory. */
+/** A kubelet that responds after `kubelet.delay_ms`, reporting the call number as its memory usage. */
 function setUp() {
   const clock = new FakeClock();
   const kubelet = { delay_ms: 0, calls: 0 };

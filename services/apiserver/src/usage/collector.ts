@@ -43,7 +43,7 @@ export class UsageCollector {
     this.kubelets = kubelets;
   }
 
-  /** Returns the usage by node name. Nodes whose kubelet doesn't answer are missing. */
+  /** Returns the usage by node name. Nodes whose kubelet doesn't respond are missing. */
   async read(nodes: readonly string[]): Promise<Map<string, Usage>> {
     this.forget();
     const results = await Promise.all(nodes.map(async (node) => [node, await this.of(node)] as const));

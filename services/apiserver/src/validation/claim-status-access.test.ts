@@ -11,7 +11,7 @@ const allocation = {
 };
 const claim = (status: object) => ({ metadata: { name: "c", namespace: "ns" }, spec: {}, status }) as ResourceClaim;
 
-/** Returns the refusals for a user who only has these permissions, each as "verb subresource/name". */
+/** Returns the rejections for a user who only has these permissions, each as "verb subresource/name". */
 function refusals(now: object, old: object, has: string[], { verb = "update", node = "n1" } = {}): string[] {
   const errors = new FieldErrors();
   const extra = { "authentication.kubernetes.io/node-name": [node] };

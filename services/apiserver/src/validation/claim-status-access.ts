@@ -48,7 +48,7 @@ export function checkStatusAccess(
 function changedDrivers({ devices = [] }: Status, { devices: before = [] }: Status): string[] {
   const idOf = ({ driver, pool, device, shareID }: DeviceStatus) => JSON.stringify([driver, pool, device, shareID]);
   const without = (list: readonly DeviceStatus[], others: readonly DeviceStatus[]) => {
-    // Validation refuses two reports for one device. Until then, all but the last count as changed.
+    // Validation rejects two reports for one device. Until then, all but the last count as changed.
     const byId = new Map(others.map((other) => [idOf(other), other]));
     return list.filter((device) => !jsonEqual(device, byId.get(idOf(device))));
   };

@@ -61,7 +61,7 @@ test("after a hundred errors, the other selectors of a claim aren't compiled", (
   assert.equal(errorsWith(32), 100);
 });
 
-test("only labelled namespaces get admin access to devices", () => {
+test("only labeled namespaces get admin access to devices", () => {
   assert.equal(refusal("admins", { adminAccess: true }), "");
   assert.match(refusal("ns", { adminAccess: true }), /requests\[0\].adminAccess: Forbidden: admin access to devices requires/);
 });

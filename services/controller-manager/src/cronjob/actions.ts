@@ -7,12 +7,12 @@ import { type CronJobStatus, started } from "./plan.ts";
 export class CronJobActions {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
-  private readonly own: MutationCache<CronJob>;
+  private readonly mutationCache: MutationCache<CronJob>;
 
-  constructor(client: ApiClient, recorder: EventRecorder, own: MutationCache<CronJob>) {
+  constructor(client: ApiClient, recorder: EventRecorder, mutationCache: MutationCache<CronJob>) {
     this.client = client;
     this.recorder = recorder;
-    this.own = own;
+    this.mutationCache = mutationCache;
   }
 
   /** @param replace whether the running Jobs must be deleted first */
@@ -57,7 +57,7 @@ export class CronJobActions {
   async write(cronJob: Stored<CronJob>, status: CronJobStatus): Promise<Stored<CronJob>> {
     if (semanticEqual(status, cronJob.status)) return cronJob;
     const written = await this.client.updateStatus(CronJobs, { ...cronJob, status });
-    this.own.wrote(written);
+    this.mutationCache.wrote(written);
     return written;
   }
 

@@ -17,8 +17,8 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
   const recorder = context.recorder("cronjob-controller");
   const sources = new CronJobSources(context);
   const { cronJobs, jobs } = sources;
-  const own = new MutationCache(cronJobs);
-  const actions = new CronJobActions(client, recorder, own);
+  const mutationCache = new MutationCache(cronJobs);
+  const actions = new CronJobActions(client, recorder, mutationCache);
 
   const controller = startReconciler(context, [cronJobs, jobs], {
     name: "cronjob",
@@ -27,7 +27,7 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       const { name, namespace } = splitKey(key);
       const cached = cronJobs.lister.get(name, namespace);
       if (!cached) return undefined;
-      let cronJob = own.latest(cached);
+      let cronJob = mutationCache.latest(cached);
       const children = sources.jobsOf(cronJob);
       const { status, notes } = reviewJobs(cronJob, children, await sources.missingOf(cronJob, children));
       cronJob = await actions.write(cronJob, status);

@@ -18,12 +18,12 @@ export const finishedCondition = ({ status }: Job): "Complete" | "Failed" | unde
 export function reviewJobs(
   cronJob: CronJob,
   jobs: Stored<Job>[],
-  missing: ReadonlySet<string>,
+  missing: ReadonlySet<string | undefined>,
 ): { status: CronJobStatus; notes: PendingEvent[] } {
   const notes: PendingEvent[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
-  const finished = new Map<string, "Complete" | "Failed">();
+  const finished = new Map<string | undefined, "Complete" | "Failed">();
   for (const job of jobs) {
     const { name, uid } = job.metadata;
     const condition = finishedCondition(job);
@@ -35,7 +35,6 @@ export function reviewJobs(
     }
   }
   const active = (before.active ?? []).filter(({ uid, name }) => {
-    if (uid === undefined) return true;
     if (missing.has(uid)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
     return !missing.has(uid) && !finished.has(uid);
   });

@@ -35,12 +35,12 @@ export class CronJobSources {
    * Returns the uids of active Jobs that no longer exist. A Job that is not in the cache is read from the API server, since the cache may
    * be stale.
    */
-  async missingOf({ status, metadata: { namespace } }: CronJob, children: Job[]): Promise<Set<string>> {
-    const missing = new Set<string>();
+  async missingOf({ status, metadata: { namespace } }: CronJob, children: Job[]): Promise<Set<string | undefined>> {
+    const missing = new Set<string | undefined>();
     for (const { name, uid } of status?.active ?? []) {
       if (children.some((job) => job.metadata.uid === uid)) continue;
       const found = await this.client.get(Jobs, name!, { namespace }).catch(ignoreNotFound);
-      if (found?.metadata.uid !== uid) missing.add(uid!);
+      if (found?.metadata.uid !== uid) missing.add(uid);
     }
     return missing;
   }

@@ -23,7 +23,7 @@ export class Rollout {
   readonly now_ms: number;
   newSet: ReplicaSet | undefined;
   oldSets: ReplicaSet[];
-  private readonly pending = new Map<string, Write>();
+  private readonly pending = new Map<ReplicaSet["metadata"]["name"], Write>();
 
   constructor(deployment: Stored<Deployment>, sets: ReplicaSet[], now_ms: number) {
     this.deployment = deployment;
@@ -67,7 +67,7 @@ export class Rollout {
 
   create(set: ReplicaSet): void {
     this.newSet = set;
-    this.pending.set(set.metadata.name!, { kind: "create", set });
+    this.pending.set(set.metadata.name, { kind: "create", set });
   }
 
   /**
@@ -86,7 +86,7 @@ export class Rollout {
 
   /** Replaces the working copy of a ReplicaSet and adds a write for it. */
   replace(set: ReplicaSet, scaled?: { from: number; to: number }): void {
-    const name = set.metadata.name!;
+    const name = set.metadata.name;
     if (this.newSet?.metadata.name === name) this.newSet = set;
     else this.oldSets = this.oldSets.map((s) => (s.metadata.name === name ? set : s));
     const before = this.pending.get(name);
@@ -96,7 +96,7 @@ export class Rollout {
 
   delete(set: ReplicaSet): void {
     this.oldSets = this.oldSets.filter((s) => s !== set);
-    this.pending.set(set.metadata.name!, { kind: "delete", set });
+    this.pending.set(set.metadata.name, { kind: "delete", set });
   }
 
   sizeAnnotations(): Record<string, string> {

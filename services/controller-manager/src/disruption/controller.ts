@@ -31,7 +31,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
   const budgets = informers.informer(PodDisruptionBudgets);
   const pods = informers.informer(Pods);
   const owners = new OwnerScales(context);
-  const own = new MutationCache(budgets);
+  const mutationCache = new MutationCache(budgets);
 
   const controller = startReconciler(context, [budgets, pods, ...owners.informers], {
     name: "disruption",
@@ -39,7 +39,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
       const { name, namespace } = splitKey(key);
       const cached = budgets.lister.get(name, namespace);
       if (!cached) return undefined;
-      const budget = own.latest(cached);
+      const budget = mutationCache.latest(cached);
       try {
         return await sync(budget);
       } catch (error) {
@@ -68,7 +68,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
 
   async function write(budget: PodDisruptionBudget, status: BudgetStatus): Promise<void> {
     if (budget.status?.conditions && semanticEqual(status, budget.status)) return;
-    own.wrote(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
+    mutationCache.wrote(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
   }
 
   const podsOf = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Stored<Pod>[] =>

@@ -18,7 +18,7 @@ export function startAutoscalerController(
   const recorder = context.recorder("horizontal-pod-autoscaler");
   const sources = new AutoscalerSources(context);
   const { autoscalers, scales } = sources;
-  const own = new MutationCache(autoscalers);
+  const mutationCache = new MutationCache(autoscalers);
   const histories = new Map<string, History>();
 
   const controller = startReconciler(context, sources.informers, {
@@ -32,7 +32,7 @@ export function startAutoscalerController(
         sources.forget(key);
         return undefined;
       }
-      const autoscaler = own.latest(cached);
+      const autoscaler = mutationCache.latest(cached);
       const now_ms = clock.now();
       const read = await sources.read(autoscaler, now_ms);
       let plan = planAutoscaler({ autoscaler, ...read, history: histories.get(key), downWindow_ms, now_ms });
@@ -40,7 +40,7 @@ export function startAutoscalerController(
       if (plan.history) histories.set(key, plan.history);
       record(recorder, autoscaler, plan.notes);
       if (!semanticEqual(plan.status, autoscaler.status)) {
-        own.wrote(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
+        mutationCache.wrote(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
       }
       return { requeueAfter_ms: syncPeriod_ms };
     },

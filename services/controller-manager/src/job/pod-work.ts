@@ -10,12 +10,12 @@ import type { JobView } from "./view.ts";
 export class PodWork {
   private readonly client: ApiClient;
   private readonly control: PodControl;
-  private readonly own: MutationCache<Pod>;
+  private readonly mutationCache: MutationCache<Pod>;
 
-  constructor(client: ApiClient, control: PodControl, own: MutationCache<Pod>) {
+  constructor(client: ApiClient, control: PodControl, mutationCache: MutationCache<Pod>) {
     this.client = client;
     this.control = control;
-    this.own = own;
+    this.mutationCache = mutationCache;
   }
 
   /**
@@ -24,10 +24,10 @@ export class PodWork {
    */
   async latest(pods: Stored<Pod>[], current: boolean): Promise<Stored<Pod>[]> {
     // If a pod was released for its deletion but then not deleted, it gets its finalizer back, so that it counts again.
-    const lost = current ? this.own.current(pods).filter((pod) => isPodActive(pod) && !isTracked(pod)) : [];
+    const lost = current ? this.mutationCache.current(pods).filter((pod) => isPodActive(pod) && !isTracked(pod)) : [];
     const { error } = await forEachPod(lost, async (pod) => void (await this.patch(pod, { finalizers: [TRACKING_FINALIZER] })));
     if (error) throw error;
-    return this.own.current(pods);
+    return this.mutationCache.current(pods);
   }
 
   /** Creates one pod for each entry of `indexes`, which is a completion index, or undefined if the Job is not indexed. */
@@ -54,7 +54,7 @@ export class PodWork {
 
   private async patch({ metadata: { name, namespace } }: Stored<Pod>, metadata: object): Promise<Pod> {
     const written = await this.client.patch(Pods, name, { type: "strategic", body: { metadata } }, { namespace });
-    this.own.wrote(written);
+    this.mutationCache.wrote(written);
     return written;
   }
 }

@@ -15,18 +15,18 @@ export class JobProgress {
   private readonly client: ApiClient;
   private readonly recorder: EventRecorder;
   private readonly jobs: Informer<Job>;
-  private readonly own: MutationCache<Job>;
+  private readonly mutationCache: MutationCache<Job>;
   private readonly streaks = new Map<string, FailureStreak>();
 
   constructor({ client, recorder }: { client: ApiClient; recorder: EventRecorder }, jobs: Informer<Job>) {
     this.client = client;
     this.recorder = recorder;
     this.jobs = jobs;
-    this.own = new MutationCache(jobs);
+    this.mutationCache = new MutationCache(jobs);
   }
 
   latest(cached: Stored<Job>): Stored<Job> {
-    return this.own.latest(cached);
+    return this.mutationCache.latest(cached);
   }
 
   streakOf(key: string): FailureStreak {
@@ -62,10 +62,10 @@ export class JobProgress {
 
   private async write(job: Stored<Job>, status: JobStatus): Promise<Stored<Job>> {
     const cached = this.jobs.lister.get(job.metadata.name, job.metadata.namespace);
-    const before = cached ? this.own.latest(cached).status : undefined;
+    const before = cached ? this.mutationCache.latest(cached).status : undefined;
     if (before && semanticEqual(status, before) && before.ready !== undefined) return { ...job, status };
     const written = await this.client.updateStatus(Jobs, { ...job, status });
-    this.own.wrote(written);
+    this.mutationCache.wrote(written);
     return written;
   }
 

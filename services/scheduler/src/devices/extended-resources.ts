@@ -96,14 +96,14 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
     };
     const map = ({ container }: ContainerNeed, { name }: Request) =>
       needs.mappings.push({ containerName: container.name, resourceName: resource, requestName: name });
-    const longRunning = containerNeeds.filter(({ brief }) => !brief).map((need) => ({ part: need, request: requestOf(need, need.wanted) }));
-    for (const { part: need, request } of longRunning) map(need, request);
+    const longRunning = containerNeeds.filter(({ brief }) => !brief).map((need) => ({ need, request: requestOf(need, need.wanted) }));
+    for (const { need, request } of longRunning) map(need, request);
     const uses: [ContainerNeed, Request | "shared"][] = [];
     let shared: Request | undefined;
     let sharedCount = 0;
     for (const need of containerNeeds.filter(({ brief }) => brief)) {
       let missing = need.wanted;
-      for (const { need: covering, request } of longRunning.filter((one) => one.part.index > need.index)) {
+      for (const { need: covering, request } of longRunning.filter((one) => one.need.index > need.index)) {
         if (missing <= 0) break;
         uses.push([need, request]);
         missing -= covering.wanted;

@@ -32,7 +32,7 @@ const claimKey = ({ metadata }: PersistentVolumeClaim): string => metadata.uid ?
  */
 export class VolumeBinder extends VolumeCatalog {
   /** Maps the name of each reserved volume to the key of its claim. */
-  private readonly taken = new Map<string, string>();
+  private readonly taken = new Map<PersistentVolume["metadata"]["name"], string>();
   private readonly nodes = new Map<string, string>();
   private readonly deps: { client: ApiClient; clock: Clock };
   protected override readonly listers: VolumeListers;
@@ -47,8 +47,8 @@ export class VolumeBinder extends VolumeCatalog {
   /** Returns the volumes that the claim may get. If another pod with this claim has reserved one, it is the only one. */
   override volumesFor(claim: PersistentVolumeClaim): PersistentVolume[] {
     const all = super.volumesFor(claim);
-    const own = all.find(({ metadata }) => this.taken.get(metadata.name!) === claimKey(claim));
-    return own ? [own] : all.filter(({ metadata }) => !this.taken.has(metadata.name!));
+    const own = all.find(({ metadata }) => this.taken.get(metadata.name) === claimKey(claim));
+    return own ? [own] : all.filter(({ metadata }) => !this.taken.has(metadata.name));
   }
 
   /** Returns the node for which the claim's volume is being created. */
@@ -65,10 +65,10 @@ export class VolumeBinder extends VolumeCatalog {
 
   /** Reserves the volumes for the node. `commit` then writes the bindings, or releases the reservation and rejects. */
   override reserve(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation {
-    for (const { claim, volume } of choice.bindings) this.taken.set(volume.metadata.name!, claimKey(claim));
+    for (const { claim, volume } of choice.bindings) this.taken.set(volume.metadata.name, claimKey(claim));
     for (const claim of choice.provisions) this.nodes.set(claimKey(claim), node.name);
     const release = () => {
-      for (const { volume } of choice.bindings) this.taken.delete(volume.metadata.name!);
+      for (const { volume } of choice.bindings) this.taken.delete(volume.metadata.name);
       for (const claim of choice.provisions) this.nodes.delete(claimKey(claim));
     };
     return { commit: (signal) => this.commit(choice, pod, node, signal).finally(release), release };

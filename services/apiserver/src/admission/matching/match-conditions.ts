@@ -9,7 +9,7 @@ export interface MatchCondition {
 
 export type Verdict = "match" | "no match" | { error: string };
 
-/** Highest cost of all conditions of one webhook or policy together (upstream's RuntimeCELCostBudgetMatchConditions). */
+/** Maximum cost of all conditions of one webhook or policy together (upstream's RuntimeCELCostBudgetMatchConditions). */
 const CONDITIONS_COST_MAX = 2_500_000;
 
 /** The match conditions of a webhook or policy (KEP-3716). They are compiled when they are first needed. */

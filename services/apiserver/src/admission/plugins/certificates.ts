@@ -34,7 +34,7 @@ export function certificateSigning({ authorizer }: { authorizer: Authorizer }): 
   };
 }
 
-/** Refuses requests for client certificates of the group system:masters, since its members pass every authorization check. */
+/** Rejects requests for client certificates of the group system:masters, since its members pass every authorization check. */
 export function certificateSubjectRestriction(): AdmissionPlugin {
   return {
     name: "CertificateSubjectRestriction",
@@ -61,8 +61,8 @@ function mayUse(authorizer: Authorizer, { user, definition, name }: AdmissionAtt
 }
 
 /**
- * Looks for the group's name in the DER bytes of the request, which contain the organization as plain text. Signers skip text in
- * front of the PEM block, which shifts the groups of four characters in base64. So all four shifts are tried.
+ * Searches for the group name in the CSR's DER bytes, which contain the organization as plain text. Signers skip text before the PEM block,
+ * which shifts the base64 alignment, so all four offsets are tried.
  */
 function requestsMastersGroup(request: string): boolean {
   const pem = Buffer.from(request, "base64").toString();

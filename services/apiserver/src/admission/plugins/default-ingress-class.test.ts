@@ -15,7 +15,7 @@ async function classFor(store: MemoryStore, spec: object, annotations = {}): Pro
   return ingress.spec.ingressClassName;
 }
 
-test("an Ingress without a class gets the newest one that is marked as default", async () => {
+test("an Ingress without a class gets the latest one that is marked as default", async () => {
   const store = new MemoryStore();
   assert.equal(await classFor(store, {}), undefined);
   store.seed(

@@ -2,7 +2,7 @@ import type { Service } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
 import type { AdmissionPlugin } from "../plugin.ts";
 
-/** Refuses new external IPs (CVE-2020-8554). Services keep those that they have. */
+/** Rejects new external IPs (CVE-2020-8554). Services keep those that they have. */
 export function denyServiceExternalIPs(): AdmissionPlugin {
   return {
     name: "DenyServiceExternalIPs",

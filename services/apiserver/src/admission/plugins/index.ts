@@ -41,7 +41,7 @@ export interface AdmissionDeps extends WebhookDeps {
 
 interface Registered {
   create(deps: AdmissionDeps): AdmissionPlugin;
-  /** Whether the plug-in runs without --enable-admission-plugins. */
+  /** Whether the plugin runs without --enable-admission-plugins. */
   byDefault: boolean;
 }
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { admit, MemoryStore, PODS, podOf } from "../testing/rig.ts";
 import { namespaceExists } from "./namespace-exists.ts";
 
-test("a request for a namespace that doesn't exist is refused", async () => {
+test("a request for a namespace that doesn't exist is rejected", async () => {
   const store = new MemoryStore();
   const plugin = namespaceExists({ store });
   assert.match(await admit(plugin, PODS, podOf({})), /namespaces "ns" not found/);

@@ -11,7 +11,7 @@ const resources = (cpu: string) => ({ requests: { cpu } });
 const pod = (spec: object) => ({ metadata: { name: "p", namespace: "d" }, spec: { nodeName: "n1", containers: [], ...spec } });
 const resize = { resource: "pods", operation: "UPDATE", subresource: "resize", name: "p" } as const;
 
-test("a change is refused if it needs a feature that the pod's node hasn't declared", async () => {
+test("a change is rejected if it needs a feature that the pod's node hasn't declared", async () => {
   const plugin = nodeDeclaredFeatureValidator({ store });
   const init = (cpu: string) => pod({ initContainers: [{ name: "i", resources: resources(cpu) }] });
   assert.equal(await admit(plugin, resize, init("2"), init("1")), "");

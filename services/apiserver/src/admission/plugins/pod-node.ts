@@ -1,4 +1,4 @@
-/** Plug-ins that check whether a pod's node can carry out a change of the pod. */
+/** Plugins that check whether a pod's node can carry out a change of the pod. */
 import {
   featuresToUpdate,
   jsonEqual,
@@ -21,7 +21,7 @@ interface Change {
   reject(why: string, cause?: string): never;
 }
 
-/** Creates a plug-in that checks changes of a pod's spec once the pod is bound to a node. */
+/** Creates a plugin that checks changes of a pod's spec once the pod is bound to a node. */
 function boundPodPlugin(
   name: string,
   store: CacheReader,
@@ -47,7 +47,7 @@ function boundPodPlugin(
   };
 }
 
-/** Refuses changes of a running pod that need a feature which its kubelet hasn't declared in the node's status (KEP-5328). */
+/** Rejects changes of a running pod that need a feature which its kubelet hasn't declared in the node's status (KEP-5328). */
 export const nodeDeclaredFeatureValidator = ({ store }: { store: CacheReader }): AdmissionPlugin =>
   boundPodPlugin(
     "NodeDeclaredFeatureValidator",

@@ -85,7 +85,7 @@ for (const [name, answer, expected] of TABLE) {
   });
 }
 
-test("a role that grants too much is refused before validation, also if a mutating plug-in has added the rules", async () => {
+test("a role that grants too much is rejected before validation, even if a mutating plugin has added the rules", async () => {
   const store = new MemoryStore() as never;
   const adding = { name: "adding", mutate: (_: unknown, object: KubeObject) => void (object["rules"] = [GET_SECRETS]) };
   const admission = createAdmission([rbacEscalation({ store, authorizer: createAuthorizer(store, ["RBAC"]) }), adding]);

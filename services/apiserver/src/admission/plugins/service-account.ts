@@ -9,7 +9,7 @@ import { unlistedSecret } from "./mountable-secrets.ts";
 const VOLUME_PREFIX = "kube-api-access-";
 const MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const MIRROR = "kubernetes.io/config.mirror";
-/** One hour and seven seconds. As in upstream, the odd number marks tokens that were requested because of this plug-in. */
+/** One hour and seven seconds. As in upstream, the odd number marks tokens that were requested because of this plugin. */
 const TOKEN_SECONDS = 3607;
 
 /** Gives every pod a service account, and mounts files with the account's token, the cluster's CA and the namespace. */
@@ -81,7 +81,7 @@ function mountToken(pod: Pod, random: Random): void {
   const containers: Container[] = [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
   const without = containers.filter((container) => !(container.volumeMounts ?? []).some(({ mountPath }) => mountPath === MOUNT_PATH));
   if (without.length === 0) return;
-  // If a webhook has added a container after the first run of this plug-in, the volume exists already.
+  // If a webhook has added a container after the first run of this plugin, the volume exists already.
   const known = spec.volumes?.find((volume) => volume.name.startsWith(VOLUME_PREFIX))?.name;
   const name = known ?? `${VOLUME_PREFIX}${randomName(random)}`;
   for (const container of without) {

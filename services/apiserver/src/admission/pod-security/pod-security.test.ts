@@ -107,7 +107,7 @@ test("an older version of a level has fewer checks", async () => {
   );
 });
 
-test("warn and audit only report violations; workloads are never refused", async () => {
+test("warn and audit only report violations; workloads are never rejected", async () => {
   const plugin = pluginFor({ enforce: "restricted", warn: "baseline", audit: "baseline" });
   const [warnings, annotations]: [string[], Record<string, string>] = [[], {}];
   const deployment = { metadata: { name: "x" }, spec: { template: pod(one({ privileged: true })) } };

@@ -15,8 +15,8 @@ const CHECKED_PODS_MAX = 3_000;
 const AUDIT = "pod-security.kubernetes.io/";
 
 /**
- * Applies the Pod Security Standards that the namespace's labels choose (KEP-2579). `enforce` refuses pods that violate its
- * level. `warn` and `audit` only report them, and also report workloads whose pods would violate their level.
+ * Applies the Pod Security Standards that the namespace's labels choose (KEP-2579). `enforce` rejects pods that violate its level. `warn`
+ * and `audit` only report them, and also report workloads whose pods would violate their level.
  */
 export function podSecurity({
   store,

@@ -57,7 +57,7 @@ export function policyOf(labels: Record<string, string> = {}, defaults: Policy):
     return out;
   };
   const [enforce, audit, warn] = [read("enforce"), read("audit"), read("warn")];
-  // A Deployment is never refused, only its pods are. So `enforce` alone must already warn the user who creates the Deployment.
+  // A Deployment is never rejected, only its pods are. So `enforce` alone must already warn the user who creates the Deployment.
   const isStricter = LEVELS.indexOf(enforce.level) > LEVELS.indexOf(warn.level);
   if (labels[`${LABEL}warn`] === undefined && labels[`${LABEL}enforce`] === enforce.level && isStricter) {
     warn.level = enforce.level;

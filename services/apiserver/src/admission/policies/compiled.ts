@@ -86,9 +86,7 @@ export function compileMutation(policy: MutatingAdmissionPolicy): CompiledMutati
 
 type MutationSpec = NonNullable<NonNullable<MutatingAdmissionPolicy["spec"]>["mutations"]>[number];
 
-/**
- * Returns the expression of a mutation, or "" if its patchType is unknown. The policy's own validation refuses an unknown type.
- */
+/** Returns the expression of a mutation, or "" if its patchType is unknown. The policy's own validation rejects an unknown type. */
 export function patchExpression({ patchType, applyConfiguration, jsonPatch }: MutationSpec): string {
   const patch = patchType === "JSONPatch" ? jsonPatch : patchType === "ApplyConfiguration" ? applyConfiguration : undefined;
   return patch?.expression ?? "";

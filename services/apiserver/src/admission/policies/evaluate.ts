@@ -2,7 +2,7 @@ import { type Budget, CostError, EvaluationError, LazyObject, type Value } from 
 import type { Compiled } from "@flotilla/kube-cel";
 import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.ts";
 
-/** Highest cost of a policy's expressions for one object and one parameter (upstream's RuntimeCELCostBudget). */
+/** Maximum cost of a policy's expressions for one object and one parameter (upstream's RuntimeCELCostBudget). */
 const POLICY_COST_MAX = 10_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
 const ANNOTATION_LENGTH_MAX = 10 * 1024;
@@ -14,7 +14,7 @@ export interface Failure {
   reason: string | undefined;
   /** Whether evaluation failed with an error instead of returning `false`. The failurePolicy then applies. */
   errored: boolean;
-  /** Set for errors outside of the validations. They refuse the request even if the binding only warns or audits. */
+  /** Set for errors outside of the validations. They reject the request even if the binding only warns or audits. */
   denies?: true;
 }
 

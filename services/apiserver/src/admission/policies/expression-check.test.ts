@@ -88,7 +88,7 @@ test("a policy's expressions are checked when it is created", () => {
     assert.deepEqual(problems("ValidatingAdmissionPolicy", policy(spec)), wanted, JSON.stringify(spec));
 });
 
-test("an invalid expression that is stored already is only refused when the spec changes", () => {
+test("an invalid expression that is stored already is only rejected when the spec changes", () => {
   const old = policy(one("nope == 1"));
   assert.deepEqual(problems("ValidatingAdmissionPolicy", structuredClone(old), old).length, 1, "defaults have changed the spec");
   const stored = policy({ ...one("nope == 1"), failurePolicy: "Fail" });

@@ -1,4 +1,4 @@
-/** Compiles the expressions of policies and webhooks when these are created or updated, and refuses those that don't compile. */
+/** Compiles the expressions of policies and webhooks when these are created or updated, and rejects those that don't compile. */
 import {
   type FieldError,
   FieldErrors,
@@ -119,7 +119,7 @@ function isAfterExpression({ type, field }: FieldError, i: number, j: number): b
 }
 
 function report(expression: string | undefined, field: string, errors: FieldErrors, compile: () => Compiled): void {
-  if (errors.isFull) return; // the object is refused already
+  if (errors.isFull) return; // the object is rejected already
   if (!expression?.trim()) return; // the kind's own validation reports a missing expression
   reportProblem(compile(), field, errors);
 }

@@ -17,7 +17,7 @@ const authorizer: Authorizer = { authorize: () => ({ allowed: false, denied: fal
 const configuration = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
 const jsonPatch = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
 
-/** Returns the plug-in with one policy for each spec, called p0, p1 and so on, and a binding for each policy. */
+/** Returns the plugin with one policy for each spec, called p0, p1 and so on, and a binding for each policy. */
 function rig(specs: Partial<Spec>[], binding: object = {}, store = new MemoryStore()): AdmissionPlugin {
   for (const [index, spec] of specs.entries()) {
     const name = `p${index}`;
@@ -102,7 +102,7 @@ for (const [expression, problem] of REFUSED) {
   });
 }
 
-test("a refusal has the reason Invalid, and all problems as causes", async () => {
+test("a rejection has the reason Invalid, and all problems as causes", async () => {
   const plugin = rig([{ mutations: [configuration("Object{x: 1}")] }, { mutations: [configuration("Object{y: 1}")] }]);
   await assert.rejects(
     async () => plugin.mutate!(attributesFor(PODS), pod(), undefined),

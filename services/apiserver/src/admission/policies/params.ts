@@ -27,9 +27,9 @@ export function paramDefinition(
 }
 
 /**
- * Returns the parameters with which a binding applies its policy, or [null] if the policy takes none. The list is empty if no
- * parameter was found and the binding allows that. Then the policy doesn't apply.
- * @throws Error with upstream's message if the reference is wrong, or if no parameter was found and the binding forbids that.
+ * Returns the parameters with which a binding applies its policy, or [null] if the policy takes none. The list is empty if no parameter was
+ * found and the binding allows that. Then the policy doesn't apply.
+ * @throws Error with upstream's message if the reference is invalid, or if no parameter was found and the binding forbids that.
  */
 export async function paramsOf(
   store: EtcdStore,

@@ -7,7 +7,7 @@ import { type PatchType, typeNameErrors } from "@flotilla/kube-cel";
  * @throws Error with upstream's message if the patch doesn't fit, and ApiError if the result isn't a valid object of the kind.
  */
 export function patched(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
-  // This comes first, because it refuses values that are too large to visit.
+  // This comes first, because it rejects values that are too large to visit.
   const json = toJson(value);
   const wrong = typeNameErrors(value);
   if (wrong.length > 0) throw new Error(`type mismatch: ${wrong.join("\n")}`);

@@ -174,7 +174,7 @@ test("updates see the old and the new object, deletions only the old one", async
   assert.equal(await admit(plugin, { ...DEPLOYMENTS, operation: "DELETE" }, undefined, deployment(0)), "");
 });
 
-test("errors in the configuration or in an audit annotation refuse the request even if the binding only warns", async () => {
+test("errors in the configuration or in an audit annotation reject the request even if the binding only warns", async () => {
   const ask = (spec: Spec, binding = {}) => admit(rig(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
   const unknown = { ...SMALL, paramKind: { apiVersion: "v1", kind: "Unknown" } };
   assert.match(await ask(unknown), /Policy 'p' denied request: failed to configure policy: .* '\/v1, Kind=Unknown'/);

@@ -81,7 +81,7 @@ async function failuresOf(deps: PolicyDeps, application: Applied, request: Polic
 }
 
 /**
- * Turns failures into warnings, audit annotations or a refusal, as their bindings say.
+ * Turns failures into warnings, audit annotations or a rejection, as their bindings say.
  * @throws ApiError for the first failure with the action Deny.
  */
 function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]): void {

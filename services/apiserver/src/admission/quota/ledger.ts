@@ -3,7 +3,7 @@ import { type Attempt, compareAndSwap } from "../../storage/compare-and-swap.ts"
 import { type Entry, encodeForStorage } from "../../storage/entry.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 
-/** Why a charge was refused. Undefined if it was accepted, or if the quota has been deleted. */
+/** Why a charge was rejected. Undefined if it was accepted, or if the quota has been deleted. */
 export type Rejection = string | undefined;
 
 interface QuotaChange {
@@ -78,7 +78,7 @@ export class QuotaLedger {
   }
 }
 
-/** Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are refused. */
+/** Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are rejected. */
 function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; refusals: Rejection[]; changed: boolean } {
   const quota = entry.object as ResourceQuota;
   const hard = quota.status?.hard ?? {};

@@ -23,7 +23,7 @@ const pod = (cpu?: string) => ({
 });
 const PODS: What = { resource: "pods" };
 
-test("admitted pods are charged; those that don't fit are refused", async () => {
+test("admitted pods are charged; those that don't fit are rejected", async () => {
   const { plugin, usedOf } = rig(quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }));
   assert.equal(await admit(plugin, PODS, pod("300m")), "");
   assert.deepEqual(usedOf("q"), { pods: "2", "requests.cpu": "300m" });
@@ -67,7 +67,7 @@ test("two servers together never admit more than the quota allows", async () => 
   assert.deepEqual(usedOf("q"), { "count/configmaps": "25" });
 });
 
-test("if the second quota refuses, the first one is refunded", async () => {
+test("if the second quota rejects, the first one is refunded", async () => {
   const { plugin, usedOf } = rig(quota({ pods: "5" }, { pods: "0" }, "a"), quota({ pods: "1" }, { pods: "1" }, "b"));
   assert.match(await admit(plugin, PODS, pod()), /exceeded quota: b/);
   assert.deepEqual([usedOf("a"), usedOf("b")], [{ pods: "0" }, { pods: "1" }]);

@@ -8,7 +8,7 @@ export type Path = readonly (string | number)[];
 export const EMPTY_VALUES: readonly unknown[] = [[null], { k: null }, {}];
 export const WRONG_VALUES: readonly unknown[] = [null, "x", 1, true, [], ...EMPTY_VALUES];
 
-/** Yields the paths of all fields, through the first item of lists and the key "k" of maps. Types in `seen` are left out. */
+/** Yields the paths of all fields, through the first item of lists and the key "k" of maps. Types in `seen` are omitted. */
 export function* fieldPaths(type: StructType, seen: Set<StructType>, path: Path = []): Generator<Path> {
   if (seen.has(type)) return;
   seen.add(type);

@@ -27,7 +27,7 @@ export function attributesFor({ resource, group = "", version = "v1", ...rest }:
   };
 }
 
-/** Runs the plug-in, which may change the object in place. Returns "" if it admits the object, otherwise the error's message. */
+/** Runs the plugin, which may change the object in place. Returns "" if it admits the object, otherwise the error's message. */
 export async function admit(plugin: AdmissionPlugin, what: What, object?: object, old?: object): Promise<string> {
   const attributes = attributesFor(what);
   try {
@@ -48,7 +48,7 @@ export const podOf = (spec: object, metadata: object = {}) => ({
   spec: { containers: [{ name: "c" }], ...spec },
 });
 
-/** Returns the spec of a new pod with what the plug-in adds to it. */
+/** Returns the spec of a new pod with what the plugin adds to it. */
 export async function filledPod(plugin: AdmissionPlugin, spec: object): Promise<Record<string, any>> {
   const pod = podOf(spec);
   const rejection = await admit(plugin, PODS, pod);

@@ -32,7 +32,7 @@ export const annotatePatch = (attributes: AdmissionAttributes, invocation: Invoc
 export const annotateFailedOpen = (attributes: AdmissionAttributes, invocation: Invocation): void =>
   note(attributes, `failed-open.${invocation.type === "admit" ? MUTATION : VALIDATING}`, invocation, invocation.hook.name);
 
-/** Adds the annotations from a webhook's answer under its name. Those with invalid keys are left out. */
+/** Adds the annotations from a webhook's response under its name. Those with invalid keys are omitted. */
 export function annotateResponse({ annotations }: AdmissionAttributes, { hook }: Invocation, given: Record<string, string>): void {
   for (const [name, value] of Object.entries(given)) {
     const key = `${hook.name}/${name}`;

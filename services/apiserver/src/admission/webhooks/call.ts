@@ -28,7 +28,7 @@ export const internalError = (message: string): ApiError =>
 
 /**
  * Calls a webhook. Returns undefined if the call failed and the webhook's failurePolicy is Ignore.
- * @throws ApiError with the webhook's refusal, or InternalError if the call failed and the failurePolicy is Fail.
+ * @throws ApiError with the webhook's rejection, or InternalError if the call failed and the failurePolicy is Fail.
  */
 export async function callWebhook(
   deps: WebhookDeps,

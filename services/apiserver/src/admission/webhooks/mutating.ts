@@ -7,8 +7,8 @@ import { callWebhook, internalError, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
- * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one changes the object, the
- * earlier plug-ins and the earlier webhooks with the reinvocationPolicy IfNeeded run once more.
+ * Calls the mutating webhooks one after the other. Each sees the changes of those before it. If one changes the object, the earlier plugins
+ * and the earlier webhooks with the reinvocationPolicy IfNeeded run once more.
  */
 export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
   const hooks = new Hooks(deps.store, "mutatingwebhookconfigurations");

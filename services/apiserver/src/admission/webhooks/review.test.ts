@@ -40,7 +40,7 @@ test("the patch is decoded; only `allowed: true` allows the request", () => {
   assert.deepEqual(readReview("v1beta1", "u", true, { response: { allowed: true, patch } }).patch, [{ op: "add", path: "/a", value: 1 }]);
 });
 
-test("a refusal always has an error code, even if the webhook's status is a success", () => {
+test("a rejection always has an error code, even if the webhook's status is a success", () => {
   const table: [object | undefined, string, number][] = [
     [undefined, 'admission webhook "w" denied the request without explanation', 400],
     [{ message: "no" }, 'admission webhook "w" denied the request: no', 400],

@@ -27,7 +27,7 @@ interface RawReview {
   response?: RawResponse;
 }
 
-/** Versions of AdmissionReview. Answers in v1beta1 may leave out uid and patchType. */
+/** Versions of AdmissionReview. Responses in v1beta1 may omit uid and patchType. */
 export type ReviewVersion = "v1" | "v1beta1";
 
 export function reviewBody(version: ReviewVersion, uid: string, request: Record<string, unknown>): object {
@@ -35,8 +35,8 @@ export function reviewBody(version: ReviewVersion, uid: string, request: Record<
 }
 
 /**
- * Reads the answer to the review with this uid.
- * @throws Error with upstream's message if the answer is malformed or belongs to another review.
+ * Reads the response to the review with this uid.
+ * @throws Error with upstream's message if the response is malformed or belongs to another review.
  */
 export function readReview(version: ReviewVersion, uid: string, mutating: boolean, body: unknown): AdmissionResponse {
   const review = (body ?? {}) as RawReview;

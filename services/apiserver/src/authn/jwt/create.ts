@@ -10,7 +10,7 @@ import { validateAuthentication } from "./validate.ts";
 
 /** Flag settings for external JWT issuers and anonymous requests. */
 export interface AuthenticationSettings {
-  /** The file of --authentication-config. It is read again when it changes. */
+  /** The file of --authentication-config. It is reloaded when it changes. */
   file: { path: string; text: string } | undefined;
   /** The --oidc flags, converted to the format of that file. */
   oidc: { document: AuthenticationDocument; algorithms: readonly string[] } | undefined;
@@ -32,7 +32,7 @@ export class JwtAuthenticator {
   private providers: readonly Provider[] = [];
   private anonymous: AuthenticationDocument["anonymous"];
 
-  /** @throws ConfigFileError if the configuration is wrong */
+  /** @throws ConfigFileError if the configuration is invalid */
   constructor(deps: { clock: Clock; log: Logger; getJson?: GetJson }, settings: AuthenticationSettings, ownIssuers: readonly string[]) {
     this.deps = { getJson, ...deps };
     this.settings = settings;

@@ -64,7 +64,7 @@ function isCertificate(pem: string): boolean {
   try {
     return new X509Certificate(pem).subject !== undefined;
   } catch {
-    // OpenSSL has many error codes for input that is no certificate.
+    // OpenSSL has many error codes for input that is not a certificate.
     return false;
   }
 }

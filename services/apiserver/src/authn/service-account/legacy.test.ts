@@ -57,7 +57,7 @@ test("an invalidated token is rejected, but its use is recorded", async () => {
   });
 });
 
-test("a token is refused if its Secret is being deleted, or if it names another account than its subject", async () => {
+test("a token is rejected if its Secret is being deleted, or if it names another account than its subject", async () => {
   const refused = { user: undefined, used: [], warnings: 0 };
   assert.deepEqual(await use({ deletionTimestamp: "2025-01-01T00:00:00Z" }), { ...refused, notes: SUBJECT });
   const sub = "system:serviceaccount:kube-system:admin";

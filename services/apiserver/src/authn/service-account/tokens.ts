@@ -28,7 +28,7 @@ export interface TokenDeps {
   clock: Clock;
   random: Random;
   metrics: TokenMetrics;
-  /** Is called whenever a client uses the token in this Secret. */
+  /** Called whenever a client uses the token in this Secret. */
   used(secret: Secret): void;
 }
 

@@ -136,7 +136,7 @@ function objectInput(random: Random): Input {
     if (way === "protobuf") return [{ ...create, contentType: MEDIA.protobuf, body: encodeProtobuf(def.schema, object as object) }];
     if (way === "status")
       return times(3, (i) => (i === 0 ? createSample : { method: "PATCH", uri: `${named}/status`, contentType: MEDIA.merge, body }));
-    // If the large object is refused, the sample is there to be updated.
+    // If the large object is rejected, the sample is there to be updated.
     if (way === "update") return [create, createSample, { method: "PUT", uri: named, body }];
     const contentType = way === "apply" ? MEDIA.apply : MEDIA.strategic;
     return [create, createSample, { method: "PATCH", uri: `${named}?fieldManager=m`, contentType, body }];

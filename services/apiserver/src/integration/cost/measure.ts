@@ -21,7 +21,7 @@ import { type Input, MEDIA, type Request } from "./input.ts";
 
 export interface Cost {
   size_bytes: number;
-  /** CPU time of the main thread, so that other load on the machine matters little. */
+  /** CPU time of the main thread, so that other load on the host matters little. */
   cpu_ms: number;
   /** The longest stretch of that time in which no other request could run. */
   block_ms: number;

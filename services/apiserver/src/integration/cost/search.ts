@@ -1,5 +1,5 @@
 /**
- * Searches for the inputs that cost most per byte. All candidates are tried at a small size, and the most expensive quarter goes on to
+ * Searches for the inputs that cost most per byte. All candidates are tried at a small size, and the most expensive quarter continues to
  * the next size, so that inputs whose cost grows faster than their size come out on top.
  */
 import { attacks } from "./attacks.ts";

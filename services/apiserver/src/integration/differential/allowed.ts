@@ -22,7 +22,7 @@ export const ALLOWED: readonly AllowedDifference[] = [
   { name: NONDETERMINISTIC, why: "our answer is one of those that upstream gives to the same requests" },
   {
     name: "a last update of pods that are removed",
-    // Other changes of the pod may come first. The update in question is the last one before the pod is gone.
+    // Other changes of the pod may come first. The update in question is the last one before the pod is deleted.
     difference:
       /^\.body: theirs=\[.*\{"type":"MODIFIED","object":\{"kind":"Pod"(?:(?!"type":"[A-Z]+",").)*"deletionGracePeriodSeconds":0(?:(?!"type":"[A-Z]+",").)*\},\{"type":"DELETED".* ours=.*\{"type":"DELETED"/s,
     why: "upstream first stores that the grace period is 0. We save this write, and watchers find the same in the last event",

@@ -30,7 +30,7 @@ export interface Change {
   accept?: string;
 }
 
-/** Only the answer to the last request matters. The others prepare it. */
+/** Only the response to the last request matters. The others prepare it. */
 export interface Case {
   create: CreatedObject;
   changes: readonly Change[];
@@ -58,7 +58,7 @@ export const KINDS = ["only one accepts it", "stored or shown differently", "oth
 export type DifferenceKind = (typeof KINDS)[number];
 
 export interface Verdict {
-  /** undefined if both servers answered alike, except for allowed differences. */
+  /** Undefined if both responses match, except for allowed differences. */
   kind: DifferenceKind | undefined;
   /** The allowed differences that occurred. If there are none, the responses are identical. */
   allowed: readonly string[];
@@ -69,7 +69,7 @@ export interface Verdict {
 }
 
 /**
- * Both arguments may be answers that were recorded, as `normal` in compare.ts returns them.
+ * Both arguments may be recorded responses, normalized by `normal` in compare.ts.
  * @param allowances the differences that are allowed
  */
 export function judge(upstream: Answer, flotilla: Answer, allowances = ALLOWED): Verdict {

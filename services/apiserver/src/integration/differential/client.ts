@@ -5,13 +5,13 @@ import { readJson } from "@flotilla/base";
 import type { Answer } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
-/** On a busy machine, upstream's server needs a while until it is ready. */
+/** On a busy host, upstream's server needs a while until it is ready. */
 const READY_ATTEMPTS_MAX = 3_000;
 
-/** Stands for the body if the server closed the connection instead of answering. */
+/** Placeholder for the body if the server closed the connection without a response. */
 export const NO_ANSWER = "no answer";
 
-/** An administrator's client for an API server. `folder` has the certificates. */
+/** An administrator's client for an API server. `dir` holds the certificates. */
 export class Client {
   private readonly port: number;
   private readonly agent: Agent;

@@ -3,8 +3,8 @@ import type { Answer } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
 /**
- * Sends the requests of one case to a server. They may refer to what the server has answered before: `<version>` in a path or in
- * the metadata of a body stands for the resourceVersion of the created object, and `<continue>` for the token of the next page.
+ * Sends the requests of one case to a server. They may refer to earlier responses: `<version>` in a path or in the metadata of a body
+ * stands for the resourceVersion of the created object, and `<continue>` for the token of the next page.
  */
 export class Dialogue {
   private readonly server: Pick<Client, "ask">;

@@ -1,4 +1,4 @@
-/** Finds out by discovery where the objects of each kind are created. */
+/** Determines by discovery where the objects of each kind are created. */
 import type { Client } from "./client.ts";
 
 /** The namespace of most objects with which the servers are compared. */

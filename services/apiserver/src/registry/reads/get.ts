@@ -14,8 +14,8 @@ export async function get(kernel: Kernel, call: Call, def: ResourceDefinition): 
 }
 
 /**
- * Returns the newest version of an object. With a resourceVersion, returns
- * that version or any later one, and "0" means any version that is cached.
+ * Returns the latest version of an object. With a resourceVersion, returns that version or any later one, and "0" means any version that is
+ * cached.
  * @throws ApiError NotFound
  */
 export async function getEntry(

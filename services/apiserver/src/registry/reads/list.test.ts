@@ -22,7 +22,7 @@ test("a list has the objects of the namespace that match, sorted by name", async
   assert.equal(names(await ask("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Da")), "a a");
 });
 
-test("a page says how many objects are left, and its token continues after it", async () => {
+test("a page has a remainingItemCount, and its token continues after it", async () => {
   const { store, send } = apiRig();
   store.seed("configmaps", ...["a", "b", "c", "d"].map((name) => map(name)));
   const page = async (query: string) => {
@@ -58,7 +58,7 @@ test("a list that accepts any version comes in one page, and a limit counts for 
   assert.equal(names(await ask("GET", `${MAPS}?limit=1&resourceVersion=1&resourceVersionMatch=NotOlderThan`)), "a");
 });
 
-test("options that contradict each other are refused", async () => {
+test("options that contradict each other are rejected", async () => {
   const { ask } = apiRig();
   for (const [query, error] of [
     ["resourceVersionMatch=Exact", /resourceVersionMatch is forbidden unless resourceVersion is provided/],
@@ -72,7 +72,7 @@ test("options that contradict each other are refused", async () => {
     assert.match(await ask("GET", `${MAPS}?${query}`), error);
 });
 
-test("a token expires with its revision, also if no object has changed, and the error has one for the newest revision", async () => {
+test("a token expires with its revision, even if no object has changed, and the error has one for the latest revision", async () => {
   const { store, send } = apiRig();
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
   const page = async (token: string) => {

@@ -12,7 +12,7 @@ const map = (name: string, app = "x") => ({
   metadata: { name, namespace: "ns", labels: { app } },
 });
 const address = (object: object) => (object as { spec: { address?: string } }).spec.address;
-/** Lets the webhook's answers reach the watches. */
+/** Lets the webhook's responses reach the watches. */
 const settle = async () => {
   for (let i = 0; i < 5; i++) await new Promise(setImmediate);
 };
@@ -54,7 +54,7 @@ test("a watch from an expired revision gets an error and is closed, so its clien
   assert.deepEqual([seen, sink.ended], [[`ERROR too old resource version: 2 (${store.revision})`], true]);
 });
 
-test("a streaming list ends with a bookmark, and then goes on as a watch", async () => {
+test("a streaming list ends with a bookmark, and then continues as a watch", async () => {
   const { store, watch } = apiRig();
   store.seed("configmaps", map("a"));
   const { revision } = store;
@@ -111,7 +111,7 @@ test("a bookmark never promises events that the client hasn't got yet", async ()
   assert.deepEqual(seen, ["ADDED a:80", `BOOKMARK ${rig.store.revision}`]);
 });
 
-test("a watch whose objects can't be converted ends", async () => {
+test("a watch whose objects can't be converted is closed", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
   const { seen, sink } = await rig.watch(HOSTS, address);

@@ -77,7 +77,7 @@ async function recall(kernel: Kernel, def: ResourceDefinition, revision: number)
   }
 }
 
-/** Serves a client's watch. The client receives each matching change exactly once and in order, or else the watch ends. */
+/** Serves a client's watch. The client receives each matching change exactly once and in order, or else the watch is closed. */
 function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: WatchSink): () => void {
   const cache = cacheOf(kernel, def);
   const timers: Timer[] = [];
@@ -172,7 +172,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
       }, BOOKMARK_PERIOD_MS),
     );
   }
-  // The watch may have ended while it got the changes that it had missed.
+  // The watch may have been closed while replaying missed changes.
   if (stopped) stop();
   return stop;
 }

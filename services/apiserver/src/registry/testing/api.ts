@@ -84,7 +84,7 @@ class MemorySink implements WatchSink {
 
 /** A conversion webhook that blocks until `answer` is called, so that tests can change objects during a conversion. */
 export class ConversionWebhook {
-  /** Whether requests are answered at once. */
+  /** Whether requests complete without blocking. */
   open = true;
   /** How many objects each request had. */
   readonly sizes: number[] = [];

@@ -21,7 +21,7 @@ export function kernelRig() {
     hooks: new Map(),
     minRequestTimeout_seconds: 1,
   } satisfies Kernel as Kernel as LoadedKernel; // the caches of this store are always filled
-  /** Advances the clock by `delta_ms` in small steps, so that the store can answer in between. */
+  /** Advances the clock by `delta_ms` in small steps, so that pending storage requests complete in between. */
   const run = async (delta_ms: number) => {
     for (let step = 0; step < 20; step++) {
       await clock.advanceAsync(delta_ms / 20);

@@ -16,7 +16,7 @@ export interface ServicesOptions {
   hard: Record<string, string>;
   cidr: string;
   ports: { first: number; last: number; reserved: number };
-  /** Plug-ins that run before and after ResourceQuota. */
+  /** Plugins that run before and after ResourceQuota. */
   before?: readonly AdmissionPlugin[];
   after?: readonly AdmissionPlugin[];
 }

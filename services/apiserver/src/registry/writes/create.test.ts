@@ -5,7 +5,7 @@ import { apiRig } from "../testing/api.ts";
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const map = (metadata: object = {}) => ({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a", namespace: "ns", ...metadata } });
 
-test("a dry run says that the name is taken, and creates nothing", async () => {
+test("a dry run reports AlreadyExists, and creates nothing", async () => {
   const { ask } = apiRig();
   assert.equal((await ask("POST", `${MAPS}?dryRun=All`, map())).metadata.name, "a");
   assert.equal((await ask("POST", MAPS, map())).metadata.name, "a");

@@ -64,7 +64,7 @@ export function createInstead(...[kernel, call, def, decoded, options]: Paramete
   const decision = kernel.authorizer.authorize(attributesOf(call.user, info, call.query));
   if (!decision.allowed) throw accessDenied(call.user, info, decision.reason);
   checkVersion(decoded.object.metadata);
-  // The client may still have the version of an object that was deleted meanwhile. A dry run shows it again, as in upstream.
+  // The client may still have the version of an object that was deleted in the meantime. A dry run shows it again, as in upstream.
   if (!options.dryRun) delete decoded.object.metadata.resourceVersion;
   return createObject(kernel, call, def, decoded, options);
 }

@@ -121,7 +121,7 @@ test("a conflict releases what was reserved for the old version", async () => {
   assert.deepEqual(w.reserved(), before);
 });
 
-test("a write that is repeated after a conflict is charged once", async () => {
+test("a write that is retried after a conflict is charged once", async () => {
   const w = await world();
   const two = await w.ask("GET", `${SERVICES}/two`);
   meanwhile(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);

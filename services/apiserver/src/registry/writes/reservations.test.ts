@@ -81,7 +81,7 @@ async function client(w: World): Promise<void> {
       ["PATCH", `${uri}${dryRun || "?"}&fieldManager=me&force=true`, wanted, "application/apply-patch+yaml"],
       ["DELETE", uri + dryRun],
     ] as [string, string, object?, string?][]);
-    // A store that doesn't answer isn't an API error.
+    // An etcd failure isn't an ApiError.
     await w.ask(method, where, body, type).catch(() => {});
   }
 }

@@ -52,7 +52,7 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
   const isApply = mediaType(call.contentType) === APPLY;
   const options = writeOptions(call, isApply);
   const change = await changeOf(kernel, call, def, options);
-  // Admission plug-ins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
+  // Admission plugins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
   const admitting: Kernel = { ...kernel, admission: throughView(kernel.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const shown = scaleWithManagers(def, current);

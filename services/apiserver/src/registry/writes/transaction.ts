@@ -19,9 +19,9 @@ interface Write {
   old?: KubeObject;
   /** Holds what was reserved before, such as quota. It is confirmed if the object is written. */
   reservation?: Reservation;
-  /** Whether the object is written without its field managers if it is too large for the store with them. */
+  /** Whether the object is written without its field managers if it is too large for etcd with them. */
   mayDropManagers?: boolean;
-  /** What the first attempt writes. If another Service has taken one of its addresses or ports meanwhile, others are chosen. */
+  /** What the first attempt writes. If another Service has taken one of its addresses or ports in the meantime, others are chosen. */
   draft?: Draft | undefined;
 }
 
@@ -121,7 +121,7 @@ async function withCompanions<T extends Outcome>(
       if (!value) continue;
       const made = await store.swap(key, revision, value);
       if (!made.ok) return undefined;
-      // A record that was there before belongs to a Service of this name, for example if somebody creates the Service twice.
+      // A preexisting record belongs to a Service of this name, for example if the Service is created twice.
       if (revision === 0) records.add(() => store.remove(key, made.entry.revision));
     }
     const result = await confirming(records, write(companions.slice(0, COMPANIONS_MAX)));

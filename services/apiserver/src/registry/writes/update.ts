@@ -57,7 +57,7 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
     const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
     warnings.push(...decoded.warnings);
     checkIdentity(def, decoded.object, { namespace, name });
-    // Upstream removes duplicate owners from the body of a PUT at once, but from the result of a patch only after admission.
+    // Upstream removes duplicate owners from the body of a PUT immediately, but from the result of a patch only after admission.
     dedupOwners(decoded.object, warnings, false);
     return decoded.object;
   };

@@ -21,7 +21,7 @@ interface Document {
 
 /**
  * Parses the EncryptionConfiguration of `--encryption-provider-config`. Error messages never contain secrets.
- * @throws Error that names the wrong field
+ * @throws Error that names the invalid field
  */
 export function parseEncryptionConfig(text: string, random: Random): Rule[] {
   const document = (parse(text, KUBERNETES_YAML) ?? {}) as Document;

@@ -8,7 +8,7 @@ import { type GroupResource, Transformer } from "./transformer.ts";
 export interface EncryptionConfig {
   path: string;
   text: string;
-  /** Whether the file is read again when it changes. */
+  /** Whether the file is reloaded when it changes. */
   reload: boolean;
 }
 
@@ -20,7 +20,7 @@ export interface Encryption {
 
 /**
  * Returns undefined if there is no configuration.
- * @throws Error if the configuration is wrong, since the server would otherwise store secrets unencrypted
+ * @throws Error if the configuration is invalid, since the server would otherwise store secrets unencrypted
  */
 export function createEncryption(
   { clock, random, log }: { clock: Clock; random: Random; log: Logger },

@@ -2,8 +2,8 @@ import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { Random } from "@flotilla/base";
 
 /**
- * Encrypts and decrypts stored values. `context` is the value's key in the
- * store, so that a value that was copied to another key can't be decrypted.
+ * Encrypts and decrypts stored values. `context` is the value's key in etcd, so that a value that was copied to another key can't be
+ * decrypted.
  */
 export interface Provider {
   /**
@@ -60,7 +60,7 @@ export function aesCbc(name: string, key: Buffer, random: Random): Provider {
   };
 }
 
-/** Stores plain values. If it is the only provider, it refuses to read encrypted values, since it would return the ciphertext. */
+/** Stores plain values. If it is the only provider, it rejects to read encrypted values, since it would return the ciphertext. */
 export const IDENTITY: Provider = {
   prefix: "",
   seal: (value) => value,

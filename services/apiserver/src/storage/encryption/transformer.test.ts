@@ -77,7 +77,7 @@ test("AES-CBC decrypts the data of older clusters", () => {
   assert.deepEqual(cbc.open("secrets", KEY, cbc.seal("secrets", KEY, VALUE)).value, VALUE);
 });
 
-test("the error for a wrong configuration names the field, but contains no secret", () => {
+test("the error for an invalid configuration names the field, but contains no secret", () => {
   const wrong: [string, RegExp][] = [
     ["{}", /no kind/],
     [config([], identity), /resources\[0\]\.resources: Required/],

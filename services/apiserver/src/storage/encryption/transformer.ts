@@ -18,14 +18,14 @@ export interface Opened {
 }
 
 /**
- * Encrypts values before they are written to the store, and decrypts those that are read. The first provider of a resource
- * encrypts. Each provider decrypts the values that have its prefix.
+ * Encrypts values before they are written to etcd, and decrypts those that are read. The first provider of a resource encrypts. Each
+ * provider decrypts the values that have its prefix.
  */
 export class Transformer {
   private rules: readonly Rule[];
   private readonly known = new Map<string, readonly Provider[]>();
   private readonly groupResourceOf: (storageResource: string) => GroupResource;
-  /** Is called when there are new keys, since they may decrypt values that couldn't be read before. */
+  /** Called when there are new keys, since they may decrypt values that couldn't be read before. */
   onReplaced: () => void = () => {};
 
   /** @param groupResourceOf maps the resource segment of an etcd key to its group and resource */

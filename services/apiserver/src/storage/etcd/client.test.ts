@@ -51,7 +51,7 @@ test("keeps a lease alive over a stream, and then closes the stream", async () =
   await assert.rejects(client.keepAlive("7"));
 });
 
-test("uses the next member if one doesn't answer", async () => {
+test("uses the next member if one doesn't respond", async () => {
   const server = await startServer({
     address: "127.0.0.1:0",
     services: [seven],

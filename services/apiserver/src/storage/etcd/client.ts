@@ -24,12 +24,12 @@ export interface EtcdConfig {
 }
 
 /**
- * Timeout of the first attempts. It doubles after each round of all members. It matters only for members that hang, since
- * connections to a killed one fail at once.
+ * Timeout of the first attempts. It doubles after each round of all members. It matters only for members that hang, since connections to a
+ * killed one fail immediately.
  */
 const ATTEMPT_MS = 1_000;
 const ATTEMPT_MS_MAX = 5_000;
-/** If no member has answered after this time, the request fails, as with upstream's etcd client. */
+/** Overall deadline for a request across all members, as with upstream's etcd client. */
 const CALL_MS_MAX = 15_000;
 const WARN_PERIOD_MS = 5_000;
 const ROUND_PAUSE_MS = 25;
@@ -38,10 +38,10 @@ const ROUND_PAUSE_MS_MAX = 250;
 /** Retryable errors: another member may succeed, or the same one shortly after. */
 const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
 
-/** Whether a failed write may have been applied nevertheless, because only its answer was lost. */
+/** Whether a failed write may have been applied nevertheless, because only its response was lost. */
 export const isOutcomeUnknown = (error: unknown): boolean => RETRIABLE.has((error as RpcError).code);
 
-/** Whether the store has refused a write because of its size. */
+/** Whether etcd rejected a write because of its size. */
 export function isTooLarge(error: unknown): boolean {
   const { code, message } = error as RpcError;
   if (code === Code.INVALID_ARGUMENT) return message === "etcdserver: request is too large";
@@ -96,7 +96,7 @@ export class EtcdClient {
     return this.call(KVService.txn, request);
   }
 
-  /** Deletes the history before `revision`. It is no error if that is already deleted. */
+  /** Deletes the history before `revision`. It is not an error if that is already deleted. */
   async compact(revision: number): Promise<void> {
     try {
       await this.call(KVService.compact, { revision, physical: false });
@@ -116,10 +116,7 @@ export class EtcdClient {
     await this.call(LeaseService.leaseRevoke, { ID: id });
   }
 
-  /**
-   * Renews a lease. Resolves to the seconds until it expires, or to 0
-   * if it has expired already. Rejects if the member doesn't answer.
-   */
+  /** Renews a lease. Resolves to the seconds until it expires, or to 0 if it has expired already. Rejects if the member doesn't respond. */
   keepAlive(id: string): Promise<number> {
     const { channel, address } = this.endpoint;
     return new Promise((resolve, reject) => {
@@ -136,7 +133,7 @@ export class EtcdClient {
     });
   }
 
-  /** Opens a watch at the current member. `ended` is called once with the reason when the watch ends, unless it was cancelled. */
+  /** Opens a watch at the current member. `ended` is called once with the reason when the watch ends, unless it was canceled. */
   watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, ended: (error: Error) => void): EtcdWatch {
     const { channel, address } = this.endpoint;
     let open = true;

@@ -5,7 +5,7 @@ import type { TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { Compactor } from "./compactor.ts";
 
-/** A simple store for this test. It has the version of one key, and a revision that other writers also increase. */
+/** A fake etcd with the version of one key, and a revision that other writers also increase. */
 function fakeStore() {
   const state = { version: 0, revision: 100, compacted: [] as number[] };
   const txn = async ({ compare }: TxnRequest) => {

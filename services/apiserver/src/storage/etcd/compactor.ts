@@ -6,12 +6,11 @@ import { revisionOf } from "./requests.ts";
 const KEY = Buffer.from("compact_rev_key");
 
 /**
- * Deletes the store's history that is older than one interval. All replicas use the same key
- * to agree on who compacts, and its version counts the rounds. In each round only one
- * replica can write the key, and that replica compacts (upstream's storage/etcd3 compactor):
+ * Deletes etcd's history that is older than one interval. All replicas use the same key to agree on who compacts, and its version counts
+ * the rounds. In each round only one replica can write the key, and that replica compacts (upstream's storage/etcd3 compactor):
  *
  *   round 7: replica a writes the key (version 7 → 8), and compacts up to the revision that it saw in round 6
- *            replica b fails to write it, reads the version 8, and tries again in the next round
+ *            replica b fails to write it, reads the version 8, and retries in the next round
  */
 export class Compactor {
   private readonly client: Pick<EtcdClient, "txn" | "compact">;

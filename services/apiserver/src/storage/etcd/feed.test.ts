@@ -8,7 +8,7 @@ import { Feed, type FeedClient } from "./feed.ts";
 
 const WAIT_MS = 5_000;
 
-/** Starts a feed on a store at revision 10. Its watches deliver only what the test tells them to. */
+/** Starts a feed on a fake etcd at revision 10. Its watches deliver only what the test injects. */
 async function started(t: TestContext) {
   const clock = new FakeClock();
   const store = { revision: 10, watches: [] as ((response: WatchResponse) => void)[] };
@@ -65,7 +65,7 @@ test("a stalled watch is reopened, with a longer timeout for each further member
 
 const WRITE = { key: Buffer.from("a"), value: Buffer.from("1"), modRevision: 11 };
 
-/** Starts a feed that has passed on one write, at revision 11. `restart` ends its watch, and gives etcd another state. */
+/** Starts a feed that has delivered one write, at revision 11. `restart` closes its watch, and changes etcd's state. */
 async function startedWithWrite(t: TestContext) {
   const clock = new FakeClock();
   let etcd: { revision: number; write?: typeof WRITE | "compacted" } = { revision: 10 };

@@ -13,11 +13,11 @@ export interface FeedSink {
   load(revision: number, values: KeyValue[]): void;
   put(kv: KeyValue): void;
   remove(key: Buffer, revision: number): void;
-  /** Called when all changes up to `revision` have been passed on. */
+  /** Called when all changes up to `revision` have been delivered. */
   reached(revision: number): void;
   /**
-   * Called once if etcd no longer has changes that were passed on, because it was restored from a snapshot. The feed has stopped then.
-   * Without this function, the feed doesn't look for that.
+   * Called once if etcd lost changes that were already delivered, because it was restored from a snapshot. The feed has stopped by then.
+   * Without this callback, restores aren't detected.
    */
   rolledBack?: ((reason: string) => void) | undefined;
 }
@@ -25,7 +25,7 @@ export interface FeedSink {
 const PAGE = 2_000;
 const RECONNECT_MS = 20;
 const RECONNECT_MS_MAX = 250;
-/** How often a read from the store checks that the watch isn't behind, unless clients have caused such a read. */
+/** How often a read from etcd checks that the watch isn't behind, unless clients have caused such a read. */
 const PROBE_PERIOD_MS = 2_000;
 /**
  * A lagging watch that delivers nothing for this many consecutive checks is reopened on another member. Checks are counted rather than
@@ -54,7 +54,7 @@ export class Feed {
   private state: State = { phase: "loading" };
   private waiters: { revision: number; resolve: () => void }[] = [];
   private compacted = false;
-  /** The latest write that was passed on. As long as etcd has the same history, it has this write too. */
+  /** The latest write that was delivered. As long as etcd has the same history, it has this write too. */
   private lastWrite: KeyValue | undefined;
   private lastSynced_ms = 0;
   private probes: Timer | undefined;
@@ -67,7 +67,7 @@ export class Feed {
     this.sink = sink;
   }
 
-  /** Resolves when everything has been loaded for the first time. If the store doesn't answer, it waits indefinitely. */
+  /** Resolves when everything has been loaded for the first time. If etcd doesn't respond, it waits indefinitely. */
   async start(): Promise<void> {
     for (let failures = 0; this.revision === 0 && !this.stopped; failures++) {
       try {
@@ -108,8 +108,8 @@ export class Feed {
   }
 
   /**
-   * Resolves to true when all changes up to `revision` have been passed on, or to false after `timeout_ms`. A client may have invented
-   * the revision, so waiting for it says nothing about the watch.
+   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeout_ms`. A client may have invented the
+   * revision, so waiting for it says nothing about the watch.
    */
   waitFor(revision: number, timeout_ms: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
@@ -138,8 +138,8 @@ export class Feed {
   }
 
   /**
-   * Checks that etcd has the history that was passed on. Its revision alone doesn't tell, because new writes or `--bump-revision` may
-   * have raised it again since a restore. If the history is compacted, the watch finds that out and everything is loaded again.
+   * Checks that etcd still has the history that was delivered. Its revision is not enough, because new writes or `--bump-revision` may have
+   * raised it since a restore. If the history is compacted, the watch detects that and triggers a relist.
    * @throws Error if the history differs, or etcd doesn't respond
    */
   private async checkHistory(): Promise<void> {
@@ -184,7 +184,7 @@ export class Feed {
     for (let failures = 0, isFirst = true; !this.stopped; failures++, isFirst = false) {
       const before = this.revision;
       try {
-        // A restore restarts etcd, so it always ends the watch.
+        // A restore restarts etcd, so it always breaks the watch.
         if (!isFirst && this.sink.rolledBack) await this.checkHistory();
         if (this.compacted) await this.load();
         this.compacted = false;
@@ -261,10 +261,10 @@ export class Feed {
     }, LAG_CHECK_PERIOD_MS);
   }
 
-  /** Reads from the store, unless requests of clients have just done so. */
+  /** Reads from etcd, unless requests of clients have just done so. */
   private async probe(): Promise<void> {
     if (this.silence_ms < PROBE_PERIOD_MS / 2) return;
-    // The next check tries again after a failure. Requests report it themselves.
+    // The next check retries after a failure. Requests report it themselves.
     await this.catchUp((revision) => this.waitFor(revision, PROBE_PERIOD_MS)).catch((error) => {
       this.log.debug("etcd probe failed", { error });
     });

@@ -7,7 +7,7 @@ import { ETCD_PREFIX } from "../keys.ts";
 import type { Change } from "../watch-cache.ts";
 import { type EtcdClient, EVERYTHING } from "./client.ts";
 
-/** A change from the store's history. */
+/** A change from etcd's history. */
 export interface PastChange {
   key: Buffer;
   revision: number;
@@ -23,9 +23,9 @@ const BYTES_MAX = 64 * 1024 * 1024;
 const REPLAY_MS_MAX = 5_000;
 
 /**
- * Reads all changes to API objects after `from` up to `to` from the store's history. It watches all keys, so the change at `to`
- * is certain to arrive, and shows that the history is complete.
- * @throws ApiError Expired if the store has compacted the changes, or if there are too many
+ * Reads all changes to API objects after `from` up to `to` from etcd's history. It watches all keys, so the change at `to` is certain to
+ * arrive, and shows that the history is complete.
+ * @throws ApiError Expired if etcd has compacted the changes, or if there are too many
  */
 export function replay(client: EtcdClient, clock: Clock, from: number, to: number): Promise<PastChange[]> {
   const changes: PastChange[] = [];
@@ -64,7 +64,7 @@ export function isRegistryKey(key: Buffer): boolean {
   return key.length > REGISTRY_PREFIX.length && key.compare(REGISTRY_PREFIX, 0, REGISTRY_PREFIX.length, 0, REGISTRY_PREFIX.length) === 0;
 }
 
-/** Returns the change as a cache records it. @throws ApiError Expired if the store no longer has the object that was deleted */
+/** Returns the change as a cache records it. @throws ApiError Expired if etcd no longer has the object that was deleted */
 export function changeOf({ revision, value, previous }: PastChange, entryOf: (kv: KeyValue) => Entry): Change {
   const before = previous && entryOf(previous);
   if (!value) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ReadIndex } from "./read-index.ts";
 
-test("reads that arrive while a request to the store is running share the next one", async () => {
+test("reads that arrive while a request to etcd is running share the next one", async () => {
   const asked: (() => void)[] = [];
   const index = new ReadIndex(() => new Promise((resolve) => asked.push(resolve)));
   const order: string[] = [];
@@ -20,7 +20,7 @@ test("reads that arrive while a request to the store is running share the next o
   assert.deepEqual(order, ["first", "second", "third"]);
 });
 
-test("if a request to the store fails, only the reads that wait for it fail", async () => {
+test("if a request to etcd fails, only the reads that wait for it fail", async () => {
   let fail = true;
   const index = new ReadIndex(() => (fail ? Promise.reject(new Error("down")) : Promise.resolve()));
   await assert.rejects(index.fresh(), /down/);

@@ -49,7 +49,7 @@ function change(key: Buffer, { value, lease }: Step): RequestOp {
   return { request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } } };
 }
 
-/** Returns the value that a refused `guarded` transaction has read. */
+/** Returns the value that a rejected `guarded` transaction has read. */
 export function currentOf(response: TxnResponse): KeyValue | undefined {
   const [first] = response.responses;
   return first?.response?.$case === "responseRange" ? first.response.value.kvs[0] : undefined;

@@ -5,7 +5,7 @@ import type { Companion, EtcdStore, WriteResult } from "../etcd-store.ts";
 import { resourceOfKey, resourcePrefix } from "../keys.ts";
 import { WatchCache } from "../watch-cache.ts";
 
-/** The part of the store that the server's other modules use. */
+/** The subset of EtcdStore that other modules use. */
 type Used = Pick<
   EtcdStore,
   | "cache"
