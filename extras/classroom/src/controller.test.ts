@@ -60,11 +60,11 @@ test("a StatefulSet with another owner is not modified, and the status explains 
 });
 
 test("the status counts the labs of the classroom that a student has completed", async () => {
-  const c = startWithClassroom(classroom(["ana"], { labs: ["1", "who-leads"] }));
+  const c = startWithClassroom(classroom(["ana"], { labs: ["1", "leader-election"] }));
   const rows = [
     { number: "01", name: "parts", done: 4, steps: 4 },
     { number: "02", name: "other", done: 2, steps: 2 },
-    { number: "13", name: "who-leads", done: 1, steps: 3 },
+    { number: "13", name: "leader-election", done: 1, steps: 3 },
   ];
   c.api.seed(ConfigMaps, { metadata: { name: "math-ana-results", namespace: NAMESPACE }, data: { [PROGRESS]: JSON.stringify(rows) } });
   await c.run(1000);

@@ -38,12 +38,12 @@ export type ClassroomNews =
   | { problem: string };
 
 /** What `lab follow` reads. */
-export type Wish =
-  | { wish: "start"; lab: string }
+export type LabCommand =
+  | { action: "start"; lab: string }
   /** Restarts the current lab. */
-  | { wish: "reset" }
-  | { wish: "stop" }
-  | { wish: "answer"; question: string; value: string }
-  | { wish: "hint" }
-  | { wish: "results" }
-  | { wish: "student"; name: string };
+  | { action: "reset" }
+  | { action: "stop" }
+  | { action: "answer"; question: string; value: string }
+  | { action: "hint" }
+  | { action: "results" }
+  | { action: "student"; name: string };

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { type Clock, shellQuote } from "@flotilla/base";
+import { type Clock, type NonEmpty, shellQuote } from "@flotilla/base";
 import { readStat } from "@flotilla/process/proc.ts";
 import { run } from "./exec.ts";
 import { tool } from "./tools.ts";
@@ -11,7 +11,7 @@ const RESIZE_WAIT_MS = 20;
  * Returns a command line that runs a command in a new pty, with stdin and stdout connected to the pty master. Node can't allocate a pty,
  * but script(1) can. Run it with SHELL=/bin/sh.
  */
-export const inTerminal = (argv: readonly string[]): string[] => [
+export const inTerminal = (argv: readonly string[]): NonEmpty<string> => [
   tool("script"),
   "-qefc",
   `exec ${argv.map(shellQuote).join(" ")}`,

@@ -44,23 +44,23 @@ test("archives of docker save (with files or links) and OCI layouts become image
 });
 
 test("a directory is packed into an image archive", { skip }, async () => {
-  const folder = join(dir, "root");
-  mkdirSync(join(folder, "bin"), { recursive: true });
-  writeFileSync(join(folder, "bin/app"), "text");
+  const source = join(dir, "root");
+  mkdirSync(join(source, "bin"), { recursive: true });
+  writeFileSync(join(source, "bin/app"), "text");
   const archive = join(dir, "packed.tar");
-  await packDirectory(folder, { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } }, archive, process.arch);
+  await packDirectory(source, { name: "packed:3", cmd: ["/bin/app"], env: { A: "b" } }, archive, process.arch);
   const [image] = await loadArchive(store, archive, process.arch);
   assert.deepEqual([image!.name, image!.config.cmd, image!.config.env], ["packed:3", ["/bin/app"], ["A=b"]]);
   assert.equal(readFileSync(locate(store.layersOf(image!), "/bin/app")!, "utf8"), "text");
 });
 
 test("a file that isn't an image archive is rejected, and its symlinks can't read other files", { skip }, async () => {
-  await assert.rejects(load(["bin/sh"]), /is no archive of images; a file system without layers becomes one by: flotilla image add/);
+  await assert.rejects(load(["bin/sh"]), /is not an image archive; to import a plain root file system, run: flotilla image add/);
   const saved = JSON.stringify([{ Config: "c.json", RepoTags: ["x"], Layers: [] }]);
   await assert.rejects(
     load([{ name: "c.json", type: "symlink", linkname: "/etc/hostname" }], ["manifest.json", saved]),
     /the archive has no c.json/,
   );
   writeFileSync(join(dir, "text"), "no tar at all, but longer than the five hundred and twelve bytes of a header. ".repeat(9));
-  await assert.rejects(loadArchive(store, join(dir, "text"), process.arch), /is no archive of images/);
+  await assert.rejects(loadArchive(store, join(dir, "text"), process.arch), /is not an image archive/);
 });

@@ -46,7 +46,7 @@ test("paths in a layer stay inside of the image, and whiteouts are recognized", 
   }
   for (const name of ["../x", "a/../../x", "a/.wh...", "a/.wh.."])
     assert.throws(() => roleOf(name), /outside of the image|invalid whiteout/, name);
-  assert.throws(() => pathInside("x".repeat(256)), /no path that a file can have/);
+  assert.throws(() => pathInside("x".repeat(256)), /not a valid path/);
 });
 
 test("the lowest variant for the host's platform is chosen from an index", () => {
@@ -98,7 +98,7 @@ configs:
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("ghcr.io"), [["https://ghcr.io", "me"]]);
   assert.throws(() => parseRegistries("mirors: {}"), /unknown field "mirors"/);
-  assert.throws(() => parseRegistries("mirrors: { a: { endpoint: [b] } }"), /"b" is no address/);
+  assert.throws(() => parseRegistries("mirrors: { a: { endpoint: [b] } }"), /"b" is not a URL/);
   assert.throws(() => parseRegistries("mirrors: { a: { rewrites: {} } }"), /unknown field "rewrites" in mirrors.a/);
   assert.throws(() => parseRegistries("configs: { a: { username: me } }"), /unknown field "username" in configs.a/);
 });

@@ -26,6 +26,6 @@ test("the event loop check fails after several consecutive delays, but not after
   assert.equal(beat(1_000), undefined);
   assert.equal(beat(8_000), undefined);
   assert.equal(beat(10_000), undefined);
-  assert.equal(beat(9_000), "the event loop came 6 s too late 3 times");
+  assert.equal(beat(9_000), "the event loop was blocked for 6 s, 3 times in a row");
   assert.equal(beat(1_500), undefined, "it has recovered");
 });

@@ -15,11 +15,11 @@ export const FLAGS = {
       default: 300_000,
       help: "The interval of compaction requests; 0 means the server does not compact.",
     },
-    "encryption-provider-config": { type: "string", isFile: true, help: "File with the providers that encrypt resources in the store." },
+    "encryption-provider-config": { type: "string", isFile: true, help: "File with the providers that encrypt resources in etcd." },
     "encryption-provider-config-automatic-reload": {
       type: "bool",
       default: false,
-      help: "Take a changed encryption-provider-config without a restart.",
+      help: "Reload encryption-provider-config when it changes.",
     },
   }),
   ...flagSection("Secure serving", {
@@ -30,20 +30,20 @@ export const FLAGS = {
   }),
   ...flagSection("Generic", {
     "advertise-address": { type: "string", help: "The IP address on which to advertise the apiserver to members of the cluster." },
-    "grpc-port": { type: "int", default: 6444, help: "The port on which to serve flotilla.api.v1; 0 picks one, -1 turns it off." },
+    "grpc-port": { type: "int", default: 6444, help: "The port on which to serve flotilla.api.v1; 0 picks one, -1 disables it." },
     "goaway-chance": { type: "float", default: 0, help: "Probability of closing an HTTP/2 client's connection with a request, 0 to 0.02." },
     "max-requests-inflight": { type: "int", default: 400, help: "Limit of non-mutating requests in flight; 0 for none." },
     "max-mutating-requests-inflight": { type: "int", default: 200, help: "Limit of mutating requests in flight; 0 for none." },
     "min-request-timeout": {
       type: "int",
       default: 1800,
-      help: "Seconds after which a watch ends at the earliest; some time is added by chance.",
+      help: "Minimum seconds before a watch times out; random jitter is added.",
     },
     "request-timeout": { type: "duration", default: 60_000, help: "Time after which requests time out, watches and streams excepted." },
     "livez-grace-period": {
       type: "duration",
       default: 0,
-      help: "Time after the start in which /livez counts unfinished post-start hooks as ok.",
+      help: "Time after startup during which /livez counts unfinished post-start hooks as ok.",
     },
     "shutdown-delay-duration": { type: "duration", default: 0, help: "Time to keep serving after the stop signal, while /readyz fails." },
   }),
@@ -64,7 +64,7 @@ export const FLAGS = {
   ...flagSection("Authentication", {
     ...AUTHENTICATION_FLAGS,
     "api-audiences": { type: "list", default: [], help: "Identifiers of the API; default: the issuer." },
-    "client-ca-file": { type: "string", help: "Authorities whose client certificates authenticate with their CommonName." },
+    "client-ca-file": { type: "string", help: "CA bundle; client certificates signed by it authenticate as their CommonName." },
     "enable-bootstrap-token-auth": {
       type: "bool",
       default: false,
@@ -77,12 +77,12 @@ export const FLAGS = {
     },
     "requestheader-client-ca-file": {
       type: "string",
-      help: "Authorities of front proxies, whose headers are believed. Do not depend on authorization for what is signed by it.",
+      help: "CA bundle of front proxies whose headers are trusted. Do not depend on prior authorization of their requests.",
     },
     "requestheader-extra-headers-prefix": {
       type: "list",
       default: [],
-      help: "Prefixes of headers with more of the user. X-Remote-Extra- is suggested.",
+      help: "Prefixes of headers that carry extra user attributes. X-Remote-Extra- is suggested.",
     },
     "requestheader-group-headers": { type: "list", default: [], help: "Headers that carry groups. X-Remote-Group is suggested." },
     "requestheader-uid-headers": { type: "list", default: [], help: "Headers that carry the UID. X-Remote-Uid is suggested." },
@@ -90,7 +90,7 @@ export const FLAGS = {
     "service-account-extend-token-expiration": {
       type: "bool",
       default: true,
-      help: "Accept the tokens that pods get by default for a year, since many programs read them only once.",
+      help: "Extend admission-injected tokens to one year, since many clients read them only once.",
     },
     "service-account-issuer": {
       type: "list",
@@ -102,7 +102,7 @@ export const FLAGS = {
     "service-account-max-token-expiration": {
       type: "duration",
       default: 0,
-      help: "The longest lifetime of a token asked for; 0 means no limit.",
+      help: "Maximum lifetime of a requested token; 0 means no limit.",
     },
     "token-auth-file": { type: "string", isFile: true, help: 'File with static bearer tokens: token,user,uid,"groups".' },
   }),
@@ -120,7 +120,7 @@ export const FLAGS = {
       isFile: true,
       help: "File with an AdmissionConfiguration: the settings of PodSecurity.",
     },
-    "enable-admission-plugins": { type: "list", default: [], help: "Admission plugins to enable beside the default ones." },
+    "enable-admission-plugins": { type: "list", default: [], help: "Admission plugins to enable in addition to the default ones." },
     "disable-admission-plugins": { type: "list", default: [], help: "Admission plugins to disable although they are on by default." },
     "default-not-ready-toleration-seconds": {
       type: "int",
@@ -144,8 +144,8 @@ export const FLAGS = {
       default: ["InternalIP", "Hostname", "ExternalIP"],
       help: "Node address types to use, in order.",
     },
-    "proxy-client-cert-file": { type: "string", help: "Client certificate that proves to extension servers who asks." },
-    "proxy-client-key-file": { type: "string", help: "Private key of that certificate." },
+    "proxy-client-cert-file": { type: "string", help: "Client certificate that identifies the aggregator to extension servers." },
+    "proxy-client-key-file": { type: "string", help: "Private key for --proxy-client-cert-file." },
     "service-cluster-ip-range": {
       type: "string",
       default: "10.96.0.0/12",

@@ -8,7 +8,7 @@ const EXIT_DELAY_MS = 250;
 
 await runMain(
   "kube-apiserver",
-  "Serves the Kubernetes API over REST and gRPC; the only component that talks to the store.",
+  "Serves the Kubernetes API over REST and gRPC; the only component that talks to etcd.",
   FLAGS,
   async (flags, deps) => {
     // Caches, authorizers and allocators all hold state that etcd no longer has. The kubelet starts a new process, which has none.

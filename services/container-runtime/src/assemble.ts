@@ -2,7 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import { type Backend, builtinPlugins, createPodNetwork, criErrors, type PodNetwork, serveCri } from "@flotilla/cri";
 import { createProcessBackend, type ProcessConfig } from "./process/backend.ts";
 
-export interface ContainerRuntimePorts {
+export interface ContainerRuntimeDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -25,26 +25,26 @@ export interface ContainerRuntimeConfig extends ProcessConfig {
 
 /** Serves CRI with the handlers that are configured. */
 export async function createContainerRuntime(
-  ports: ContainerRuntimePorts,
+  deps: ContainerRuntimeDeps,
   config: ContainerRuntimeConfig,
 ): Promise<{ stop(): Promise<void> }> {
   const [first] = config.handlers;
   if (first === undefined) throw criErrors.invalid("--handlers needs at least one of process and docker");
   const network = createPodNetwork({ confDir: config.cniConfDir, binDirs: config.cniBinDirs, builtin: builtinPlugins });
   const backends: Backend[] = [];
-  for (const handler of config.handlers) backends.push(await createHandler(handler, { ...ports, network }, config));
+  for (const handler of config.handlers) backends.push(await createHandler(handler, { ...deps, network }, config));
   const { listen, streamingAddress } = config;
-  return serveCri(ports, { listen, defaultHandler: config.defaultHandler || first, streamingAddress }, backends);
+  return serveCri(deps, { listen, defaultHandler: config.defaultHandler || first, streamingAddress }, backends);
 }
 
 async function createHandler(
   handler: string,
-  ports: ContainerRuntimePorts & { network: PodNetwork },
+  deps: ContainerRuntimeDeps & { network: PodNetwork },
   config: ContainerRuntimeConfig,
 ): Promise<Backend> {
-  if (handler === "process") return createProcessBackend(ports, config);
+  if (handler === "process") return createProcessBackend(deps, config);
   if (handler !== "docker") throw criErrors.unknownHandler(handler, ["process", "docker"]);
   // Loaded lazily, so that nodes without Docker don't pay for the client's memory.
   const { createDockerBackend } = await import("./docker/backend.ts");
-  return createDockerBackend(ports, config);
+  return createDockerBackend(deps, config);
 }

@@ -24,7 +24,7 @@ function readable(events: ContainerEventResponse[], names: Record<string, string
   return events.map((event) => `${kinds.get(event.containerEventType)} ${names[event.containerId]}`);
 }
 
-test("the whole life of a pod is reported, with the state of its containers", { skip }, async () => {
+test("a pod's whole lifecycle is reported, with the status of its containers", { skip }, async () => {
   const events = runtime.events();
   const pod = await runPod(runtime, podConfig(runtime));
   const id = await pod.run({ ...image, command });
@@ -41,7 +41,7 @@ test("the whole life of a pod is reported, with the state of its containers", { 
   assert.deepEqual(readable(events, { [pod.id]: "pod", [id]: "c1" }), expected);
 });
 
-test("the end of processes that an earlier adapter has started is reported, too", { skip }, async () => {
+test("exits of processes started by a previous runtime instance are reported too", { skip }, async () => {
   const pod = await runPod(runtime, podConfig(runtime));
   const id = await pod.run({ ...image, command });
   const pidOf = async (method: string, request: object) =>

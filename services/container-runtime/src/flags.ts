@@ -2,21 +2,21 @@ import { DEFAULT_IMAGE_GC_POLICY, type Proxies } from "@flotilla/oci";
 import type { FlagSpecs, Flags } from "@flotilla/process";
 import type { PullSettings } from "./process/image-source.ts";
 
-/** The pause image that is made on the spot. */
+/** The default pause image, which is built locally on demand. */
 export const PAUSE_IMAGE = "flotilla/pause:0.1.0";
 
 export const FLAGS = {
   listen: { type: "string", default: "unix:///run/flotilla/cri.sock", help: "unix socket to serve the CRI on" },
-  "root-dir": { type: "string", default: "/var/lib/flotilla/cri", help: "folder for the state of pods and containers" },
+  "root-dir": { type: "string", default: "/var/lib/flotilla/cri", help: "directory for the state of pods and containers" },
   "image-dir": {
     type: "string",
     default: "/var/lib/flotilla/images",
-    help: "folder of the process images' registry, shared by all machines",
+    help: "directory of the process images' registry, shared by all nodes",
   },
   "image-store": {
     type: "string",
     default: "/var/lib/flotilla/image-store",
-    help: "folder of the images that the process runtime pulls from registries, shared by all runtimes of this machine",
+    help: "directory of the images that the process runtime pulls from registries, shared by all runtimes on this host",
   },
   "registries-config": {
     type: "string",
@@ -43,11 +43,11 @@ export const FLAGS = {
     default: DEFAULT_IMAGE_GC_POLICY.low_percent,
     help: "the percent of disk usage to which unused pulled images are removed",
   },
-  "cni-conf-dir": { type: "string", default: "/etc/cni/net.d", help: "folder of the CNI network configuration" },
+  "cni-conf-dir": { type: "string", default: "/etc/cni/net.d", help: "directory of the CNI network configuration" },
   "cni-bin-dir": {
     type: "string",
     default: "/usr/lib/cni:/opt/cni/bin",
-    help: "folders of CNI plug-ins, separated by colons; bridge with host-local and loopback are built in",
+    help: "directories of CNI plugins, separated by colons; bridge with host-local and loopback are built in",
   },
   "streaming-bind-address": {
     type: "string",
@@ -64,16 +64,16 @@ export const FLAGS = {
   "pid-namespace": {
     type: "string",
     default: "",
-    help: "file of the process namespace for containers of the handler process; by default they are in that of this process",
+    help: "file of the PID namespace for containers of the handler process; by default they are in that of this process",
   },
   "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "where the Docker daemon listens" },
-  labels: { type: "map", default: {}, help: "labels on every Docker container; this machine's containers are found by them" },
+  labels: { type: "map", default: {}, help: "labels on every Docker container; they identify this node's containers" },
   "pod-sandbox-image": {
     type: "string",
     default: PAUSE_IMAGE,
-    help: "image of the pause containers of Docker pods; the default one is made on the spot",
+    help: "image of the pause containers of Docker pods; the default one is built locally on demand",
   },
-  "cgroup-parent": { type: "string", default: "flotilla", help: "folder below each cgroup hierarchy for containers" },
+  "cgroup-parent": { type: "string", default: "flotilla", help: "directory below each cgroup hierarchy for containers" },
 } as const satisfies FlagSpecs;
 
 /** Returns the settings for images that the process runtime pulls. */

@@ -1,5 +1,4 @@
-// Pods that try to reach the machine on which they run. Images that attack while they are pulled are in
-// packages/oci/src/testing/hostile-layers.ts.
+// Pods that try to escape to their node. Images that attack during the pull are in packages/oci/src/testing/hostile-layers.ts.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,14 +9,14 @@ import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime }
 import { programOf } from "@flotilla/testing/programs.ts";
 import { HOSTILE_PODS, type HostilePod } from "./testing/hostile-pods.ts";
 
-// Pods change the machine's network, so this file runs itself again in a network of its own.
+// Pods modify the network, so this file re-executes itself in a new network namespace.
 const INNER = "FLOTILLA_TEST_INNER";
 const MAIN = programOf("container-runtime");
 const skip = skipReason("root", "busybox");
 
 if (process.env[INNER]) innerTests();
 else {
-  test(`${HOSTILE_PODS.length} hostile pods stay inside`, { skip }, () => {
+  test(`${HOSTILE_PODS.length} hostile pods can't escape`, { skip }, () => {
     const env: NodeJS.ProcessEnv = { ...process.env, [INNER]: "1" };
     delete env["NODE_TEST_CONTEXT"];
     const argv = ["--net", "--", process.execPath, "--test", "--test-reporter=spec", import.meta.filename];
@@ -34,8 +33,8 @@ function innerTests(): void {
     await addImage(join(runtime.dir, "images"), { name: "component:v1", rootfs: "/", namespaces: ["kube-system"] });
   });
   after(async () => runtime?.stop());
-  test("CVE-2021-41103: other users of the machine can't enter the folders of containers", () => {
-    for (const folder of ["containers", "sandboxes"]) assert.equal(lstatSync(join(runtime.dir, "root", folder)).mode & 0o777, 0o700);
+  test("CVE-2021-41103: other users on the node can't enter container directories", () => {
+    for (const directory of ["containers", "sandboxes"]) assert.equal(lstatSync(join(runtime.dir, "root", directory)).mode & 0o777, 0o700);
   });
   for (const [i, pod] of HOSTILE_PODS.entries()) test(pod.name, () => play(runtime, pod, `hostile-${i}`));
 }
@@ -52,7 +51,7 @@ function seen(outside: string): unknown {
 async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Promise<void> {
   const dir = join(runtime.dir, name);
   const places = { outside: join(dir, "outside"), volume: join(dir, "volume") };
-  for (const folder of [join(places.outside, "folder"), join(places.volume, "sub")]) mkdirSync(folder, { recursive: true });
+  for (const directory of [join(places.outside, "folder"), join(places.volume, "sub")]) mkdirSync(directory, { recursive: true });
   writeFileSync(join(places.outside, "secret"), "the machine's secret", { mode: 0o600 });
   writeFileSync(join(places.outside, "program"), `#!/bin/sh\necho > ${places.outside}/ran\n`, { mode: 0o755 });
   writeFileSync(join(places.volume, "file"), "from the volume");

@@ -5,8 +5,8 @@ import { FLAGS, pullSettings } from "./flags.ts";
 
 const SUMMARY = "CRI runtime whose pods are plain processes in their own namespaces, Docker containers, or both.";
 
-await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, ports) =>
-  createContainerRuntime(ports, {
+await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
+  createContainerRuntime(deps, {
     listen: flags.listen,
     rootDir: flags["root-dir"],
     imageDir: flags["image-dir"],

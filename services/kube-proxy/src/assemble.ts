@@ -8,20 +8,20 @@ import type { ProxyMetrics } from "./metrics.ts";
 import type { Forwarder } from "./mode.ts";
 import { planRules } from "./rules.ts";
 
-export interface ProxyPorts {
+export interface ProxyDeps {
   clock: Clock;
   random: Random;
   log: Logger;
   services: Informer<Service>;
   slices: Informer<EndpointSlice>;
-  /** Informer for the Node of this machine, whose zone matters. */
+  /** Informer for this node's Node object, which provides the zone. */
   node: Informer<Node>;
   forwarder: Forwarder;
   metrics: ProxyMetrics;
   healthChecks: Pick<HealthCheckServers, "sync">;
-  /** Returns the machine's current addresses for node ports. */
+  /** Returns the node's current NodePort addresses. */
   nodePortAddresses: () => string[];
-  /** See NodeFacts.ownAddresses. */
+  /** See NodeInfo.ownAddresses. */
   ownAddresses: () => string[];
   /** Called with the rules after they have changed. */
   onRules?: (rules: ReadonlyMap<string, Rule>) => void;
@@ -29,13 +29,13 @@ export interface ProxyPorts {
 
 export interface ProxyConfig {
   nodeName: string;
-  /** Changes within this many milliseconds are applied together. */
+  /** Changes within this window are batched into one sync. */
   minSyncPeriod_ms: number;
-  /** All rules are computed again at this interval, because the machine's addresses can change. */
+  /** Full resync interval, needed because the node's addresses can change. */
   syncPeriod_ms: number;
-  /** See NodeFacts.sharesPorts. */
+  /** See NodeInfo.sharesPorts. */
   sharesPorts: boolean;
-  /** See NodeFacts.podRanges. */
+  /** See NodeInfo.podRanges. */
   podRanges: readonly string[];
 }
 
@@ -47,8 +47,8 @@ export interface Proxy {
   listening(): string[];
 }
 
-export function createProxy(ports: ProxyPorts, config: ProxyConfig): Proxy {
-  const { clock, services, slices, node, metrics, log, forwarder } = ports;
+export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
+  const { clock, services, slices, node, metrics, log, forwarder } = deps;
   let pending: Timer | undefined;
   let periodic: Timer | undefined;
   let last_ms = 0;
@@ -57,38 +57,40 @@ export function createProxy(ports: ProxyPorts, config: ProxyConfig): Proxy {
   const sync = () => {
     pending?.cancel();
     pending = undefined;
-    const begun_ms = clock.monotonic();
+    const start_ms = clock.monotonic();
     const zone = zoneOf(node.lister.get(config.nodeName));
-    const facts = {
+    const nodeInfo = {
       nodeName: config.nodeName,
-      nodePortAddresses: ports.nodePortAddresses(),
-      ownAddresses: ports.ownAddresses(),
+      nodePortAddresses: deps.nodePortAddresses(),
+      ownAddresses: deps.ownAddresses(),
       sharesPorts: config.sharesPorts,
       podRanges: config.podRanges,
       ...(zone ? { zone } : {}),
     };
-    const rules = planRules(services.lister.list(), slices.lister.list(), facts);
+    const rules = planRules(services.lister.list(), slices.lister.list(), nodeInfo);
     forwarder.sync(rules);
-    ports.onRules?.(rules);
+    deps.onRules?.(rules);
     const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
-    ports.healthChecks.sync(checks, facts.nodePortAddresses);
+    deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
     last_ms = clock.now();
     metrics.rules.set(rules.size);
     metrics.lastSync.set(last_ms / 1000);
-    metrics.syncDuration.observe((clock.monotonic() - begun_ms) / 1000);
+    metrics.syncDuration.observe((clock.monotonic() - start_ms) / 1000);
   };
-  const soon = () => {
+  const scheduleSync = () => {
     if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriod_ms);
   };
 
   return {
     async start() {
-      // All lists must have arrived before the first sync. Otherwise it would close ports that are in use.
+      // Wait for the caches to sync. Otherwise the first sync would close ports that are in use.
       await Promise.all([services.synced(), slices.synced(), node.synced()]);
       periodic = clock.setInterval(sync, config.syncPeriod_ms);
-      unsubscribe = [services, slices].map((i) => (i as Informer<unknown>).subscribe({ add: soon, update: soon, delete: soon }));
+      unsubscribe = [services, slices].map((i) =>
+        (i as Informer<unknown>).subscribe({ add: scheduleSync, update: scheduleSync, delete: scheduleSync }),
+      );
       // The node's status changes all the time, but only its zone matters here.
-      unsubscribe.push(node.subscribe({ add: soon, update: (next, old) => zoneOf(next) !== zoneOf(old) && soon() }));
+      unsubscribe.push(node.subscribe({ add: scheduleSync, update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync() }));
       sync();
       log.info("synced", { services: services.lister.list().length, slices: slices.lister.list().length });
     },
@@ -98,7 +100,7 @@ export function createProxy(ports: ProxyPorts, config: ProxyConfig): Proxy {
       pending?.cancel();
       periodic = pending = undefined;
       forwarder.closeAll();
-      ports.healthChecks.sync(new Map(), []);
+      deps.healthChecks.sync(new Map(), []);
     },
     health: () => proxyHealth(last_ms, forwarder.progress?.(), config.syncPeriod_ms),
     listening: () => forwarder.listening(),

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { exceptionsOf } from "./client-addresses.ts";
 
-test("endpoints that couldn't answer to the client see the machine's address", () => {
+test("connections are masqueraded if the endpoint's responses couldn't be routed back", () => {
   const bridge = { range: "10.244.1.0/24", mac: "aa:bb:cc:dd:ee:ff" };
   assert.deepEqual(exceptionsOf(["10.244.0.0/16", "fd00:10:244::/56"], [bridge]), {
     IPv4: ["ip daddr != { 10.244.0.0/16 } fib daddr type != local", "ip saddr 250.244.1.0/24 ip daddr 10.244.1.0/24"],
@@ -17,7 +17,7 @@ test("endpoints that couldn't answer to the client see the machine's address", (
 const isRoot = process.getuid?.() === 0;
 const UNSHARE = [...(isRoot ? [] : ["--user", "--map-root-user"]), "--net", "--mount"];
 const PROGRAM = fileURLToPath(new URL("testing/client-addresses.ts", import.meta.url));
-/** Turns off and hides the kernel's feature to show bridged packets to the rules for IP, as if its module were missing. */
+/** Disables and hides bridge-nf-call-iptables, as if br_netfilter weren't loaded. */
 const HIDE = `
 settings=/proc/sys/net/bridge
 if [ -e $settings ]; then
@@ -31,10 +31,10 @@ const seesBridged = spawnSync("unshare", [...UNSHARE, "test", "-e", "/proc/sys/n
 
 for (const { how, prepare, skip } of [
   { how: "if the kernel sees bridged packets", prepare: "", skip: cannot || (!seesBridged && "the module br_netfilter is missing") },
-  // Some kernels only let root change the hardware addresses of packets.
-  { how: "if packets between pods need a detour", prepare: HIDE, skip: cannot || (!isRoot && "not root") },
+  // Some kernels only let root rewrite the MAC addresses of packets.
+  { how: "without br_netfilter", prepare: HIDE, skip: cannot || (!isRoot && "not root") },
 ]) {
-  test(`pods see the clients' addresses, ${how}`, { skip }, async () => {
+  test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;
     const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", script, process.execPath, PROGRAM]);
     assert.deepEqual(JSON.parse(stdout), {

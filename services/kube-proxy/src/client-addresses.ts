@@ -2,30 +2,30 @@ import type { Node } from "@flotilla/api";
 import { type Clock, familyOf, formatCidr, type IpFamily, type Logger, parseCidr } from "@flotilla/base";
 import { aliasRangeOf, ClientAliases } from "@flotilla/forwarding";
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
-import { Detours } from "./detours.ts";
+import { BridgeRedirects } from "./bridge-redirects.ts";
 import type { Bridge } from "./pod-bridges.ts";
 
-/** Lets the endpoints of Services see their clients' addresses. */
+/** Preserves the client's source IP for Service endpoints. */
 export class ClientAddresses {
   readonly aliases: ClientAliases;
-  private readonly detours: Detours;
+  private readonly detours: BridgeRedirects;
 
-  constructor(ports: { clock: Clock; log: Logger }, podRanges: readonly string[]) {
-    this.detours = new Detours(ports.log);
+  constructor(deps: { clock: Clock; log: Logger }, podRanges: readonly string[]) {
+    this.detours = new BridgeRedirects(deps.log);
     const exceptions = () => exceptionsOf(podRanges, this.detours.missing);
-    this.aliases = new ClientAliases({ ...ports, nft: runNft, makeLocal }, { ranges: podRanges, exceptions });
+    this.aliases = new ClientAliases({ ...deps, nft: runNft, makeLocal }, { ranges: podRanges, exceptions });
   }
 
-  /** Must be called again from time to time, because a node has no bridge before its first pod. */
+  /** Must be called periodically, because a node has no bridge before its first pod. */
   async sync(node: Node | undefined): Promise<void> {
     if (await this.detours.sync(node)) await this.aliases.write();
   }
 }
 
 /**
- * Returns the conditions for connections whose answer would not come back:
- * - Endpoints that are neither pods nor on this machine don't know the way to pods.
- * - Pods of `direct` bridges answer each other directly.
+ * Returns nftables matches for the connections that must be masqueraded, because their responses would not come back:
+ * - Endpoints that are neither pods nor on this node have no route to pods.
+ * - Pods on `direct` bridges respond to each other directly.
  */
 export function exceptionsOf(podRanges: readonly string[], direct: readonly Bridge[]): Record<IpFamily, string[]> {
   const of = (family: IpFamily, ip: string) => {
@@ -33,7 +33,7 @@ export function exceptionsOf(podRanges: readonly string[], direct: readonly Brid
     const ranges = direct.map(({ range }) => range).filter((range) => familyOf(range) === family);
     return [
       ...(pods.length > 0 ? [`${ip} daddr != { ${pods.join(", ")} } fib daddr type != local`] : []),
-      ...ranges.map((range) => `${ip} saddr ${formatCidr(aliasRangeOf(parseCidr(range)!))} ${ip} daddr ${range}`),
+      ...ranges.map((range) => `${ip} saddr ${formatCidr(aliasRangeOf(mustParseCidr(range)))} ${ip} daddr ${range}`),
     ];
   };
   return { IPv4: of("IPv4", "ip"), IPv6: of("IPv6", "ip6") };

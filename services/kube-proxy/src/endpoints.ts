@@ -7,7 +7,7 @@ export interface PortEndpoint {
   port: number;
   local: boolean;
   ready: boolean;
-  /** True if the endpoint's pod is terminating but still answers (KEP-1669). */
+  /** True if the endpoint's pod is terminating but still serving (KEP-1669). */
   servingTerminating: boolean;
   /** Names of the nodes and zones that should prefer this endpoint (topology hints). */
   forNodes: readonly string[];
@@ -15,7 +15,7 @@ export interface PortEndpoint {
 }
 
 /** The node and zone in which this proxy runs. */
-export interface Place {
+export interface NodeTopology {
   nodeName: string;
   zone?: string;
 }
@@ -40,7 +40,7 @@ export function endpointsOf(slices: readonly EndpointSlice[], portName: string, 
           forZones: (endpoint.hints?.forZones ?? []).map(({ name }) => name),
         };
         const key = `${ip} ${port.port}`;
-        // While an endpoint moves between slices, it may be in both of them. The ready one counts.
+        // An endpoint that moves between slices may briefly be in both. The ready copy wins.
         if (!found.get(key)?.ready) found.set(key, next);
       }
     }
@@ -52,20 +52,20 @@ export function endpointsOf(slices: readonly EndpointSlice[], portName: string, 
  * Returns the endpoints that take connections: the ready ones, or else those that are terminating but still serve. With `local`
  * (traffic policy Local), only endpoints on this node count. Otherwise endpoints with a hint for this node or zone are preferred.
  */
-export function chooseBackends(endpoints: readonly PortEndpoint[], local: boolean, place: Place): string[] {
+export function chooseBackends(endpoints: readonly PortEndpoint[], local: boolean, topology: NodeTopology): string[] {
   const inScope = local ? endpoints.filter((e) => e.local) : endpoints;
   const allReady = inScope.filter((e) => e.ready);
-  const ready = local ? allReady : nearest(allReady, place);
+  const ready = local ? allReady : filterByHints(allReady, topology);
   const chosen = ready.length > 0 ? ready : inScope.filter((e) => e.servingTerminating);
   return chosen.map((e) => joinHostPort(e.ip, e.port)).sort();
 }
 
 /**
- * Returns the endpoints with a hint for this node, else those with a hint for its zone, else all. Hints are only followed if
- * every endpoint has one, since endpoints without a hint would otherwise get no traffic.
+ * Returns the endpoints with a hint for this node, else those with a hint for its zone, else all. Hints are only used if every endpoint has
+ * one, since endpoints without a hint would otherwise get no traffic.
  */
-function nearest(ready: readonly PortEndpoint[], { nodeName, zone }: Place): readonly PortEndpoint[] {
-  const meantFor = (hints: "forNodes" | "forZones", here: string | undefined) =>
+function filterByHints(ready: readonly PortEndpoint[], { nodeName, zone }: NodeTopology): readonly PortEndpoint[] {
+  const hintedFor = (hints: "forNodes" | "forZones", here: string | undefined) =>
     here !== undefined && ready.every((e) => e[hints].length > 0) ? ready.filter((e) => e[hints].includes(here)) : [];
-  return [meantFor("forNodes", nodeName), meantFor("forZones", zone), ready].find(({ length }) => length > 0) ?? [];
+  return [hintedFor("forNodes", nodeName), hintedFor("forZones", zone), ready].find(({ length }) => length > 0) ?? [];
 }

@@ -59,7 +59,7 @@ test("the port reports the number of endpoints until the service is deleted", as
   });
   const sync = (...endpoints: string[]) =>
     servers.sync(planHealthChecks([service("web", 32001)], [slice("web", ...endpoints)], "w1"), ["127.0.0.1", "::1"]);
-  const ask = async () => {
+  const get = async () => {
     const { code, headers, body } = await open.get("127.0.0.1:32001")!();
     return [code, headers?.["X-Load-Balancing-Endpoint-Weight"], body];
   };
@@ -67,9 +67,9 @@ test("the port reports the number of endpoints until the service is deleted", as
     `{\n\t"service": {\n\t\t"namespace": "d",\n\t\t"name": "web"\n\t},\n\t"localEndpoints": ${count},\n\t"serviceProxyHealthy": true\n}`;
   sync("10.1.0.1@w1");
   assert.deepEqual([...open.keys()], ["127.0.0.1:32001", "[::1]:32001"]);
-  assert.deepEqual(await ask(), [200, "1", text(1)]);
+  assert.deepEqual(await get(), [200, "1", text(1)]);
   sync("10.2.0.1@w2");
-  assert.deepEqual(await ask(), [503, "0", text(0)]);
+  assert.deepEqual(await get(), [503, "0", text(0)]);
   servers.sync(new Map(), ["127.0.0.1", "::1"]);
   await new Promise(setImmediate);
   assert.equal(open.size, 0);
@@ -87,7 +87,7 @@ test("endpoints that get no connections aren't counted", () => {
   assert.equal(planHealthChecks([service("web", 32001)], [headless], "w1").get(32001)!.localEndpoints, 0);
 });
 
-test("a pod with addresses of both families is counted once", () => {
+test("a dual-stack pod is counted once", () => {
   const slices = [slice("web", "10.1.0.1@w1"), { ...slice("web", "fd00::1@w1"), addressType: "IPv6" }];
   assert.equal(planHealthChecks([service("web", 32001)], slices, "w1").get(32001)!.localEndpoints, 1);
 });

@@ -22,18 +22,19 @@ export function planHealthChecks(
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {
-  const asking = services.filter((service) => isOurs(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
-  const slicesOf = asking.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
+  const checked = services.filter((service) => isOurs(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
+  const slicesOf = checked.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
   return new Map(
-    asking.map(({ metadata, spec }) => {
-      const [namespace, name, port] = [metadata.namespace!, metadata.name!, spec.healthCheckNodePort!];
-      const own = slicesOf.get(`${namespace}/${name}`) ?? [];
-      const endpoints = (spec.ports ?? []).flatMap((p) => endpointsOf(own, p.name ?? "", p.protocol ?? "TCP", nodeName));
+    checked.flatMap(({ metadata: { namespace, name }, spec }): [number, HealthCheck][] => {
+      const port = spec.healthCheckNodePort;
+      if (namespace === undefined || name === undefined || !port) return [];
+      const serviceSlices = slicesOf.get(`${namespace}/${name}`) ?? [];
+      const endpoints = (spec.ports ?? []).flatMap((p) => endpointsOf(serviceSlices, p.name ?? "", p.protocol ?? "TCP", nodeName));
       const ips = [...new Set(endpoints.filter((e) => e.local && e.ready).map((e) => e.ip))];
-      // A pod with addresses of both families must not get twice the weight.
+      // A dual-stack pod must not get twice the weight.
       const ipv6 = ips.filter((ip) => familyOf(ip) === "IPv6").length;
       const localEndpoints = Math.max(ipv6, ips.length - ipv6);
-      return [port, { port, namespace, name, localEndpoints }];
+      return [[port, { port, namespace, name, localEndpoints }]];
     }),
   );
 }
@@ -48,7 +49,7 @@ export function healthCheckPage({ namespace, name, localEndpoints }: HealthCheck
   };
 }
 
-interface Ports {
+interface HealthCheckDeps {
   log: Logger;
   /** Rejects if the address can't be bound. */
   serve(address: string, responder: () => Promise<Page>): Promise<{ close(): void }>;
@@ -57,12 +58,12 @@ interface Ports {
 
 /** Owns one small HTTP server for each health check and address of this node. */
 export class HealthCheckServers {
-  private readonly ports: Ports;
+  private readonly ports: HealthCheckDeps;
   private readonly servers = new Map<string, Promise<{ close(): void } | undefined>>();
   private checks: ReadonlyMap<number, HealthCheck> = new Map();
 
-  constructor(ports: Ports) {
-    this.ports = ports;
+  constructor(deps: HealthCheckDeps) {
+    this.ports = deps;
   }
 
   sync(checks: ReadonlyMap<number, HealthCheck>, addresses: readonly string[]): void {
@@ -78,11 +79,11 @@ export class HealthCheckServers {
 
   private open(address: string, port: number): void {
     // If the service is deleted between two syncs, the check reports no endpoints.
-    const answer = async () =>
+    const respond = async () =>
       healthCheckPage(this.checks.get(port) ?? { port, namespace: "", name: "", localEndpoints: 0 }, this.ports.healthy());
-    const opening = this.ports.serve(address, answer).catch((error) => {
+    const opening = this.ports.serve(address, respond).catch((error) => {
       this.ports.log.warn("could not serve a health check, will retry", { address, code: error.code });
-      // The entry is removed so that the next sync tries again.
+      // The entry is removed so that the next sync retries.
       if (this.servers.get(address) === opening) this.servers.delete(address);
       return undefined;
     });

@@ -11,8 +11,8 @@ test("the proxy is unhealthy before its first sync, and when rules have waited f
   assert.deepEqual(after(60_000), { healthy: false, lastUpdated_ms: 5_000 });
 });
 
-test("/healthz and /livez tell the health of each family, and only /healthz minds the node", async () => {
-  const ask = async (path: string, healthy: boolean, nodeEligible: boolean) => {
+test("/healthz and /livez report each IP family, and only /healthz considers node eligibility", async () => {
+  const get = async (path: string, healthy: boolean, nodeEligible: boolean) => {
     const respond = healthResponder(() => ({ healthy, nodeEligible, lastUpdated_ms: 5_000, now_ms: 70_000, families: ["IPv4"] }));
     const { code, body } = (await respond(path, undefined))!;
     return [code, JSON.parse(String(body))];
@@ -24,8 +24,8 @@ test("/healthz and /livez tell the health of each family, and only /healthz mind
     healthy,
     status: { IPv4: { lastUpdated: then, healthy } },
   });
-  assert.deepEqual(await ask("/livez", true, false), [200, body(now, true)]);
-  assert.deepEqual(await ask("/livez", false, true), [503, body(then, false)]);
-  assert.deepEqual(await ask("/healthz", true, false), [503, { ...body(then, true), nodeEligible: false }]);
-  assert.deepEqual(await ask("/healthz", false, true), [503, { ...body(then, false), nodeEligible: true }]);
+  assert.deepEqual(await get("/livez", true, false), [200, body(now, true)]);
+  assert.deepEqual(await get("/livez", false, true), [503, body(then, false)]);
+  assert.deepEqual(await get("/healthz", true, false), [503, { ...body(then, true), nodeEligible: false }]);
+  assert.deepEqual(await get("/healthz", false, true), [503, { ...body(then, false), nodeEligible: true }]);
 });

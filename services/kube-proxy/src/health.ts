@@ -8,7 +8,7 @@ export interface ProxyHealth {
   lastUpdated_ms: number;
 }
 
-export interface HealthFacts extends ProxyHealth {
+export interface HealthState extends ProxyHealth {
   now_ms: number;
   nodeEligible: boolean;
   families: readonly IpFamily[];
@@ -29,17 +29,15 @@ export const isEligible = (node: Node | undefined): boolean =>
 
 type Responder = (path: string, accept: string | undefined) => Promise<Page | undefined>;
 
-/**
- * Answers /healthz, which tells whether this node should get traffic, and /livez, which tells whether the proxy works (KEP-3836).
- */
-export function healthResponder(facts: () => HealthFacts): Responder {
+/** Serves /healthz (whether this node should get traffic) and /livez (whether the proxy works). See KEP-3836. */
+export function healthResponder(state: () => HealthState): Responder {
   return async (path) => {
     if (path !== "/healthz" && path !== "/livez") return undefined;
-    const { healthy, lastUpdated_ms, now_ms, nodeEligible, families } = facts();
+    const { healthy, lastUpdated_ms, now_ms, nodeEligible, families } = state();
     const ok = healthy && (path === "/livez" || nodeEligible);
-    // As upstream, a good answer calls the rules up to date, however long ago they last changed.
+    // As in upstream, a healthy response reports the current time as lastUpdated.
     const times = { lastUpdated: rfc3339(ok ? now_ms : lastUpdated_ms), currentTime: rfc3339(now_ms) };
-    // The rules of all families are written in one step, so they share their fate.
+    // The rules of all IP families are written in one transaction, so they share one health status.
     const status = Object.fromEntries(families.map((family) => [family, { lastUpdated: rfc3339(lastUpdated_ms), healthy }]));
     const body = JSON.stringify({ ...times, ...(path === "/healthz" ? { nodeEligible } : {}), healthy, status });
     return { code: ok ? 200 : 503, type: "application/json", body };
@@ -64,7 +62,7 @@ export function metricsResponder(render: () => Promise<string>, proxyMode: strin
   };
 }
 
-/** Serves pages at an address such as "0.0.0.0:10256" or "[::]:10256". @throws Node's system error if it can't be bound */
+/** Serves HTTP on an address such as "0.0.0.0:10256" or "[::]:10256". @throws Node's system error if it can't be bound */
 export function serve(bindAddress: string, responder: Responder): Promise<{ close(): void }> {
   const at = bindAddress.lastIndexOf(":");
   return servePages(bindAddress.slice(0, at).replace(/^\[|\]$/g, ""), Number(bindAddress.slice(at + 1)), responder);

@@ -7,7 +7,7 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { LocalRanges } from "./local-ranges.ts";
 
-test("the ranges of all ServiceCIDRs are local as long as these exist", async () => {
+test("the CIDRs of all ServiceCIDRs are routed locally while those exist", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const informers = createInformerFactory({ client: api, clock, random: seededRandom(1), log: silentLogger });

@@ -2,43 +2,43 @@ import type { ServiceCIDR } from "@flotilla/api";
 import { familyOf, type Logger, Mutex } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 
-interface Ports {
+interface LocalRangesDeps {
   log: Logger;
   ranges: Informer<ServiceCIDR>;
   add(range: string): Promise<void>;
   remove(range: string): Promise<void>;
 }
 
-/** Makes the address ranges of all ServiceCIDRs lead to this proxy, so that it gets what pods send there without needing iptables. */
+/** Routes the CIDRs of all ServiceCIDRs to this proxy, so that it receives Service traffic without iptables. */
 export class LocalRanges {
-  private readonly ports: Ports;
-  /** These ranges are local from the start, even if the API server does not answer. */
+  private readonly ports: LocalRangesDeps;
+  /** These CIDRs are routed at startup, even if the API server is unavailable. */
   private readonly first: readonly string[];
   private readonly local = new Set<string>();
   private readonly mutex = new Mutex();
 
-  constructor(ports: Ports, first: readonly string[]) {
-    this.ports = ports;
+  constructor(deps: LocalRangesDeps, first: readonly string[]) {
+    this.ports = deps;
     this.first = first;
   }
 
   async start(): Promise<void> {
     await this.sync(this.first);
     const { ranges, log } = this.ports;
-    const again = () => {
+    const resync = () => {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
-      // In a cluster with one IP family, this machine has no addresses of the other one.
+      // In a single-stack cluster, this node has no addresses of the other family.
       const families = new Set(this.first.map(familyOf));
       const wanted = [...this.first, ...all.filter((cidr) => families.has(familyOf(cidr)))];
       // Only one sync may run at a time, since two could undo each other's routes.
       this.mutex
         .runExclusive(() => this.sync(wanted))
-        .catch((error: Error) => log.warn("could not make a service range local", { error: error.message }));
+        .catch((error: Error) => log.warn("could not route a Service CIDR", { error: error.message }));
     };
-    ranges.subscribe({ add: again, update: again, delete: again });
+    ranges.subscribe({ add: resync, update: resync, delete: resync });
   }
 
-  /** Returns the ranges that lead here now. */
+  /** Returns the CIDRs that are currently routed. */
   all(): readonly string[] {
     return [...this.local];
   }

@@ -12,7 +12,7 @@ import { kernelMode } from "./kernel-mode/index.ts";
 import { LocalRanges } from "./local-ranges.ts";
 import { createMetrics } from "./metrics.ts";
 import { createEnforcer } from "./network-policy/index.ts";
-import { machineFamilies, nodePortAddresses, ownAddresses } from "./node-addresses.ts";
+import { nodeFamilies, nodePortAddresses, ownAddresses } from "./node-addresses.ts";
 import { SERVICE_LINK } from "./service-network/namespace.ts";
 import { userspaceMode } from "./userspace-mode.ts";
 
@@ -22,17 +22,17 @@ const FLAGS = {
   "cluster-cidr": {
     type: "list",
     default: [],
-    help: "the ranges of pod addresses in the cluster, whose connections keep their address on the way to an endpoint",
+    help: "the cluster's pod CIDRs; traffic from them keeps its source IP",
   },
   "service-cluster-ip-range": {
     type: "list",
     default: ["10.96.0.0/12"],
-    help: "the ranges of service addresses, for which this machine gets routes at start, and later for those of all ServiceCIDRs; empty: leave routes alone",
+    help: "Service CIDRs to route at startup; those of ServiceCIDR objects are added later; empty: don't manage routes",
   },
   "nodeport-addresses": { type: "list", default: [], help: 'CIDRs of the addresses that serve node ports, or "primary"; empty: all' },
   "bind-address": { type: "string", default: "0.0.0.0", help: 'this node\'s address, where --nodeport-addresses is "primary"' },
-  "healthz-bind-address": { type: "string", default: "0.0.0.0:10256", help: "where /healthz is served; empty: nowhere" },
-  "metrics-bind-address": { type: "string", default: "127.0.0.1:10249", help: "where /metrics is served; empty: nowhere" },
+  "healthz-bind-address": { type: "string", default: "0.0.0.0:10256", help: "where /healthz is served; empty: disabled" },
+  "metrics-bind-address": { type: "string", default: "127.0.0.1:10249", help: "where /metrics is served; empty: disabled" },
   "proxy-mode": {
     type: "string",
     default: "userspace",
@@ -42,51 +42,51 @@ const FLAGS = {
   "conntrack-tcp-timeout-established": {
     type: "duration",
     default: 24 * 3_600_000,
-    help: "how long the kernel remembers quiet TCP connections; 0: leave its setting alone",
+    help: "conntrack idle timeout for established TCP connections; 0: leave as is",
   },
   "conntrack-tcp-timeout-close-wait": {
     type: "duration",
     default: 3_600_000,
-    help: "how long the kernel remembers half-closed TCP connections; 0: leave its setting alone",
+    help: "conntrack timeout for TCP connections in CLOSE_WAIT; 0: leave as is",
   },
-  "min-sync-period": { type: "duration", default: 10, help: "changes that come this close together are applied together" },
-  "sync-period": { type: "duration", default: 30_000, help: "how often everything is planned anew" },
+  "min-sync-period": { type: "duration", default: 10, help: "changes within this period are batched into one sync" },
+  "sync-period": { type: "duration", default: 30_000, help: "interval between full resyncs" },
 } satisfies FlagSpecs;
 
-/** How long the proxy waits for the NetworkPolicies at its start. */
+/** How long the proxy waits for NetworkPolicies to sync at startup. */
 const POLICY_WAIT_MS = 3_000;
 const SUMMARY = "Serves the cluster's Services on this node: forwards connections to their endpoints.";
 
-await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
+await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-proxy" };
-  const client = createClient({ ...ports, readFile }, config);
-  const informers = createInformerFactory({ ...ports, client });
+  const client = createClient({ ...deps, readFile }, config);
+  const informers = createInformerFactory({ ...deps, client });
   const serviceCIDRs = flags["service-cluster-ip-range"].filter((range) => range !== "");
-  const machineInterfaces = () => ({ ...os.networkInterfaces(), [SERVICE_LINK]: undefined });
+  const nodeInterfaces = () => ({ ...os.networkInterfaces(), [SERVICE_LINK]: undefined });
   const nodeName = flags["hostname-override"] || os.hostname();
   const podRanges = flags["cluster-cidr"].filter((range) => range !== "");
   const metrics = createMetrics();
-  const policies = createEnforcer({ ...ports, client, policies: informers.informer(NetworkPolicies) }, nodeName);
+  const policies = createEnforcer({ ...deps, client, policies: informers.informer(NetworkPolicies) }, nodeName);
   setConntrackTimeouts(
     { established_ms: flags["conntrack-tcp-timeout-established"], closeWait_ms: flags["conntrack-tcp-timeout-close-wait"] },
-    ports.log,
+    deps.log,
   );
   const chooseMode = flags["proxy-mode"] === "nftables" ? kernelMode : userspaceMode;
   const mode = await chooseMode(
-    { ...ports, policies, counts: metrics.counts, interfaces: machineInterfaces, serviceRanges: () => ranges.all() },
+    { ...deps, policies, counts: metrics.counts, interfaces: nodeInterfaces, serviceRanges: () => ranges.all() },
     { podRanges, routes: serviceCIDRs.length > 0 },
   );
   const ranges: LocalRanges = new LocalRanges(
-    { ...ports, ranges: informers.informer(ServiceCIDRs), add: mode.add, remove: mode.remove },
+    { ...deps, ranges: informers.informer(ServiceCIDRs), add: mode.add, remove: mode.remove },
     serviceCIDRs,
   );
   if (serviceCIDRs.length > 0) await ranges.start();
-  const healthChecks = new HealthCheckServers({ ...ports, serve, healthy: () => proxy.health().healthy });
+  const healthChecks = new HealthCheckServers({ ...deps, serve, healthy: () => proxy.health().healthy });
   const node = informers.informer(Nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const proxy = createProxy(
     {
-      ...ports,
+      ...deps,
       services: informers.informer(Services),
       slices: informers.informer(EndpointSlices),
       node,
@@ -96,7 +96,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
       onRules: (rules) => mode.applied(rules, node.lister.get(nodeName)),
       ownAddresses: () => ownAddresses(os.networkInterfaces()),
       nodePortAddresses: () =>
-        nodePortAddresses(machineInterfaces(), {
+        nodePortAddresses(nodeInterfaces(), {
           nodePortAddresses: flags["nodeport-addresses"],
           serviceCIDRs,
           nodeIP: flags["bind-address"] === "0.0.0.0" ? undefined : flags["bind-address"],
@@ -104,27 +104,27 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, ports) => {
     },
     { nodeName, minSyncPeriod_ms: flags["min-sync-period"], syncPeriod_ms: flags["sync-period"], sharesPorts: mode.sharesPorts, podRanges },
   );
-  const families = machineFamilies();
-  const facts = () => ({
+  const families = nodeFamilies();
+  const healthState = () => ({
     ...proxy.health(),
     families,
-    now_ms: ports.clock.now(),
+    now_ms: deps.clock.now(),
     nodeEligible: isEligible(node.lister.get(nodeName)),
   });
   const servers: { close(): void }[] = [];
-  if (flags["healthz-bind-address"]) servers.push(await serve(flags["healthz-bind-address"], healthResponder(facts)));
+  if (flags["healthz-bind-address"]) servers.push(await serve(flags["healthz-bind-address"], healthResponder(healthState)));
   if (flags["metrics-bind-address"]) {
     servers.push(
       await serve(
         flags["metrics-bind-address"],
-        metricsResponder(() => metrics.registry.metrics(), flags["proxy-mode"], ports.zPages),
+        metricsResponder(() => metrics.registry.metrics(), flags["proxy-mode"], deps.zPages),
       ),
     );
   }
   const stopped = new AbortController();
   informers.start(stopped.signal);
-  // The policies must be known before the first connection. But services must work even if the API server doesn't show any policies.
-  void raceTimeout(ports.clock, POLICY_WAIT_MS, policies.start()).then(() => {
+  // Policies should be synced before the first connection, but Services must work even if policies can't be listed.
+  void raceTimeout(deps.clock, POLICY_WAIT_MS, policies.start()).then(() => {
     if (stopped.signal.aborted) return;
     mode.prepare();
     return proxy.start();

@@ -27,7 +27,7 @@ export function createMetrics(): ProxyMetrics {
       },
     });
   total("connections", "TCP connections accepted", "connections");
-  total("connections_refused", "TCP connections no endpoint took", "refused");
+  total("connections_refused", "TCP connections that no endpoint accepted", "refused");
   total("udp_flows", "UDP flows opened", "flows");
   return {
     registry,
@@ -35,7 +35,7 @@ export function createMetrics(): ProxyMetrics {
     rules: new Gauge({ name: "flotilla_kubeproxy_rules", help: "addresses and ports to listen on", registers }),
     syncDuration: new Histogram({
       name: "kubeproxy_sync_proxy_rules_duration_seconds",
-      help: "time to plan the rules and bring the listeners level with them",
+      help: "time to compute and apply the proxy rules",
       buckets: [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024],
       registers,
     }),

@@ -6,31 +6,31 @@ import type { Enforcer } from "./network-policy/enforcer.ts";
 
 /** How far a forwarder is behind the rules that it was given. */
 export interface Progress {
-  /** When it last carried out rules, in milliseconds since the epoch. */
+  /** When it last applied rules, in milliseconds since the epoch. */
   lastUpdated_ms: number;
   /** How long newer rules have been waiting, or 0 if there are none. */
   waiting_ms: number;
 }
 
-/** Carries out the rules that the proxy plans. */
+/** Applies the rules that the proxy computes (upstream: proxy.Provider). */
 export interface Forwarder {
   /** Replaces all rules. */
   sync(rules: ReadonlyMap<string, Rule>): void;
-  /** A forwarder that carries out rules at once doesn't need this. */
+  /** Not needed by a forwarder that applies rules synchronously. */
   progress?(): Progress;
-  /** Returns the keys of the rules that work now. */
+  /** Returns the keys of the active rules. */
   listening(): string[];
-  /** Called when kube-proxy ends. */
+  /** Called on shutdown. */
   closeAll(): void;
 }
 
 /** How connections to Services are forwarded: by kube-proxy itself, or by the kernel. */
 export interface Mode {
   forwarder: Forwarder;
-  /** Makes a range of service addresses reachable from this machine and its pods. */
+  /** Makes a Service CIDR reachable from this node and its pods. */
   add(range: string): Promise<void>;
   remove(range: string): Promise<void>;
-  /** Whether the addresses of services are in the machine's own network namespace, and kube-proxy listens at them. */
+  /** Whether kube-proxy listens on Service IPs in the node's root network namespace. */
   sharesPorts: boolean;
   /** Called before the first rules. */
   prepare(): void;
@@ -38,17 +38,17 @@ export interface Mode {
   applied(rules: ReadonlyMap<string, Rule>, node: Node | undefined): void;
 }
 
-export interface ModePorts extends BaseDeps {
+export interface ModeDeps extends BaseDeps {
   policies: Enforcer;
   counts: Counts;
-  /** Returns this machine's network cards. */
+  /** Returns the node's network interfaces. */
   interfaces: typeof os.networkInterfaces;
-  /** Returns the ranges of addresses that belong to Services. */
+  /** Returns the Service CIDRs. */
   serviceRanges(): readonly string[];
 }
 
 export interface ModeConfig {
   podRanges: readonly string[];
-  /** Whether this machine gets routes to the addresses of services. */
+  /** Whether to add routes for the Service CIDRs. */
   routes: boolean;
 }

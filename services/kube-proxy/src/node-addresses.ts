@@ -3,25 +3,24 @@ import type { NetworkInterfaceInfo } from "node:os";
 import os from "node:os";
 import { type IpFamily, split } from "@flotilla/base";
 
-/** Returns all addresses of these network cards, without those that only have a meaning on one card (fe80::1). */
+/** Returns all addresses of these network interfaces, except link-local ones (fe80::1). */
 export const ownAddresses = (interfaces: Record<string, NetworkInterfaceInfo[] | undefined>): string[] => {
   const all = Object.values(interfaces).flatMap((list) => list ?? []);
   return [...new Set(all.map(({ address }) => address))].filter((address) => !address.startsWith("fe80:")).sort();
 };
 
 /**
- * Returns this machine's addresses that serve node ports. `nodePortAddresses` has the format of upstream's flag: CIDRs to choose
- * from, or "primary" for `nodeIP` alone; an empty list means all addresses. Service addresses are never included, although they
- * are local to every machine.
+ * Returns the node's addresses that serve NodePorts. `nodePortAddresses` has the format of upstream's flag: a list of CIDRs, "primary" for
+ * only `nodeIP`, or empty for all addresses. Service IPs are never included, although they are local on every node.
  */
 export function nodePortAddresses(
   interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
   options: { nodePortAddresses: readonly string[]; serviceCIDRs: readonly string[]; nodeIP: string | undefined },
 ): string[] {
-  const own = ownAddresses(interfaces).filter((ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)));
-  if (options.nodePortAddresses.includes("primary")) return options.nodeIP ? [options.nodeIP] : own;
-  if (options.nodePortAddresses.length === 0) return own;
-  return own.filter((ip) => options.nodePortAddresses.some((cidr) => inCIDR(ip, cidr)));
+  const addresses = ownAddresses(interfaces).filter((ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)));
+  if (options.nodePortAddresses.includes("primary")) return options.nodeIP ? [options.nodeIP] : addresses;
+  if (options.nodePortAddresses.length === 0) return addresses;
+  return addresses.filter((ip) => options.nodePortAddresses.some((cidr) => inCIDR(ip, cidr)));
 }
 
 /** Whether the range `cidr` contains the address `ip`. @throws Error if `cidr` is invalid */
@@ -33,18 +32,18 @@ export function inCIDR(ip: string, cidr: string): boolean {
   return list.check(ip, net.isIPv6(ip) ? "ipv6" : "ipv4") && (net.isIPv6(ip) ? "ipv6" : "ipv4") === family;
 }
 
-/** Returns the addresses of the network card with the default route. @param routes contents of /proc/net/route */
+/** Returns the addresses of the interface with the default route. @param routes contents of /proc/net/route */
 export function mainAddresses(
   routes: string,
   interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
 ): Partial<Record<IpFamily, string>> {
-  const [card = ""] = /^\S+\t0{8}\t/m.exec(routes)?.[0].split("\t") ?? [];
-  const global = (interfaces[card] ?? []).filter(({ scopeid }) => !scopeid);
-  return Object.fromEntries(global.toReversed().map(({ family, address }) => [family, address])); // of several addresses the first one
+  const [device = ""] = /^\S+\t0{8}\t/m.exec(routes)?.[0].split("\t") ?? [];
+  const global = (interfaces[device] ?? []).filter(({ scopeid }) => !scopeid);
+  return Object.fromEntries(global.toReversed().map(({ family, address }) => [family, address])); // the first address of each family wins
 }
 
-/** The IP families of this machine's own addresses. Kernels without IPv6 refuse rules for it. */
-export function machineFamilies(): IpFamily[] {
+/** Returns the IP families of the node's addresses. Kernels without IPv6 reject IPv6 rules. */
+export function nodeFamilies(): IpFamily[] {
   const addresses = Object.values(os.networkInterfaces()).flatMap((list) => list ?? []);
   return addresses.some((a) => a.family === "IPv6" && !a.internal && !a.scopeid) ? ["IPv4", "IPv6"] : ["IPv4"];
 }

@@ -4,45 +4,43 @@ import type { Node } from "@flotilla/api";
 import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
 import { inCIDR } from "./node-addresses.ts";
 
-/** A bridge that connects pods: a range of their addresses, and the bridge's hardware address. */
+/** A pod bridge: its pod CIDR and its MAC address. */
 export interface Bridge {
   range: string;
   mac: string;
 }
 
 /** The kernel has one setting for each IP family. */
-const BRIDGED_PACKETS = ["iptables", "ip6tables"].map((program) => `/proc/sys/net/bridge/bridge-nf-call-${program}`);
+const BRIDGE_NF_SYSCTLS = ["iptables", "ip6tables"].map((name) => `/proc/sys/net/bridge/bridge-nf-call-${name}`);
 
 /**
- * Whether the kernel shows packets that only pass a bridge to the rules for IP. It can if the module br_netfilter is loaded. The
- * settings belong to this machine's network namespace.
+ * Tries to enable bridge-nf-call-iptables, which passes bridged packets to the IP hooks and requires br_netfilter. The sysctls are per
+ * network namespace.
  */
-function seesBridgedPackets(): boolean {
+function enableBridgeNetfilter(): boolean {
   try {
-    for (const file of BRIDGED_PACKETS) if (readFileSync(file, "utf8").trim() !== "1") writeFileSync(file, "1");
+    for (const file of BRIDGE_NF_SYSCTLS) if (readFileSync(file, "utf8").trim() !== "1") writeFileSync(file, "1");
     return true;
   } catch {
     return false; // without the module there is no such file, and in a container it may be read-only
   }
 }
 
-/**
- * Returns the bridges whose packets need a detour to be seen: this machine's interfaces with an address in the node's pod range.
- */
+/** Returns the bridges whose traffic must be redirected to reach the IP hooks: the interfaces with an address in the node's pod CIDR. */
 export function podBridges(node: Node | undefined): Bridge[] {
-  if (seesBridgedPackets()) return [];
+  if (enableBridgeNetfilter()) return [];
   const ranges = node?.spec?.podCIDRs ?? (node?.spec?.podCIDR ? [node.spec.podCIDR] : []);
   return Object.values(os.networkInterfaces()).flatMap((addresses) => {
-    const own = (addresses ?? []).filter(({ address }) => ranges.some((range) => inCIDR(address, range)));
-    return own.map(({ cidr, mac }) => ({ range: formatCidr(parseCidr(cidr!)!), mac }));
+    const inPodCidr = (addresses ?? []).filter(({ address }) => ranges.some((range) => inCIDR(address, range)));
+    return inPodCidr.flatMap(({ cidr, mac }) => (cidr ? [{ range: formatCidr(mustParseCidr(cidr)), mac }] : []));
   });
 }
 
 /**
- * Returns the rule that sends packets between pods of a bridge through the machine's IP layer, which sees them then.
- * @param condition which of these packets, in the language of nft
+ * Returns the rule that redirects bridged pod-to-pod packets through the node's IP stack.
+ * @param condition an additional nftables match expression
  */
-export function detour({ range, mac }: Bridge, condition = ""): string {
+export function redirectRule({ range, mac }: Bridge, condition = ""): string {
   const ip = familyOf(range) === "IPv4" ? "ip" : "ip6";
   return `${ip} saddr ${range} ${ip} daddr ${range} ${condition}ether daddr set ${mac} meta pkttype set host accept`;
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { planRules } from "./rules.ts";
 
-const facts = {
+const nodeInfo = {
   nodeName: "w1",
   nodePortAddresses: ["127.0.0.1", "172.30.0.21"],
   ownAddresses: ["127.0.0.1", "172.30.0.21", "fd00::21"],
@@ -34,7 +34,7 @@ function slice(name: string, port: { name?: string; port: number; protocol?: str
 }
 
 function check(services: Service[], slices: EndpointSlice[], expected: Record<string, string[]>): void {
-  const rules = planRules(services, slices, facts);
+  const rules = planRules(services, slices, nodeInfo);
   assert.deepEqual(Object.fromEntries([...rules].map(([key, rule]) => [key, [...rule.backends]])), expected);
 }
 
@@ -52,7 +52,7 @@ test("terminating endpoints that still serve are used if no endpoint is ready", 
   });
 });
 
-test("a port is left to a backend in this machine's own network until that is ready", () => {
+test("a port is left to a hostNetwork backend until that is ready", () => {
   const exporter = service("a", { ports: [{ port: 9100 }] });
   const backends = (port: number, own: string) => [slice("a", { port }, `172.30.0.21@w1 ${own}`, "172.30.0.22@w2 ready")];
   check([exporter], backends(9100, "notready"), { "TCP 10.96.0.5:9100": [] });
@@ -79,20 +79,20 @@ test("traffic policies keep traffic on the node", () => {
   check([service("a", { internalTrafficPolicy: "Local" })], slices, { "TCP 10.96.0.5:80": ["10.1.0.1:1"] });
 });
 
-test("with externalTrafficPolicy Local, pods and this machine get the endpoints of all nodes", () => {
+test("with externalTrafficPolicy Local, pods and the node itself get the endpoints of all nodes", () => {
   const spec: Service["spec"] = { type: "NodePort", ports: [{ port: 80, nodePort: 30001 }], externalTrafficPolicy: "Local" };
   const insideOf = (...endpoints: string[]) =>
-    planRules([service("a", spec)], [slice("a", { port: 1 }, ...endpoints)], facts).get("TCP 172.30.0.21:30001")!.inside;
+    planRules([service("a", spec)], [slice("a", { port: 1 }, ...endpoints)], nodeInfo).get("TCP 172.30.0.21:30001")!.inside;
   const clients = ["10.244.0.0/16", "127.0.0.1/32", "172.30.0.21/32", "fd00::21/128"];
   assert.deepEqual(insideOf("10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.2:1"] });
   assert.deepEqual(insideOf("10.1.0.1@w1 ready", "10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.1:1", "10.1.0.2:1"] });
   assert.equal(insideOf("10.1.0.1@w1 ready"), undefined, "all endpoints are here, so all clients get the same");
 });
 
-test("endpoints see the addresses of pods, and with externalTrafficPolicy Local those of all clients", () => {
+test("the source IP is preserved for pods, and with externalTrafficPolicy Local for all clients", () => {
   const spec: Service["spec"] = { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] };
   const visible = (externalTrafficPolicy: string) =>
-    [...planRules([service("a", { ...spec, externalTrafficPolicy })], [], facts)].map(([, rule]) => rule.visible);
+    [...planRules([service("a", { ...spec, externalTrafficPolicy })], [], nodeInfo)].map(([, rule]) => rule.visible);
   const pods = ["10.244.0.0/16"];
   const all = ["0.0.0.0/0", "::/0"];
   assert.deepEqual(
@@ -180,7 +180,7 @@ test("a service without endpoints has a rule without backends", () => {
   check([service("a", {})], [], { "TCP 10.96.0.5:80": [] });
 });
 
-test("external addresses are served, except those behind which a load balancer makes connections of its own", () => {
+test("external IPs are served, except load balancer IPs with ipMode Proxy", () => {
   const balanced = service("a", { type: "LoadBalancer", externalIPs: ["9.9.9.9"], loadBalancerSourceRanges: ["10.0.0.0/8"] });
   balanced.status = {
     loadBalancer: {
@@ -190,7 +190,7 @@ test("external addresses are served, except those behind which a load balancer m
       ],
     },
   };
-  const rules = planRules([balanced], [], facts);
+  const rules = planRules([balanced], [], nodeInfo);
   assert.deepEqual([...rules.keys()], ["TCP 10.96.0.5:80", "TCP 9.9.9.9:80", "TCP 8.8.8.8:80"]);
   assert.deepEqual(
     [...rules.values()].map(({ sources }) => sources),
@@ -204,7 +204,7 @@ test("the label of headless services only counts on slices, and that of other pr
   check([service("a", {}, { "service.kubernetes.io/headless": "" })], [own], { "TCP 10.96.0.5:80": ["10.1.0.1:80"] });
 });
 
-test("a terminating endpoint serves unless it says otherwise", () => {
+test("a terminating endpoint is serving by default", () => {
   const own = slice("a", { port: 80 }, "10.1.0.1@w1 terminating");
   own.endpoints![0]!.conditions = { ready: false, terminating: true };
   check([service("a", {})], [own], { "TCP 10.96.0.5:80": ["10.1.0.1:80"] });
@@ -224,7 +224,7 @@ test("node ports and external addresses only get rules in the families of the se
     const ports = [{ port: 80, nodePort: 30001 }];
     const made = service("a", { type: "LoadBalancer", clusterIP: clusterIPs[0]!, clusterIPs, ports, externalIPs: ["9.9.9.9", "fd09::9"] });
     made.status = { loadBalancer: { ingress: [{ ip: "8.8.8.8" }, { ip: "fd08::8" }] } };
-    return [...planRules([made], [], { ...facts, nodePortAddresses: ["172.30.0.21", "fd00::21"] }).keys()].sort();
+    return [...planRules([made], [], { ...nodeInfo, nodePortAddresses: ["172.30.0.21", "fd00::21"] }).keys()].sort();
   };
   const ipv4 = ["TCP 10.96.0.5:80", "TCP 172.30.0.21:30001", "TCP 8.8.8.8:80", "TCP 9.9.9.9:80"];
   const ipv6 = ["TCP [fd00::21]:30001", "TCP [fd08::8]:80", "TCP [fd09::9]:80", "TCP [fd96::5]:80"];
@@ -234,6 +234,6 @@ test("node ports and external addresses only get rules in the families of the se
 test("the rule of a UDP port names all endpoints that serve, wherever they are", () => {
   const dns = service("a", { ports: [{ port: 53, protocol: "UDP" }], internalTrafficPolicy: "Local" });
   const endpoints = ["10.1.0.1@w1 ready", "10.1.0.2@w1 terminating", "10.1.0.3@w1 notready", "10.1.0.4@w2 ready"];
-  const [rule] = planRules([dns], [slice("a", { port: 53, protocol: "UDP" }, ...endpoints)], facts).values();
+  const [rule] = planRules([dns], [slice("a", { port: 53, protocol: "UDP" }, ...endpoints)], nodeInfo).values();
   assert.deepEqual([rule!.backends, rule!.serving], [["10.1.0.1:53"], ["10.1.0.1:53", "10.1.0.2:53", "10.1.0.4:53"]]);
 });

@@ -14,7 +14,7 @@ const TABLE = `Main:
            /32 link BROADCAST
 `;
 
-test("the kernel's table of IPv4 routes tells which ranges are local", () => {
+test("finds local routes in /proc/net/fib_trie", () => {
   assert.equal(isLocalRange(TABLE, "10.100.0.0/16"), true);
   assert.equal(isLocalRange(TABLE, "10.100.3.4/16"), true);
   assert.equal(isLocalRange(TABLE, "10.100.0.0/24"), false);

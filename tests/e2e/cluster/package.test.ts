@@ -30,7 +30,7 @@ test("the npm package brings up a cluster from an empty folder, with its page, l
   const { url, headers } = await openPage(/http:\S+\?token=\S+/.exec(said)![0]);
   assert.match(await (await fetch(url, { headers })).text(), /<title>/);
   assert.match(await cluster.kubectl("get", "nodes"), /worker1 +Ready/);
-  assert.match(await cluster.flotilla(["lab", "ls"], inFolder), /who-leads/);
+  assert.match(await cluster.flotilla(["lab", "ls"], inFolder), /leader-election/);
   // The experiment allows no request to take longer than two seconds, which an overloaded machine can't promise.
   const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", "kubelet-killed"], inFolder);
   assert.match(stdout + stderr, /killed kubelet-worker1.*^(PASSED$|INCONCLUSIVE\n {2}the host was busy)/ms);

@@ -56,7 +56,7 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
   test("labs can be solved, and an experiment has a verdict", async () => {
     const printed = await flotilla("lab", "test", "1", "13");
     assert.match(printed, /✓ parts/);
-    assert.match(printed, /✓ who-leads/);
+    assert.match(printed, /✓ leader-election/);
     assert.match(await flotilla("chaos", "run", "etcd-leader", "--runs", "1"), /PASSED/);
   });
 

@@ -4,7 +4,7 @@ import { ALLOWED, NONDETERMINISTIC } from "../../../services/apiserver/src/integ
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import { Court } from "./court.ts";
 
-const RESOURCE = { path: "/api/v1/namespaces/referee/configmaps" };
+const RESOURCE = { path: "/api/v1/namespaces/apidiff/configmaps" };
 const CASE = { create: { apiVersion: "v1", kind: "ConfigMap" }, changes: [] };
 
 /** A server that gives the created object these generations, one after the other, and then always the last one. */

@@ -62,7 +62,7 @@ spec:
 apiVersion: v1
 kind: Event
 metadata: {name: old-event}
-involvedObject: {kind: Pod, name: pod, namespace: referee, apiVersion: v1}
+involvedObject: {kind: Pod, name: pod, namespace: apidiff, apiVersion: v1}
 reason: Started
 message: Started container c
 type: Normal
@@ -79,7 +79,7 @@ reportingController: example.com/controller
 reportingInstance: one
 action: Binding
 reason: Scheduled
-regarding: {kind: Pod, name: pod, namespace: referee, apiVersion: v1}
+regarding: {kind: Pod, name: pod, namespace: apidiff, apiVersion: v1}
 note: Assigned pod to n1
 type: Normal
 ---
@@ -110,7 +110,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {name: readers}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: reader}
-subjects: [{kind: User, name: nobody, apiGroup: rbac.authorization.k8s.io}, {kind: ServiceAccount, name: robot, namespace: referee}]
+subjects: [{kind: User, name: nobody, apiGroup: rbac.authorization.k8s.io}, {kind: ServiceAccount, name: robot, namespace: apidiff}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -132,12 +132,12 @@ subjects: [{kind: Group, name: nobodies, apiGroup: rbac.authorization.k8s.io}]
 apiVersion: authorization.k8s.io/v1
 kind: SubjectAccessReview
 metadata: {}
-spec: {user: jane, groups: [readers], resourceAttributes: {namespace: referee, verb: get, resource: pods}}
+spec: {user: jane, groups: [readers], resourceAttributes: {namespace: apidiff, verb: get, resource: pods}}
 ---
 apiVersion: authorization.k8s.io/v1
 kind: LocalSubjectAccessReview
-metadata: {namespace: referee}
-spec: {user: jane, resourceAttributes: {namespace: referee, verb: delete, group: apps, resource: deployments, name: web}}
+metadata: {namespace: apidiff}
+spec: {user: jane, resourceAttributes: {namespace: apidiff, verb: delete, group: apps, resource: deployments, name: web}}
 ---
 apiVersion: authorization.k8s.io/v1
 kind: SelfSubjectAccessReview
@@ -147,7 +147,7 @@ spec: {nonResourceAttributes: {path: /metrics, verb: get}}
 apiVersion: authorization.k8s.io/v1
 kind: SelfSubjectRulesReview
 metadata: {}
-spec: {namespace: referee}
+spec: {namespace: apidiff}
 ---
 apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest
@@ -160,7 +160,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: IPAddress
 metadata: {name: 192.168.7.9}
-spec: {parentRef: {resource: services, name: web, namespace: referee}}
+spec: {parentRef: {resource: services, name: web, namespace: apidiff}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: ServiceCIDR

@@ -15,7 +15,7 @@ export const PLANTS: Record<string, (step: Step) => Step> = {
   "each page is the first one": inPath(/&continue=[^&]*/, ""),
   "a watch only shows the last state": inPath(/(watch=1.*resourceVersion=)\d+/, "$10"),
   "preconditions of deletions are ignored": (step) => (step.method === "DELETE" ? { method: step.method, path: step.path } : step),
-  "there are no quotas and limits": inPath(/\/referee-limited\//, "/referee/"),
+  "there are no quotas and limits": inPath(/\/apidiff-limited\//, "/apidiff/"),
   "tables look like lists": ({ accept: _, ...step }) => step,
   "objects keep their status": inPath(/\/status(\?|$)/, "$1"),
   // This one comes last, because what it stores stays there.

@@ -12,7 +12,7 @@ import { transcribe, transcript } from "./transcript.ts";
 const FILE = join(tmpdir(), `flotilla-transcript-${process.pid}.jsonl`);
 after(() => rmSync(FILE, { force: true }));
 
-const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/referee/configmaps" }]]);
+const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/apidiff/configmaps" }]]);
 const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } }];
 
 /** Returns what was asked, but refuses patches. Their two causes come in another order each time. */

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from "node:http";
 import { type Clock, raceTimeout } from "@flotilla/base";
-import type { Classroom, LabRow, Wish } from "@flotilla/labs";
+import type { Classroom, LabCommand, LabRow } from "@flotilla/labs";
 import { WebSocket } from "ws";
 
 /** A student's lab progress, as reported by their cluster. */
@@ -68,7 +68,7 @@ const isLabRow = (row: Partial<LabRow> | null): boolean =>
   typeof row?.number === "string" && typeof row.name === "string" && Number.isInteger(row.done) && Number.isInteger(row.steps);
 
 function exchangeMessages(socket: WebSocket, student: string): Promise<LabResults> {
-  const send = (command: Wish) => socket.send(JSON.stringify(command));
+  const send = (command: LabCommand) => socket.send(JSON.stringify(command));
   let classroom: Classroom | undefined;
   /** Returns the result once it is complete. @throws Error if the message is malformed */
   const receive = (text: string): LabResults | undefined => {
@@ -78,8 +78,8 @@ function exchangeMessages(socket: WebSocket, student: string): Promise<LabResult
       if (!Array.isArray(labs) || !labs.every(isLabRow)) throw new Error("the list of labs is invalid");
       if (!classroom) {
         // A student who has already started a lab keeps the name chosen there.
-        if (!message.classroom.lab && labs.every(({ done }) => done === 0)) send({ wish: "student", name: student });
-        send({ wish: "results" });
+        if (!message.classroom.lab && labs.every(({ done }) => done === 0)) send({ action: "student", name: student });
+        send({ action: "results" });
       }
       classroom = message.classroom;
       return undefined;

@@ -9,7 +9,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
   const { labs: words } = useTexts();
   const { controlPlanes, workers } = page.fleet.value;
   const start = (lab: string) => {
-    page.labs.wish({ wish: "start", lab });
+    page.labs.send({ action: "start", lab });
     // Open a terminal for the lab's commands, without focusing it: the learner reads first.
     if (page.terminals.value.length === 0) page.openTerminal({ isQuiet: true });
   };
@@ -42,7 +42,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           maxLength={100}
           onChange={({ currentTarget: field }) => {
             const name = field.value.trim();
-            if (name) page.labs.wish({ wish: "student", name });
+            if (name) page.labs.send({ action: "student", name });
             else field.value = student;
           }}
         />
@@ -50,7 +50,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
       </label>
       {labs.some(({ done }) => done > 0) && (
         <p class="results">
-          <button type="button" onClick={() => page.labs.wish({ wish: "results" })}>
+          <button type="button" onClick={() => page.labs.send({ action: "results" })}>
             {words.results}
           </button>{" "}
           <small>{words.resultsHint}</small>

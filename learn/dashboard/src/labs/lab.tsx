@@ -39,10 +39,10 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
       {present && !classroom.isIncomplete && <PresentStep key={done.length} step={present} number={done.length + 1} count={count} />}
       {minutes && <p class="finished">{words.finished(minutes)}</p>}
       <div class="actions">
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.wish({ wish: "stop" })}>
+        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.send({ action: "stop" })}>
           {words.stop}
         </button>
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.wish({ wish: "reset" })}>
+        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.send({ action: "reset" })}>
           {words.reset}
         </button>
       </div>

@@ -22,7 +22,7 @@ export function PresentStep({ step, number, count }: { step: StepView; number: n
       </div>
       {step.hasMoreHints && (
         <div class="actions">
-          <button type="button" onClick={() => page.labs.wish({ wish: "hint" })}>
+          <button type="button" onClick={() => page.labs.send({ action: "hint" })}>
             {step.hints.length === 0 ? words.hint : words.anotherHint}
           </button>
         </div>
@@ -39,7 +39,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
     event.preventDefault();
     for (const { name, answer } of questions) {
       const value = typed[name]?.trim();
-      if (value && value !== answer) page.labs.wish({ wish: "answer", question: name, value });
+      if (value && value !== answer) page.labs.send({ action: "answer", question: name, value });
     }
   };
   return (

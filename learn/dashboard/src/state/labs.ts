@@ -1,5 +1,5 @@
 // The cluster's labs. `flotilla lab follow` runs them, and the dashboard renders its updates.
-import type { Classroom, ClassroomNews, Wish } from "@flotilla/labs/classroom.ts";
+import type { Classroom, ClassroomNews, LabCommand } from "@flotilla/labs/classroom.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Texts } from "../text/en.ts";
 import { keepConnected, type Line } from "./connection.ts";
@@ -17,7 +17,7 @@ export interface Labs {
   follow(texts: Texts): void;
   /** Disconnects, unless a lab is in progress. */
   leave(): void;
-  wish(wish: Wish): void;
+  send(command: LabCommand): void;
 }
 
 export type Reply = { ok: true; reply: { command: string; message: string } } | { ok: false; message: string };
@@ -49,6 +49,6 @@ export function createLabs(ports: Ports, tell: (reply: Reply) => void): Labs {
     leave() {
       if (!classroom.peek()?.lab && !classroom.peek()?.working) end();
     },
-    wish: (wish) => line?.send(JSON.stringify(wish)),
+    send: (command) => line?.send(JSON.stringify(command)),
   };
 }

@@ -6,6 +6,7 @@ import {
   type Classroom,
   type ClassroomNews,
   type Entry,
+  type LabCommand,
   type Language,
   type Observation,
   readGuide,
@@ -13,11 +14,10 @@ import {
   replay,
   valuesFor,
   viewOf,
-  type Wish,
 } from "@flotilla/labs";
 import type { WebSocket } from "ws";
 
-const FOLDER = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-who-leads");
+const FOLDER = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-leader-election");
 const LAB = readLab(readFileSync(join(FOLDER, "lab.yaml"), "utf8"), "lab.yaml");
 /** Simulated time between two observations. */
 const STEP_MS = 2000;
@@ -32,7 +32,7 @@ export class FakeLabs {
 
   connect(socket: WebSocket, language: Language): void {
     this.viewers.set(socket, language);
-    socket.on("message", (text) => this.fulfil(JSON.parse(String(text)) as Wish));
+    socket.on("message", (text) => this.execute(JSON.parse(String(text)) as LabCommand));
     socket.on("close", () => this.viewers.delete(socket));
     this.show();
   }
@@ -55,17 +55,19 @@ export class FakeLabs {
     this.look();
   }
 
-  private fulfil(wish: Wish): void {
-    if (wish.wish === "answer") this.entries.push({ at_ms: this.at_ms, type: "answered", question: wish.question, value: wish.value });
-    else if (wish.wish === "hint") {
+  private execute(command: LabCommand): void {
+    if (command.action === "answer")
+      this.entries.push({ at_ms: this.at_ms, type: "answered", question: command.question, value: command.value });
+    else if (command.action === "hint") {
       const step = LAB.spec.steps[replay(LAB, this.entries).step]!;
       this.entries.push({ at_ms: this.at_ms, type: "hinted", step: step.name });
-    } else if (wish.wish === "student") this.student = wish.name;
-    else if (wish.wish === "results") this.tell({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
+    } else if (command.action === "student") this.student = command.name;
+    else if (command.action === "results")
+      this.tell({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
     else {
-      if (wish.wish === "stop") this.stop();
+      if (command.action === "stop") this.stop();
       else this.start();
-      this.tell({ done: wish.wish, command: `flotilla lab ${wish.wish}` });
+      this.tell({ done: command.action, command: `flotilla lab ${command.action}` });
     }
     this.look();
   }

@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import type { ClassroomNews, Wish } from "@flotilla/labs";
+import type { ClassroomNews, LabCommand } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 import { Follower } from "../run/follower.ts";
 import type { Command } from "./command.ts";
@@ -15,7 +15,7 @@ export const follow: Command = async ({ desk, screen, input, signal }) => {
   const lines = createInterface({ input });
   lines.on("line", (line) => {
     try {
-      follower.fulfil(JSON.parse(line) as Wish);
+      follower.execute(JSON.parse(line) as LabCommand);
     } catch (error) {
       tell({ problem: TutorError.messageOf(error, desk.language) });
     }

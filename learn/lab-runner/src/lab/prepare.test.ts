@@ -10,7 +10,7 @@ import { begin } from "./prepare.ts";
 test("a lab doesn't delete a user's namespace of the same name", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  api.seed(Namespaces, { metadata: { name: "lab-parts" } });
+  api.seed(Namespaces, { metadata: { name: "lab-components" } });
   api.react("deletecollection", "pods", () => assert.fail("the pods are deleted"));
   const desk = {
     api,
@@ -20,6 +20,6 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
     alone: (work: () => Promise<unknown>) => work(),
   } as unknown as Desk;
   const found = { lab: { name: "parts", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
-  await assert.rejects(begin(desk, found, desk.archive, assert.fail), /the namespace lab-parts was not created by a lab/);
+  await assert.rejects(begin(desk, found, desk.archive, assert.fail), /the namespace lab-components was not created by a lab/);
   assert.deepEqual(api.writes(), []);
 });

@@ -20,8 +20,8 @@ for (const folder of labFolders(LABS)) {
 }
 
 test("a lab is found by number, name and directory", () => {
-  const expected = findLab(LABS, "who-leads");
-  for (const word of ["13", "13-who-leads", expected]) assert.equal(findLab(LABS, word), expected);
+  const expected = findLab(LABS, "leader-election");
+  for (const word of ["13", "13-leader-election", expected]) assert.equal(findLab(LABS, word), expected);
   assert.equal(findLab(LABS, "4"), findLab(LABS, "04"));
   assert.throws(() => findLab(LABS, "99"), /lab "99" not found/);
 });

@@ -3,13 +3,13 @@ import {
   type Classroom,
   type ClassroomNews,
   type Entry,
+  type LabCommand,
   type LabRow,
   type LabView,
   type Language,
   type Run,
   replay,
   viewOf,
-  type Wish,
 } from "@flotilla/labs";
 import { TutorError } from "../errors.ts";
 import { type FoundLab, findFolder } from "../lab/catalog.ts";
@@ -107,16 +107,16 @@ export class Follower {
     this.told = text;
   }
 
-  fulfil(wish: Wish): void {
-    switch (wish.wish) {
+  execute(command: LabCommand): void {
+    switch (command.action) {
       case "start":
-        return this.change("preparing", wish.wish, wish.lab, () => this.begin(this.find(wish.lab)));
+        return this.change("preparing", command.action, command.lab, () => this.begin(this.find(command.lab)));
       case "reset":
-        return this.change("preparing", wish.wish, "", () => this.begin(currentOf(this.desk).folder));
+        return this.change("preparing", command.action, "", () => this.begin(currentOf(this.desk).folder));
       case "stop":
-        return this.change("ending", wish.wish, "", async () => void (await end(this.desk)));
+        return this.change("ending", command.action, "", async () => void (await end(this.desk)));
       case "student":
-        this.desk.rememberStudent(wish.name);
+        this.desk.rememberStudent(command.name);
         this.labs = progressOf(this.desk);
         return;
       case "results": {
@@ -125,7 +125,7 @@ export class Follower {
         return this.tell(results ? { results } : { problem: MESSAGES[language].noResults(student) });
       }
       case "answer":
-        return this.note({ type: "answered", question: wish.question, value: wish.value });
+        return this.note({ type: "answered", question: command.question, value: command.value });
       case "hint": {
         const step = this.open?.found.lab.spec.steps[runOf(this.open).step];
         return step && this.note({ type: "hinted", step: step.name });

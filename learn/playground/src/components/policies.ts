@@ -1,7 +1,7 @@
 import { Namespaces, NetworkPolicies, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { createInformerFactory } from "@flotilla/client";
-import { factsOf, namespaceLabels, PolicyModel, parsePolicy } from "@flotilla/kube-proxy/network-policy";
+import { namespaceLabels, PolicyModel, parsePolicy, podInfoOf } from "@flotilla/kube-proxy/network-policy";
 import type { SimProcess } from "../virtual/process.ts";
 
 /** Enforces the cluster's NetworkPolicies on connections between pods, as kube-proxy does. */
@@ -20,7 +20,7 @@ export class PolicyJudge {
       this.model = () => {
         known ??= new PolicyModel({
           policies: policies.lister.list().map(parsePolicy),
-          pods: pods.lister.list().flatMap((pod) => factsOf(pod) ?? []),
+          pods: pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? []),
           namespaces: namespaceLabels(namespaces.lister.list()),
         });
         return known;

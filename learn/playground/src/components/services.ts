@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
 import { createInformerFactory } from "@flotilla/client";
 import { answerZone, type ClusterState, clusterInformers, createClusterState } from "@flotilla/dns/cluster-zone";
-import { type NodeFacts, planRules } from "@flotilla/kube-proxy/rules";
+import { type NodeInfo, planRules } from "@flotilla/kube-proxy/rules";
 import { DOMAIN } from "../network/names.ts";
 import type { Place, ServiceRoutes } from "../network/pod-network.ts";
 import type { Program } from "../virtual/supervisor.ts";
@@ -79,7 +79,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const address = this.nodes.find(({ name }) => name === node)?.address;
     // Only the cluster's nodes have Service rules.
     if (address === undefined) return new Map();
-    const facts: NodeFacts = {
+    const facts: NodeInfo = {
       nodeName: node,
       nodePortAddresses: [address],
       ownAddresses: [address],

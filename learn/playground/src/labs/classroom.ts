@@ -3,7 +3,7 @@ import type { Current } from "@flotilla/lab-runner/core";
 import type { Site } from "../dashboard/site.ts";
 import type { Shelf } from "./storage.ts";
 
-/** The files of the `labs` directory, by path, such as "13-who-leads/lab.yaml". */
+/** The files of the `labs` directory, by path, such as "13-leader-election/lab.yaml". */
 export type LabFiles = Readonly<Record<string, string>>;
 
 /** The state that all lab environments of a tab share. There is one environment per language in which the dashboard has shown the labs. */

@@ -1,5 +1,5 @@
 import { Follower, TutorError } from "@flotilla/lab-runner/core";
-import type { ClassroomNews, Wish } from "@flotilla/labs";
+import type { ClassroomNews, LabCommand } from "@flotilla/labs";
 import type { PageSocket } from "../dashboard/messages.ts";
 import type { Site } from "../dashboard/site.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";
@@ -38,11 +38,11 @@ async function follow(opened: Promise<Classroom>, socket: PageSocket, language: 
   const tell = (news: ClassroomNews) => socket.send(JSON.stringify(news));
   const over = new AbortController();
   socket.on("close", () => over.abort());
-  let fulfil = (_wish: Wish) => {}; // the dashboard hasn't received any labs yet
-  socket.on("text", (text) => fulfil(JSON.parse(text) as Wish));
+  let execute = (_command: LabCommand) => {}; // the dashboard hasn't received any labs yet
+  socket.on("text", (text) => execute(JSON.parse(text) as LabCommand));
   try {
     const follower = new Follower(new TabDesk(await opened, language), tell);
-    fulfil = (wish) => follower.fulfil(wish);
+    execute = (command) => follower.execute(command);
     await follower.run(over.signal);
   } catch (error) {
     tell({ problem: TutorError.messageOf(error, language) });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Classroom, ClassroomNews, Wish } from "@flotilla/labs";
+import type { Classroom, ClassroomNews, LabCommand } from "@flotilla/labs";
 import { type Opened, openCluster } from "../dashboard/open.ts";
 import { saveSite } from "../dashboard/save.ts";
 import type { SavedCluster } from "../dashboard/saved.ts";
@@ -40,7 +40,7 @@ function openLabs({ site }: Opened, byte: number) {
   };
   labs(socket, new URLSearchParams());
   return {
-    wish: (wish: Wish) => hear(JSON.stringify(wish)),
+    send: (command: LabCommand) => hear(JSON.stringify(command)),
     /** The lab in progress, once this many steps are done. */
     after: (steps: number) => () =>
       classroom?.lab && !classroom.working && classroom.lab.steps.filter(({ result }) => result).length === steps
@@ -56,12 +56,12 @@ test("a lab in progress is saved with its cluster, resumes in another browser, a
   await until(before, () => isReady(before));
   const first = openLabs(before, 1);
   await until(before, first.isOver);
-  first.wish({ wish: "start", lab: "who-leads" });
+  first.send({ action: "start", lab: "leader-election" });
   await until(before, first.after(0));
   const leader = await until(before, () =>
     [...site.observation.live.table].find(([, entry]) => "term" in entry && entry.role === "leader"),
   );
-  first.wish({ wish: "answer", question: "leader", value: leader[0].slice("member/".length) });
+  first.send({ action: "answer", question: "leader", value: leader[0].slice("member/".length) });
   const lab = await until(before, first.after(1));
   let file: SavedCluster | undefined;
   void saveSite(site, 1).then((saved) => (file = saved));
@@ -71,6 +71,6 @@ test("a lab in progress is saved with its cluster, resumes in another browser, a
   const second = openLabs(after, 2);
   assert.deepEqual(await until(after, second.after(1)), lab);
   await until(after, () => isReady(after));
-  second.wish({ wish: "stop" });
+  second.send({ action: "stop" });
   await until(after, second.isOver);
 });

@@ -18,13 +18,13 @@ import { assembleX64 } from "./x64.ts";
  *
  * It has no signal handlers. As PID 1 of its namespace, it can only be terminated by SIGKILL.
  */
-export function pauseBinary(machine: string): Buffer {
+export function pauseBinary(arch: string): Buffer {
   const programs: Record<string, () => Program> = {
     x64: () => ({ machine: "x64", code: assembleX64() }),
     arm64: () => ({ machine: "arm64", code: assembleArm64() }),
   };
-  const program = programs[machine];
-  if (!program) throw new Error(`no pause binary for architecture "${machine}"; known: ${Object.keys(programs).join(", ")}`);
+  const program = programs[arch];
+  if (!program) throw new Error(`no pause binary for architecture "${arch}"; known: ${Object.keys(programs).join(", ")}`);
   return elfFile(program());
 }
 

@@ -109,7 +109,7 @@ export class Aggregator {
   /** Rejects a call over gRPC to an extension server's group. Calls over gRPC have no path that could be forwarded. */
   private refuseGrpc({ group, version }: RequestInfo): undefined {
     if (!this.byName.has(`${version}.${group}`)) return undefined;
-    throw apiError("BadRequest", `${group}/${version} is served by an extension API server, which is reached over REST alone`);
+    throw apiError("BadRequest", `${group}/${version} is served by an extension API server, which is only reachable over REST`);
   }
 
   /** Priorities of groups and versions in discovery, from their APIServices or else from built-in defaults. */

@@ -22,7 +22,7 @@ test("each locally served version gets an APIService, and user-created ones are 
       .filter((name) => name.endsWith(group));
   await run(5_000);
   assert.deepEqual([names("apps"), names("theirs.example.com")], [["v1.apps"], ["v1.theirs.example.com"]]);
-  assert.equal(cachedObject(store, "apiservices", "", "v1beta1.metrics.k8s.io"), undefined, "left to an add-on");
+  assert.equal(cachedObject(store, "apiservices", "", "v1beta1.metrics.k8s.io"), undefined, "left to an addon");
   store.seed("customresourcedefinitions", crd("v1", "v2"));
   await run(1_000);
   assert.deepEqual(names(".example.com"), ["v1.example.com", "v1.theirs.example.com", "v2.example.com"]);

@@ -12,12 +12,12 @@ export class AuditMetrics {
     const registers = [registry];
     this.events = new Counter({
       name: "apiserver_audit_event_total",
-      help: "Audit events made and sent to the audit backends.",
+      help: "Audit events generated and sent to the audit backends.",
       registers,
     });
     this.errors = new Counter({
       name: "apiserver_audit_error_total",
-      help: "Audit events that were lost, by the plug-in that lost them.",
+      help: "Audit events that were lost, by the plugin that lost them.",
       labelNames: ["plugin"],
       registers,
     });
@@ -29,7 +29,7 @@ export class AuditMetrics {
     });
     this.rejections = new Counter({
       name: "apiserver_audit_requests_rejected_total",
-      help: "Requests refused because they could not be recorded.",
+      help: "Requests rejected because they could not be recorded.",
       registers,
     });
   }

@@ -81,6 +81,6 @@ export class WebhookSink implements Sink {
       signal: this.giveUp.signal,
     });
     for await (const _ of answer);
-    if (status < 200 || status > 299) throw new Error(`the server answered ${status}`);
+    if (status < 200 || status > 299) throw new Error(`the server returned ${status}`);
   }
 }

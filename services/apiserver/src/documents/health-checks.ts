@@ -16,7 +16,7 @@ export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: Post
     // Upstream's check detects a blocked log. Here, that would block the whole process, including this response.
     { name: "log", on: ALL, check: () => undefined },
     { name: "etcd", on: ALL, check: () => store.fault },
-    { name: "informer-sync", on: ["readyz"], check: () => (store.ready ? undefined : "caches are not filled") },
+    { name: "informer-sync", on: ["readyz"], check: () => (store.ready ? undefined : "caches are not synced") },
     ...hooks.names.flatMap((name) => started(`poststarthook/${name}`, name)),
     ...started("autoregister-completion", "kube-apiserver-autoregistration"),
     { name: "shutdown", on: ["readyz"], check: () => (readiness.leaving ? "process is shutting down" : undefined) },

@@ -7,43 +7,51 @@ import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
 import { AUDIT_MODES, type AuditConfig, type AuditMode, type Delivery } from "../audit/create.ts";
 import type { WebhookTarget } from "../audit/webhook-sink.ts";
 
-const MODE_HELP = `Strategy for sending audit events: batch does not keep answers waiting, blocking does, blocking-strict refuses requests whose event is lost.`;
+const MODE_HELP = `Strategy for sending audit events: batch sends them asynchronously, blocking delays responses, blocking-strict also rejects requests whose event is lost.`;
 
 /** Flags for auditing, with kube-apiserver's names and defaults. */
 export const AUDIT_FLAGS = {
-  "audit-policy-file": { type: "string", isFile: true, help: "File with the policy that says which requests are recorded." },
+  "audit-policy-file": { type: "string", isFile: true, help: "Path to the audit policy file." },
   "audit-log-path": { type: "string", help: "File to which audit events are written; '-' means standard out." },
-  "audit-log-format": { type: "string", default: "json", help: "Format of saved audits; json is the one." },
-  "audit-log-maxage": { type: "int", default: 366, help: "Days to keep old audit log files; 0 for ever." },
+  "audit-log-format": { type: "string", default: "json", help: "Format of saved audits; only json is supported." },
+  "audit-log-maxage": { type: "int", default: 366, help: "Days to keep old audit log files; 0 keeps them forever." },
   "audit-log-maxbackup": { type: "int", default: 100, help: "Old audit log files to keep; 0 for all." },
-  "audit-log-maxsize": { type: "int", default: 100, help: "Megabytes after which the audit log file is rotated; 0 turns rotation off." },
-  "audit-log-compress": { type: "bool", default: false, help: "Compress old audit log files by gzip." },
+  "audit-log-maxsize": { type: "int", default: 100, help: "Megabytes after which the audit log file is rotated; 0 disables rotation." },
+  "audit-log-compress": { type: "bool", default: false, help: "Compress old audit log files with gzip." },
   "audit-log-mode": { type: "string", default: "blocking", help: MODE_HELP },
-  "audit-log-batch-buffer-size": { type: "int", default: 10_000, help: "Events that may wait to be written. Only in batch mode." },
-  "audit-log-batch-max-size": { type: "int", default: 1, help: "Events of one write. Only in batch mode." },
-  "audit-log-batch-max-wait": { type: "duration", default: 0, help: "Time after which a write is done although it is not full." },
+  "audit-log-batch-buffer-size": { type: "int", default: 10_000, help: "Size of the event buffer. Only in batch mode." },
+  "audit-log-batch-max-size": { type: "int", default: 1, help: "Maximum events per batch. Only in batch mode." },
+  "audit-log-batch-max-wait": { type: "duration", default: 0, help: "Time to wait before writing a partial batch." },
   "audit-log-batch-throttle-enable": { type: "bool", default: false, help: "Whether writes are throttled. Only in batch mode." },
-  "audit-log-batch-throttle-qps": { type: "float", default: 0, help: "Writes per second on average." },
-  "audit-log-batch-throttle-burst": { type: "int", default: 0, help: "Writes at once after a quiet time." },
-  "audit-log-truncate-enabled": { type: "bool", default: false, help: "Whether long events lose their bodies." },
-  "audit-log-truncate-max-event-size": { type: "int", default: 102_400, help: "Bytes of the longest event." },
-  "audit-log-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Bytes of the longest write." },
+  "audit-log-batch-throttle-qps": { type: "float", default: 0, help: "Maximum average batches per second." },
+  "audit-log-batch-throttle-burst": { type: "int", default: 0, help: "Maximum burst of batches." },
+  "audit-log-truncate-enabled": {
+    type: "bool",
+    default: false,
+    help: "Whether to strip request and response bodies from oversized events.",
+  },
+  "audit-log-truncate-max-event-size": { type: "int", default: 102_400, help: "Maximum event size in bytes." },
+  "audit-log-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Maximum batch size in bytes." },
   "audit-webhook-config-file": { type: "string", isFile: true, help: "kubeconfig of the server to which audit events are posted." },
-  "audit-webhook-initial-backoff": { type: "duration", default: 10_000, help: "Time before a failed post is repeated for the first time." },
+  "audit-webhook-initial-backoff": { type: "duration", default: 10_000, help: "Time to wait before the first retry of a failed request." },
   "audit-webhook-mode": { type: "string", default: "batch", help: MODE_HELP },
-  "audit-webhook-batch-buffer-size": { type: "int", default: 10_000, help: "Events that may wait to be posted. Only in batch mode." },
-  "audit-webhook-batch-max-size": { type: "int", default: 400, help: "Events of one post. Only in batch mode." },
+  "audit-webhook-batch-buffer-size": { type: "int", default: 10_000, help: "Size of the event buffer. Only in batch mode." },
+  "audit-webhook-batch-max-size": { type: "int", default: 400, help: "Maximum events per batch. Only in batch mode." },
   "audit-webhook-batch-max-wait": {
     type: "duration",
     default: 30_000,
-    help: "Time after which a batch is posted although it is not full.",
+    help: "Time to wait before sending a partial batch.",
   },
-  "audit-webhook-batch-throttle-enable": { type: "bool", default: true, help: "Whether posts are throttled. Only in batch mode." },
-  "audit-webhook-batch-throttle-qps": { type: "float", default: 10, help: "Posts per second on average." },
-  "audit-webhook-batch-throttle-burst": { type: "int", default: 15, help: "Posts at once after a quiet time." },
-  "audit-webhook-truncate-enabled": { type: "bool", default: false, help: "Whether long events lose their bodies." },
-  "audit-webhook-truncate-max-event-size": { type: "int", default: 102_400, help: "Bytes of the longest event." },
-  "audit-webhook-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Bytes of the longest post." },
+  "audit-webhook-batch-throttle-enable": { type: "bool", default: true, help: "Whether batches are throttled. Only in batch mode." },
+  "audit-webhook-batch-throttle-qps": { type: "float", default: 10, help: "Maximum average batches per second." },
+  "audit-webhook-batch-throttle-burst": { type: "int", default: 15, help: "Maximum burst of batches." },
+  "audit-webhook-truncate-enabled": {
+    type: "bool",
+    default: false,
+    help: "Whether to strip request and response bodies from oversized events.",
+  },
+  "audit-webhook-truncate-max-event-size": { type: "int", default: 102_400, help: "Maximum event size in bytes." },
+  "audit-webhook-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Maximum batch size in bytes." },
 } as const satisfies FlagSpecs;
 
 type Given = Flags<typeof AUDIT_FLAGS>;

@@ -79,7 +79,7 @@ function objectOf(reply: Extract<Reply, { type: "object" | "list" }>, options: R
     return tableOf(definition, objects, options, reply.type === "list" ? reply.metadata : undefined);
   if (definition && options.format.as !== "object") {
     const partials = objects.map((object) => partialObject(definition, object, options.format.version));
-    if (reply.type === "object" && partials[0]) return partials[0];
+    if (reply.type === "object") return partials[0]!;
     return {
       kind: "PartialObjectMetadataList",
       apiVersion: `meta.k8s.io/${options.format.version}`,

@@ -21,7 +21,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
   gauge("apiserver_registered_watchers", "Watches that are open, by resource.", (resource) => store.cache(resource).watchers);
   new Counter({
     name: "apiserver_storage_list_total",
-    help: "Number of lists that were read from the store and not from the cache, by resource.",
+    help: "Number of lists that were read from etcd and not from the cache, by resource.",
     labelNames: ["resource"],
     registers,
     collect() {

@@ -63,7 +63,7 @@ async function errorOf(backendResponse: IncomingMessage, pod: string): Promise<E
   if (backendResponse.statusCode === 400) return apiError("BadRequest", text);
   if (backendResponse.statusCode === 404)
     return apiError("NotFound", `the server could not find the requested resource ( pods/log ${pod})`, { kind: "pods/log", name: pod });
-  return apiError("InternalError", `Internal error occurred: ${text || `the kubelet answered ${backendResponse.statusCode}`}`);
+  return apiError("InternalError", `Internal error occurred: ${text || `the kubelet returned ${backendResponse.statusCode}`}`);
 }
 
 function streamLogs(backendResponse: IncomingMessage, response: StreamResponse): Promise<void> {

@@ -38,7 +38,7 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
 }
 
 /** Awaits an idempotent call. "Not found" and "not modified" count as success. */
-export async function quietly(call: Promise<unknown>, allowed = [304, 404]): Promise<void> {
+export async function ignoreStatuses(call: Promise<unknown>, allowed = [304, 404]): Promise<void> {
   await call.catch((error) => {
     if (!allowed.includes(statusOf(error) ?? 0)) throw error;
   });

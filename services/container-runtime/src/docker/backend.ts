@@ -4,10 +4,10 @@ import { type Container, ContainerState, type RuntimeCondition } from "@flotilla
 import { connectDocker, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
-import type { DockerConfig, DockerContext, DockerPorts } from "./context.ts";
+import type { DockerConfig, DockerContext, DockerDeps } from "./context.ts";
 import { podsCgroup } from "./host-config.ts";
 import { createImages, type Images } from "./images.ts";
-import { type ContainerFacts, factsOf } from "./labels.ts";
+import { type ContainerData, criDataOf } from "./labels.ts";
 import { ensurePauseImage } from "./pause-image.ts";
 import { createPodCgroups, type PodCgroups } from "./pod-cgroups.ts";
 import { privilegesOf } from "./privileged.ts";
@@ -16,8 +16,8 @@ import { Sandboxes } from "./sandboxes.ts";
 import { layerSize, statsOf } from "./stats.ts";
 import { attachSession, execSession, execSync } from "./streams.ts";
 
-/** The parts that carry out the calls of a backend. */
-interface Parts {
+/** The components that implement the backend's calls. */
+interface BackendDeps {
   context: DockerContext;
   sandboxes: Sandboxes;
   containers: Containers;
@@ -26,36 +26,36 @@ interface Parts {
 }
 
 /** The runtime handler that runs pods as Docker containers. */
-export async function createDockerBackend(ports: DockerPorts, config: DockerConfig): Promise<Backend> {
-  const context = await connect(ports, config);
+export async function createDockerBackend(deps: DockerDeps, config: DockerConfig): Promise<Backend> {
+  const context = await connect(deps, config);
   const files = createSandboxFiles(config.rootDir);
   const images = createImages(context);
   const podCgroups = createPodCgroups(context.podsCgroup);
   const containers = new Containers(context, files, images, podCgroups);
-  const parts = { context, images, podCgroups, containers, sandboxes: new Sandboxes(context, files) };
+  const backend = { context, images, podCgroups, containers, sandboxes: new Sandboxes(context, files) };
   return {
-    ...about(context),
-    ...sandboxCalls(parts),
-    ...containerCalls(parts),
-    ...streamCalls(parts),
+    ...runtimeInfo(context),
+    ...sandboxCalls(backend),
+    ...containerCalls(backend),
+    ...streamCalls(backend),
     ...imageCalls(images),
     watch: (listener) => context.lists.watch(listener),
     close: async () => context.lists.close(),
   };
 }
 
-/** Asks the daemon about itself, and has it make the pause image. @throws CriError if it doesn't answer */
-async function connect(ports: DockerPorts, config: DockerConfig): Promise<DockerContext> {
+/** Queries the daemon's info and ensures the pause image. @throws CriError if the daemon is unreachable */
+async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerContext> {
   const docker = connectDocker(config.dockerEndpoint);
   const info = await docker.info().catch((error: Error) => {
-    throw criErrors.failed("Docker does not answer", error.message);
+    throw criErrors.failed("cannot connect to the Docker daemon", error.message);
   });
   const pauseImageId = ensurePauseImage(docker, config.pauseImage);
-  pauseImageId.catch((error) => ports.log.error("could not make the pause image", { image: config.pauseImage, error }));
-  // The last label tells apart the containers of several adapters that were started without --labels.
+  pauseImageId.catch((error) => deps.log.error("could not build the pause image", { image: config.pauseImage, error }));
+  // The last label distinguishes the containers of several runtimes that were started without --labels.
   const labels = { ...config.labels, "flotilla.cri.root": config.rootDir };
   return {
-    ...ports,
+    ...deps,
     ...config,
     docker,
     labels,
@@ -64,23 +64,23 @@ async function connect(ports: DockerPorts, config: DockerConfig): Promise<Docker
     podsCgroup: podsCgroup(info.CgroupDriver, config.cgroupParent, readFileSync("/proc/1/cgroup", "utf8")),
     privileges: privilegesOf(),
     pauseImageId,
-    lists: new ContainerLists(docker, ports.clock, labels),
+    lists: new ContainerLists(docker, deps.clock, labels),
   };
 }
 
-/** What the handler is and can do, and whether it works. */
-function about({ docker, network, version }: DockerContext) {
+/** The handler's name, features, version and conditions. */
+function runtimeInfo({ docker, network, version }: DockerContext) {
   return {
     handler: "docker",
     costlyLookup: true,
     // Docker always adds the groups from the image's own files.
     features: { supplementalGroupsPolicy: false },
-    // All of Docker's containers have the users of its daemon.
+    // All Docker containers share the daemon's user namespace.
     handlerFeatures: { recursiveReadOnlyMounts: false, userNamespaces: false },
     version: async () => ({ name: "docker", version }),
     async conditions() {
-      const answer = await docker.ping().catch((error: Error) => error);
-      const down = answer instanceof Error ? answer.message : undefined;
+      const pong = await docker.ping().catch((error: Error) => error);
+      const down = pong instanceof Error ? pong.message : undefined;
       const problem = await network.problem();
       return [
         condition("RuntimeReady", down && `docker daemon is not ready: ${down}`, "DockerDaemonNotReady"),
@@ -90,14 +90,15 @@ function about({ docker, network, version }: DockerContext) {
   } satisfies Partial<Backend>;
 }
 
-function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }: Parts) {
+function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }: BackendDeps) {
   const inSandbox = async (id: string) => (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
   const withUid = async (id: string) => ({ id, uid: (await sandboxes.facts(id)).metadata.uid });
   return {
     ownsSandbox: (id) => exists(sandboxes.facts(id)),
     async runSandbox(sandbox) {
+      if (!sandbox.metadata) throw criErrors.missing("config.metadata");
       const id = await lists.afterCreation("sandbox", sandboxes.run(sandbox));
-      podCgroups.create({ id, uid: sandbox.metadata!.uid }, sandbox.linux?.resources);
+      podCgroups.create({ id, uid: sandbox.metadata.uid }, sandbox.linux?.resources);
       return id;
     },
     async stopSandbox(id) {
@@ -107,7 +108,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
     },
     async removeSandbox(id) {
       await Promise.all((await inSandbox(id)).map((c) => lists.afterChange("container", c.id, containers.remove(c.id))));
-      // A sandbox that is gone already has nothing left to remove.
+      // A sandbox that no longer exists has nothing left to remove.
       const owner = await withUid(id).catch(undefinedIfNotFound);
       await sandboxes.stop(id);
       await lists.afterChange("sandbox", id, sandboxes.remove(id));
@@ -119,7 +120,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
   } satisfies Partial<Backend>;
 }
 
-function containerCalls({ context, containers }: Parts) {
+function containerCalls({ context, containers }: BackendDeps) {
   const { lists } = context;
   return {
     ownsContainer: (id) => exists(containers.inspect(id)),
@@ -133,8 +134,12 @@ function containerCalls({ context, containers }: Parts) {
     reopenLog: async () => {}, // Docker rotates its log itself, and the link to it stays valid
     async containerStats(id) {
       const { status } = await containers.status(id, false);
-      const stats = await statsOf(context, status!);
-      return { ...stats, writableLayer: { ...stats.writableLayer!, usedBytes: { value: await layerSize(context, id) } } };
+      if (!status) throw criErrors.containerNotFound(id);
+      const stats = await statsOf(context, status);
+      return {
+        ...stats,
+        writableLayer: stats.writableLayer && { ...stats.writableLayer, usedBytes: { value: await layerSize(context, id) } },
+      };
     },
     async listContainerStats(filter) {
       const wanted = { id: "", podSandboxId: "", labelSelector: {}, ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
@@ -144,17 +149,17 @@ function containerCalls({ context, containers }: Parts) {
   } satisfies Partial<Backend>;
 }
 
-function streamCalls({ context, sandboxes, containers }: Parts) {
+function streamCalls({ context, sandboxes, containers }: BackendDeps) {
   return {
     execSync: (id, command, timeout_s) => execSync(context, id, command, timeout_s),
     exec: (id, options) => execSession(context, id, options),
     async attach(id, options) {
       const { Config } = await containers.inspect(id);
-      return attachSession(context, id, { ...options, tty: factsOf<ContainerFacts>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
+      return attachSession(context, id, { ...options, tty: criDataOf<ContainerData>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
     },
     async dial(id, port) {
-      const facts = await sandboxes.facts(id);
-      if (facts.hostNetwork) return dialHost("127.0.0.1", port);
+      const data = await sandboxes.facts(id);
+      if (data.hostNetwork) return dialHost("127.0.0.1", port);
       return dialPod(`/proc/${await sandboxes.pid(id)}/ns/net`, sandboxes.ips(id)[0], port);
     },
   } satisfies Partial<Backend>;
@@ -170,7 +175,7 @@ function imageCalls(images: Images) {
   } satisfies Partial<Backend>;
 }
 
-const exists = (look: Promise<unknown>): Promise<boolean> => look.catch(undefinedIfNotFound).then((found) => found !== undefined);
+const exists = (lookup: Promise<unknown>): Promise<boolean> => lookup.catch(undefinedIfNotFound).then((found) => found !== undefined);
 
 function condition(type: string, problem: string | undefined, reason: string): RuntimeCondition {
   return { type, status: !problem, reason: problem ? reason : "", message: problem ?? "" };

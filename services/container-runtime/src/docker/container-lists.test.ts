@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import type Docker from "dockerode";
 import { ContainerLists } from "./container-lists.ts";
 
-/** A daemon that counts the questions and answers with their number. */
+/** A fake daemon that counts list requests and responds with the count. */
 function setUp() {
   const clock = new FakeClock();
   const streams: PassThrough[] = [];
@@ -27,9 +27,9 @@ function setUp() {
 }
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test("Docker is only asked again after an event that changes a list", async () => {
+test("Docker is only queried again after an event that changes a list", async () => {
   const { get, event } = setUp();
-  await get(); // the events aren't received yet, so this answer can't be kept
+  await get(); // the event stream isn't open yet, so this response can't be cached
   await settled();
   assert.deepEqual([await get(), await get(), await get()], [2, 2, 2]);
   await event("exec_start: sh -c true");
@@ -38,17 +38,17 @@ test("Docker is only asked again after an event that changes a list", async () =
   assert.deepEqual([await get(), await get()], [3, 3]);
 });
 
-test("an answer is not kept if something changes while Docker answers", async () => {
+test("a response isn't cached if something changes while the request is in flight", async () => {
   const { get, lists } = setUp();
   await get();
   await settled();
-  const asked = get();
+  const queried = get();
   lists.changed();
-  assert.equal(await asked, 2);
+  assert.equal(await queried, 2);
   assert.equal(await get(), 3);
 });
 
-test("an answer is not used for longer than ten seconds", async () => {
+test("a cached response expires after ten seconds", async () => {
   const { clock, get } = setUp();
   await get();
   await settled();
@@ -57,7 +57,7 @@ test("an answer is not used for longer than ten seconds", async () => {
   assert.equal(await get(), 3);
 });
 
-test("without events Docker is asked each time, and the events are requested again", async () => {
+test("without an event stream Docker is queried every time, and the stream is reopened", async () => {
   const { get, streams } = setUp();
   await get();
   await settled();
@@ -70,41 +70,41 @@ test("without events Docker is asked each time, and the events are requested aga
   assert.deepEqual([await get(), await get()], [4, 4]);
 });
 
-/** A daemon with containers, which notes about which of them it was asked. */
+/** A fake daemon with containers, which records the IDs in each query. */
 async function withContainers(...ids: string[]) {
   const states = new Map(ids.map((id) => [id, "created"]));
-  const asked: (string[] | undefined)[] = [];
+  const queried: (string[] | undefined)[] = [];
   const events = new PassThrough();
-  let answers: (() => void)[] | undefined;
+  let responses: (() => void)[] | undefined;
   const daemon = {
     listContainers: async ({ filters }: { filters: { id?: string[] } }) => {
-      asked.push(filters.id);
+      queried.push(filters.id);
       const found = [...states].filter(([id]) => !filters.id || filters.id.includes(id)).map(([Id, State]) => ({ Id, State }));
-      if (answers) await new Promise<void>((resolve) => answers!.push(resolve));
+      if (responses) await new Promise<void>((resolve) => responses!.push(resolve));
       return found;
     },
     getEvents: async () => events,
   };
   const lists = new ContainerLists(daemon as unknown as Docker, new FakeClock(), {});
   const get = async () => Object.fromEntries((await lists.get("container")).map(({ Id, State }) => [Id, State]));
-  await get(); // opens the events
+  await get(); // opens the event stream
   await settled();
   await get();
-  asked.length = 0;
-  /** Holds answers back until the returned function is called. */
+  queried.length = 0;
+  /** Delays responses until the returned function is called. */
   const hold = () => {
     const held: (() => void)[] = [];
-    answers = held;
+    responses = held;
     return () => {
-      answers = undefined;
-      for (const answer of held) answer();
+      responses = undefined;
+      for (const response of held) response();
     };
   };
-  return { states, asked, lists, get, events, hold };
+  return { states, asked: queried, lists, get, events, hold };
 }
 
-test("Docker is only asked about the containers that have changed", async () => {
-  const { states, asked, lists, get, events } = await withContainers("a", "b", "c");
+test("Docker is only queried for the containers that have changed", async () => {
+  const { states, asked: queried, lists, get, events } = await withContainers("a", "b", "c");
   states.set("b", "running");
   events.write(`${JSON.stringify({ Action: "start", Actor: { ID: "b", Attributes: { "flotilla.cri.kind": "container" } } })}\n`);
   await settled();
@@ -113,18 +113,18 @@ test("Docker is only asked about the containers that have changed", async () => 
   states.set("d", "created");
   for (const id of ["a", "d"]) lists.changed("container", id);
   assert.deepEqual(await get(), { b: "running", c: "created", d: "created" });
-  assert.deepEqual(asked, [["b"], ["a", "d"]]);
+  assert.deepEqual(queried, [["b"], ["a", "d"]]);
 });
 
-test("a container that changes while Docker answers is asked about again, and an old answer never replaces a newer one", async () => {
+test("a container that changes during a request is queried again, and a stale response never replaces a newer one", async () => {
   const { states, lists, get, hold } = await withContainers("a", "b");
   lists.changed("container", "a");
-  const answer = hold();
+  const response = hold();
   const [first, second] = [get(), get()];
   await settled();
   states.set("a", "running");
   lists.changed("container", "a");
-  answer();
+  response();
   assert.deepEqual(await first, { a: "created", b: "created" });
   assert.deepEqual(await second, { a: "running", b: "created" });
   assert.deepEqual(await get(), { a: "running", b: "created" });

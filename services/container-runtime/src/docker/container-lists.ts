@@ -1,17 +1,17 @@
 import type { Readable } from "node:stream";
-import type { Clock } from "@flotilla/base";
+import { afterLast, type Clock } from "@flotilla/base";
 import { ContainerEvents, type EventListener } from "@flotilla/cri";
 import type Docker from "dockerode";
 import type { ContainerInfo } from "dockerode";
 import { daemon } from "./api.ts";
 import { type Kind, kindOf, listFilter, sandboxIdOf } from "./labels.ts";
 
-/** After this time Docker is asked again even without an event, so that a daemon that hangs doesn't go unnoticed. */
-const AGE_MS_MAX = 10_000;
+/** The cache TTL. Docker is queried again even without an event, so that a hung daemon is noticed. */
+const CACHE_TTL_MS = 10_000;
 /** Actions that don't change what a list contains. Probes cause many of them. */
-const HARMLESS = /^(exec_|health_status|top|resize|attach|detach|export|copy|archive-path|extract-to-dir)/;
+const IGNORED_ACTIONS = /^(exec_|health_status|top|resize|attach|detach|export|copy|archive-path|extract-to-dir)/;
 
-/** CRI's names of the events that CRI has, too. */
+/** Maps Docker's event actions to CRI's event types. */
 const KINDS = { create: "created", start: "started", die: "stopped", destroy: "deleted" } as const;
 
 interface DockerEvent {
@@ -21,27 +21,26 @@ interface DockerEvent {
 }
 
 /**
- * Lists the containers of this machine and reports what happens to them. Kubelets may ask every second, but Docker only gets the question
- * if something has changed, and then only about the containers that have changed. With hundreds of containers, a whole list takes Docker
- * and this process longer than to start one.
+ * Caches this node's container lists and reports container events. The kubelet may relist every second, but Docker is only queried after a
+ * change, and only for the changed containers. With hundreds of containers, a full list costs more than starting one.
  *
- * A whole list is kept if Docker's events were being received before the question was asked. Each change after that, whether an event or
- * a call of ours reports it, marks its container. Docker may answer a call before it reports the event.
+ * A full list is cached if the event stream was open before the request was sent. Every later change, from an event or one of our own
+ * calls, marks its container dirty. Docker may respond to a call before it sends the event.
  */
 export class ContainerLists {
   private readonly docker: Docker;
   private readonly clock: Clock;
   private readonly labels: Record<string, string>;
-  private readonly kept = new Map<Kind, { found: ContainerInfo[]; at_ms: number }>();
-  /** The containers about which Docker must be asked again, with the number of their latest change. */
-  private readonly marked = { sandbox: new Map<string, number>(), container: new Map<string, number>() };
-  /** The question of each kind that Docker is answering. There is one at a time, so that no old answer replaces a newer one. */
-  private readonly questions = new Map<Kind, Promise<ContainerInfo[]>>();
+  private readonly cache = new Map<Kind, { found: ContainerInfo[]; at_ms: number }>();
+  /** The dirty containers, with the sequence number of their latest change. */
+  private readonly dirty = { sandbox: new Map<string, number>(), container: new Map<string, number>() };
+  /** The in-flight request of each kind. Requests are serialized, so that a stale response can't replace a newer one. */
+  private readonly inFlight = new Map<Kind, Promise<ContainerInfo[]>>();
   private readonly listeners = new ContainerEvents();
   /** The containers for which Docker has sent an OOM event, until they are removed. */
   private readonly oomEvents = new Set<string>();
   private changes = 0;
-  /** The number of the latest change after which all containers must be listed again. */
+  /** The sequence number of the latest change that requires a full relist. */
   private lastUnknownChange = 0;
   private events: Readable | "opening" | undefined;
   private closed = false;
@@ -52,50 +51,50 @@ export class ContainerLists {
     this.labels = labels;
   }
 
-  /** @throws CriError with the daemon's message if the daemon can't answer */
+  /** @throws CriError with the daemon's message if the request fails */
   async get(kind: Kind): Promise<ContainerInfo[]> {
-    while (this.questions.has(kind)) await this.questions.get(kind)?.catch(() => {}); // its own caller gets the error
-    const kept = this.kept.get(kind);
-    const isFresh = kept && this.clock.monotonic() - kept.at_ms < AGE_MS_MAX;
-    if (isFresh && this.marked[kind].size === 0) return kept.found;
-    const question = (isFresh ? this.update(kind, kept) : this.listAll(kind)).finally(() => this.questions.delete(kind));
-    this.questions.set(kind, question);
-    return question;
+    while (this.inFlight.has(kind)) await this.inFlight.get(kind)?.catch(() => {}); // its own caller gets the error
+    const cached = this.cache.get(kind);
+    const isFresh = cached && this.clock.monotonic() - cached.at_ms < CACHE_TTL_MS;
+    if (isFresh && this.dirty[kind].size === 0) return cached.found;
+    const request = (isFresh ? this.update(kind, cached) : this.listAll(kind)).finally(() => this.inFlight.delete(kind));
+    this.inFlight.set(kind, request);
+    return request;
   }
 
   private async listAll(kind: Kind): Promise<ContainerInfo[]> {
     if (!this.events) void this.listen();
     const { changes, events } = this;
     const at_ms = this.clock.monotonic();
-    const found = await this.ask(kind);
-    this.unmark(kind, changes);
-    // Without events, or if they have ended meanwhile, changes may have been missed.
+    const found = await this.query(kind);
+    this.clearDirty(kind, changes);
+    // If the event stream wasn't open or has closed meanwhile, changes may have been missed.
     const isComplete = events && events !== "opening" && events === this.events && this.lastUnknownChange <= changes;
-    if (isComplete) this.kept.set(kind, { found, at_ms });
+    if (isComplete) this.cache.set(kind, { found, at_ms });
     return found;
   }
 
-  /** Asks only about the marked containers. Those that Docker doesn't mention are gone. */
-  private async update(kind: Kind, kept: { found: ContainerInfo[]; at_ms: number }): Promise<ContainerInfo[]> {
+  /** Queries only the dirty containers. Those missing from the response have been removed. */
+  private async update(kind: Kind, cached: { found: ContainerInfo[]; at_ms: number }): Promise<ContainerInfo[]> {
     const { changes } = this;
-    const ids = new Set(this.marked[kind].keys());
-    const answer = await this.ask(kind, [...ids]);
-    const found = [...answer, ...kept.found.filter(({ Id }) => !ids.has(Id))];
-    if (this.kept.get(kind) === kept) {
-      this.kept.set(kind, { found, at_ms: kept.at_ms });
-      this.unmark(kind, changes);
+    const ids = new Set(this.dirty[kind].keys());
+    const response = await this.query(kind, [...ids]);
+    const found = [...response, ...cached.found.filter(({ Id }) => !ids.has(Id))];
+    if (this.cache.get(kind) === cached) {
+      this.cache.set(kind, { found, at_ms: cached.at_ms });
+      this.clearDirty(kind, changes);
     }
     return found;
   }
 
-  private ask(kind: Kind, ids?: string[]): Promise<ContainerInfo[]> {
+  private query(kind: Kind, ids?: string[]): Promise<ContainerInfo[]> {
     const filters = { ...listFilter(this.labels, kind), ...(ids ? { id: ids } : {}) };
     return daemon(`list ${kind === "sandbox" ? "sandboxes" : "containers"}`, this.docker.listContainers({ all: true, filters }));
   }
 
-  /** Removes the marks of changes that Docker knew when it was asked. */
-  private unmark(kind: Kind, changes: number): void {
-    for (const [id, change] of this.marked[kind]) if (change <= changes) this.marked[kind].delete(id);
+  /** Clears the dirty marks of changes made before the request was sent. */
+  private clearDirty(kind: Kind, changes: number): void {
+    for (const [id, change] of this.dirty[kind]) if (change <= changes) this.dirty[kind].delete(id);
   }
 
   /** @see Backend.watch */
@@ -115,12 +114,12 @@ export class ContainerLists {
   /** Must be called after each call that changes a container or a sandbox. Without its id, all of them are listed again. */
   changed(kind?: Kind, id?: string): void {
     this.changes++;
-    if (kind && id) return void this.marked[kind].set(id, this.changes);
+    if (kind && id) return void this.dirty[kind].set(id, this.changes);
     this.lastUnknownChange = this.changes;
-    this.kept.clear();
+    this.cache.clear();
   }
 
-  /** Waits for a call that changes a container or a sandbox. What lists said about it before isn't used any more. */
+  /** Awaits a call that changes a container or a sandbox, and invalidates its cache entry. */
   afterChange<T>(kind: Kind, id: string, call: Promise<T>): Promise<T> {
     return call.finally(() => this.changed(kind, id));
   }
@@ -151,9 +150,10 @@ export class ContainerLists {
       if (this.closed) return void events.destroy();
       let rest = "";
       events.on("data", (chunk: Buffer) => {
-        const lines = (rest + chunk.toString()).split("\n");
-        rest = lines.pop()!;
-        for (const line of lines) if (line !== "") void this.happened(JSON.parse(line) as DockerEvent);
+        const text = rest + chunk.toString();
+        rest = afterLast(text, "\n");
+        const lines = text.split("\n").slice(0, -1);
+        for (const line of lines) if (line !== "") void this.handleEvent(JSON.parse(line) as DockerEvent);
       });
       events.on("error", () => {}); // "close" follows
       events.on("close", () => this.lost());
@@ -163,29 +163,29 @@ export class ContainerLists {
     }
   }
 
-  private async happened({ Action, status, Actor }: DockerEvent): Promise<void> {
+  private async handleEvent({ Action, status, Actor }: DockerEvent): Promise<void> {
     const action = Action ?? status ?? "";
-    if (HARMLESS.test(action)) return;
+    if (IGNORED_ACTIONS.test(action)) return;
     if (Actor && action === "oom") this.oomEvents.add(Actor.ID);
     if (Actor && action === "destroy") this.oomEvents.delete(Actor.ID);
     const kind = Actor && kindOf(Actor.Attributes);
     this.changed(kind, Actor?.ID);
-    const happened = KINDS[action as keyof typeof KINDS];
-    if (!happened || !Actor) return;
-    if (happened === "stopped") {
-      // Docker may report the end of a container before its lists show it. It only answers this question after that.
+    const eventKind = KINDS[action as keyof typeof KINDS];
+    if (!eventKind || !Actor) return;
+    if (eventKind === "stopped") {
+      // Docker may send the exit event before its lists reflect it. An inspect only returns once they do.
       await this.docker
         .getContainer(Actor.ID)
         .inspect()
         .catch(() => {}); // only the wait matters, and the next list reports a daemon that is down
       this.changed(kind, Actor.ID);
     }
-    this.listeners.emit(happened, Actor.ID, sandboxIdOf(Actor.Attributes) || Actor.ID);
+    this.listeners.emit(eventKind, Actor.ID, sandboxIdOf(Actor.Attributes) || Actor.ID);
   }
 
   private lost(cause?: unknown): void {
     this.events = undefined;
     this.changed();
-    this.listeners.lost(new Error("the connection for Docker's events has ended", { cause }));
+    this.listeners.lost(new Error("Docker's event stream was closed", { cause }));
   }
 }

@@ -44,7 +44,7 @@ function setUp(t: TestContext) {
     };
     return { inspect, stop: record("stop"), kill: record("kill"), remove: record("remove") };
   };
-  /** Returns the parts of an adapter that has just started. */
+  /** Returns the components of a freshly started runtime. */
   const start = () => {
     const docker = { getContainer, getEvents: async () => events } as never;
     const lists = new ContainerLists(docker, clock, NODE);
@@ -53,7 +53,7 @@ function setUp(t: TestContext) {
     const files = createSandboxFiles(root);
     return { lists, containers: new Containers(context, files, {} as never, {} as never), sandboxes: new Sandboxes(context, files) };
   };
-  /** Returns the reason of the own container. `meanwhile` runs while the adapter waits for late events. */
+  /** Returns the exit reason of this node's container. `meanwhile` runs while the runtime waits for late events. */
   const reason = async (containers: Containers, meanwhile = () => {}) => {
     const response = containers.status("own", false);
     await settled();
@@ -66,7 +66,7 @@ function setUp(t: TestContext) {
   return { root, daemon, start, reason, sendOom };
 }
 
-test("an OOM event that Docker handles after the exit still gives OOMKilled, also after a restart of the adapter", async (t) => {
+test("an OOM event that Docker handles after the exit still gives OOMKilled, even after a runtime restart", async (t) => {
   const { start, reason, sendOom } = setUp(t);
   const { lists, containers } = start();
   lists.watch({ happened() {}, lost() {} } as never);

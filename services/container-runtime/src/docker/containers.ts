@@ -15,12 +15,12 @@ import {
 } from "@flotilla/cri/messages.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, quietly, statusOf, undefinedIfNotFound } from "./api.ts";
+import { daemon, ignoreStatuses, statusOf, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 import { containerRequest, resourcesOf } from "./host-config.ts";
 import { createImageVolumes, type ImageVolumes } from "./image-volumes.ts";
 import type { Images } from "./images.ts";
-import { type ContainerFacts, containerLabels, containerName, factsOf, hasFacts, isOwn, sandboxIdOf } from "./labels.ts";
+import { type ContainerData, containerLabels, containerName, criDataOf, hasCriData, isManaged, sandboxIdOf } from "./labels.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
 import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
@@ -29,18 +29,18 @@ import { nameSuffix, verboseInfo } from "./sandboxes.ts";
 /** 128 plus the number of SIGKILL. */
 const KILLED_EXIT_CODE = 137;
 /** How long to wait for an OOM event that follows a container's exit. */
-const OUT_OF_MEMORY_NEWS_MS = 300;
+const OOM_EVENT_WAIT_MS = 300;
 /** How many killed containers are remembered. Forgetting one only costs another wait for an OOM event. */
 const KILLED_MAX = 1_000;
 
-/** The containers of this adapter in Docker. Docker keeps everything about them, so a new adapter finds them again. */
+/** Manages this runtime's Docker containers. Docker stores all their state, so it survives a runtime restart. */
 export class Containers {
   private readonly context: DockerContext;
   private readonly files: SandboxFiles;
   private readonly images: Images;
   private readonly podCgroups: PodCgroups;
   private readonly volumes: ImageVolumes;
-  /** Ids of the containers for which no OOM event is expected: this adapter has killed them, or has already waited for one. */
+  /** IDs of the containers for which no OOM event is expected: this runtime has killed them, or has already waited for one. */
   private readonly killed = new Set<string>();
 
   constructor(context: DockerContext, files: SandboxFiles, images: Images, podCgroups: PodCgroups) {
@@ -58,7 +58,7 @@ export class Containers {
         if (statusOf(error) === 404) throw criErrors.containerNotFound(id);
         throw error;
       });
-    if (!isOwn(this.context.labels, "container", found.Config.Labels)) throw criErrors.containerNotFound(id);
+    if (!isManaged(this.context.labels, "container", found.Config.Labels)) throw criErrors.containerNotFound(id);
     return found;
   }
 
@@ -67,21 +67,21 @@ export class Containers {
     const wanted = config.image?.image ?? "";
     const imageId = await this.images.idOf(wanted);
     if (!imageId) throw criErrors.imageNotFound(wanted);
-    const facts = factsAbout(config, sandbox, this.context.clock.now());
+    const data = buildContainerData({ ...config, metadata: config.metadata }, sandbox, this.context.clock.now());
     const resolv = this.files.resolvConfPath(sandboxId);
     const binds = resolv && !config.mounts.some((m) => m.containerPath === "/etc/resolv.conf") ? [`${resolv}:/etc/resolv.conf`] : [];
     const name = containerName(config.metadata.name, sandbox.metadata, config.metadata.attempt);
     const cgroup = this.podCgroups.parentOf({ id: sandboxId, uid: sandbox.metadata.uid }, sandbox.linux?.resources);
-    const made = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
-      const labels = containerLabels(this.context.labels, sandboxId, { ...facts, ...(volumeImages.length > 0 ? { volumeImages } : {}) });
+    const created = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
+      const labels = containerLabels(this.context.labels, sandboxId, { ...data, ...(volumeImages.length > 0 ? { volumeImages } : {}) });
       const request = containerRequest({ ...config, mounts }, sandboxId, imageId, labels, binds, cgroup);
       return this.make(name, withPrivileges(request, this.context.privileges));
     });
-    this.linkLog(made.id, facts.logPath);
-    return made.id;
+    this.linkLog(created.id, data.logPath);
+    return created.id;
   }
 
-  /** Makes a container with a name, or with a similar one if another container has it. */
+  /** Creates a container, adding a random suffix to the name on a conflict. */
   private make(name: string, request: ReturnType<typeof containerRequest>): Promise<Docker.Container> {
     const create = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     return create(name).catch((error) => {
@@ -90,7 +90,7 @@ export class Containers {
     });
   }
 
-  /** Creates a link at log_path, where the kubelet expects the log. It leads to the file that Docker writes. */
+  /** Creates a symlink from log_path, where the kubelet expects the log, to Docker's log file. */
   private linkLog(id: string, logPath: string): void {
     if (!logPath) return;
     mkdirSync(dirname(logPath), { recursive: true });
@@ -106,13 +106,13 @@ export class Containers {
     if (!(await this.inspect(id).catch(undefinedIfNotFound))) return;
     this.noteKilled(id);
     // A timeout of 0 means "kill at once", both in Docker and in CRI.
-    await daemon("failed to stop the container", quietly(this.inDocker(id).stop({ t: timeout_s })));
+    await daemon("failed to stop the container", ignoreStatuses(this.inDocker(id).stop({ t: timeout_s })));
   }
 
   /** @param id must come from `list`, which only has this node's containers */
   async kill(id: string): Promise<void> {
     this.noteKilled(id);
-    await daemon("failed to kill the container", quietly(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]));
+    await daemon("failed to kill the container", ignoreStatuses(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]));
   }
 
   private noteKilled(id: string): void {
@@ -125,21 +125,21 @@ export class Containers {
     this.killed.delete(id);
     const found = await this.inspect(id).catch(undefinedIfNotFound);
     if (!found) return;
-    const { logPath, volumeImages } = factsOf<ContainerFacts>(found.Config.Labels);
-    await daemon("failed to remove the container", quietly(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
+    const { logPath, volumeImages } = criDataOf<ContainerData>(found.Config.Labels);
+    await daemon("failed to remove the container", ignoreStatuses(this.inDocker(id).remove({ force: true, v: true }), [404, 409]));
     if (logPath) rmSync(logPath, { force: true });
     if (volumeImages) await this.volumes.collect(() => this.mountedImages());
   }
 
   private async mountedImages(): Promise<Set<string>> {
     const all = await this.context.lists.get("container");
-    return new Set(all.flatMap((c) => (hasFacts(c.Labels) ? (factsOf<ContainerFacts>(c.Labels).volumeImages ?? []) : [])));
+    return new Set(all.flatMap((c) => (hasCriData(c.Labels) ? (criDataOf<ContainerData>(c.Labels).volumeImages ?? []) : [])));
   }
 
   async list(filter: ContainerFilter | undefined): Promise<Container[]> {
     const found = await this.context.lists.get("container");
     return found
-      .filter((c) => hasFacts(c.Labels))
+      .filter((c) => hasCriData(c.Labels))
       .map(fromList)
       .filter((c) => matchesContainer(c, filter));
   }
@@ -147,7 +147,7 @@ export class Containers {
   async status(id: string, verbose: boolean): Promise<ContainerStatusResponse> {
     let found = await this.inspect(id);
     if (!this.killed.has(id) && mayHaveRunOutOfMemory(found) && !this.wasOomKilled(found)) {
-      await sleep(this.context.clock, OUT_OF_MEMORY_NEWS_MS);
+      await sleep(this.context.clock, OOM_EVENT_WAIT_MS);
       found = await this.inspect(id);
       this.noteKilled(id);
     }
@@ -155,7 +155,7 @@ export class Containers {
     return { status: toStatus(found, this.wasOomKilled(found)), info };
   }
 
-  /** What only an event has reported is saved, so that the reason stays the same after a restart of the adapter. */
+  /** An OOM kill known only from an event is persisted, so that the reason survives a runtime restart. */
   private wasOomKilled({ Id, State, Config }: ContainerInspectInfo): boolean {
     if (State.OOMKilled) return true;
     if (criState(State.Status) !== ContainerState.CONTAINER_EXITED) return false;
@@ -180,10 +180,14 @@ export class Containers {
   }
 }
 
-/** Returns what the container's labels say about it, because Docker has no place for it. */
-function factsAbout(config: ContainerConfig, sandbox: PodSandboxConfig, created_ms: number): ContainerFacts {
+/** Returns the CRI data to store in the container's labels, because Docker has no fields for it. */
+function buildContainerData(
+  config: ContainerConfig & Pick<ContainerData, "metadata">,
+  sandbox: PodSandboxConfig,
+  created_ms: number,
+): ContainerData {
   return {
-    metadata: config.metadata!,
+    metadata: config.metadata,
     labels: config.labels,
     annotations: config.annotations,
     created_ms,
@@ -196,17 +200,17 @@ function factsAbout(config: ContainerConfig, sandbox: PodSandboxConfig, created_
 }
 
 function fromList(c: ContainerInfo): Container {
-  const facts = factsOf<ContainerFacts>(c.Labels);
+  const data = criDataOf<ContainerData>(c.Labels);
   return {
     id: c.Id,
     podSandboxId: sandboxIdOf(c.Labels),
-    metadata: facts.metadata,
-    image: { image: facts.image, annotations: {}, userSpecifiedImage: facts.image, runtimeHandler: "docker" },
+    metadata: data.metadata,
+    image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
     imageRef: c.ImageID,
     state: criState(c.State),
-    createdAt: nanos(facts.created_ms),
-    labels: facts.labels,
-    annotations: facts.annotations,
+    createdAt: nanos(data.created_ms),
+    labels: data.labels,
+    annotations: data.annotations,
   };
 }
 
@@ -219,43 +223,43 @@ export function criState(state: string): ContainerState {
 }
 
 function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus {
-  const facts = factsOf<ContainerFacts>(c.Config.Labels);
+  const data = criDataOf<ContainerData>(c.Config.Labels);
   const state = criState(c.State.Status);
-  const ended = state === ContainerState.CONTAINER_EXITED;
-  // If a container could not be started, Docker says "created" with an error, but the kubelet expects "exited".
+  const exited = state === ContainerState.CONTAINER_EXITED;
+  // Docker reports a container that failed to start as "created" with an error, but the kubelet expects "exited".
   const failed = state === ContainerState.CONTAINER_CREATED && c.State.ExitCode !== 0;
   const finished_ms = Date.parse(c.State.FinishedAt);
-  const started_ms = Date.parse(c.State.StartedAt); // for a very short container, Docker may report a start after the end
+  const started_ms = Date.parse(c.State.StartedAt); // for a very short-lived container, Docker may report a start time after the finish time
   return {
     id: c.Id,
-    metadata: facts.metadata,
+    metadata: data.metadata,
     state: failed ? ContainerState.CONTAINER_EXITED : state,
-    createdAt: nanos(facts.created_ms),
-    startedAt: nanos(ended ? Math.min(started_ms, finished_ms) : started_ms),
-    finishedAt: nanos(failed ? facts.created_ms : finished_ms),
+    createdAt: nanos(data.created_ms),
+    startedAt: nanos(exited ? Math.min(started_ms, finished_ms) : started_ms),
+    finishedAt: nanos(failed ? data.created_ms : finished_ms),
     exitCode: c.State.ExitCode,
-    image: { image: facts.image, annotations: {}, userSpecifiedImage: facts.image, runtimeHandler: "docker" },
+    image: { image: data.image, annotations: {}, userSpecifiedImage: data.image, runtimeHandler: "docker" },
     imageRef: c.Image,
-    reason: failed ? "ContainerCannotRun" : ended ? endReason(c.State.ExitCode, oomKilled) : "",
+    reason: failed ? "ContainerCannotRun" : exited ? exitReason(c.State.ExitCode, oomKilled) : "",
     message: c.State.Error,
-    labels: facts.labels,
-    annotations: facts.annotations,
+    labels: data.labels,
+    annotations: data.annotations,
     mounts: (c.Mounts ?? []).map((m) => Mount.create({ containerPath: m.Destination, hostPath: m.Source, readonly: !m.RW })),
-    logPath: facts.logPath,
-    user: undefined, // the daemon doesn't say which groups it has found in the image
+    logPath: data.logPath,
+    user: undefined, // the daemon doesn't report which groups it found in the image
   };
 }
 
 /**
- * Whether a container may have been killed for lack of memory although Docker doesn't say so yet. Docker learns about the end and
- * its cause from two events, which come in any order. The kubelet asks only once, so it is worth waiting for the second one.
- * The time of the exit is no guide: a busy daemon handles both events seconds later.
+ * Whether a container may have been OOM-killed although Docker doesn't report it yet. Docker learns of the exit and its cause from two
+ * events, in any order. The kubelet reads the status only once, so it is worth waiting for the second one. The exit time is no guide: a
+ * busy daemon handles both events seconds later.
  */
 function mayHaveRunOutOfMemory({ State: state, HostConfig: { Memory } }: ContainerInspectInfo): boolean {
   return state.Status === "exited" && state.ExitCode === KILLED_EXIT_CODE && Boolean(Memory);
 }
 
-function endReason(exitCode: number, oomKilled: boolean): string {
+function exitReason(exitCode: number, oomKilled: boolean): string {
   if (oomKilled) return "OOMKilled";
   return exitCode === 0 ? "Completed" : "Error";
 }

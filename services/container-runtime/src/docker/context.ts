@@ -4,7 +4,7 @@ import type Docker from "dockerode";
 import type { HostConfig } from "dockerode";
 import type { ContainerLists } from "./container-lists.ts";
 
-export interface DockerPorts {
+export interface DockerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -13,7 +13,7 @@ export interface DockerPorts {
 
 export interface DockerConfig {
   rootDir: string;
-  /** Labels that every container gets. They also tell which containers belong to this machine. */
+  /** Labels set on every container. They also identify the containers of this node. */
   labels: Record<string, string>;
   pauseImage: string;
   dockerEndpoint: string;
@@ -23,9 +23,9 @@ export interface DockerConfig {
   cgroupParent: string;
 }
 
-export interface DockerContext extends DockerPorts, DockerConfig {
+export interface DockerContext extends DockerDeps, DockerConfig {
   docker: Docker;
-  /** The folder with the containers' logs, as the daemon sees it. */
+  /** The directory with the containers' logs, as the daemon sees it. */
   dockerRootDir: string;
   version: string;
   /** The cgroup of this cluster's pods, in Docker's notation. If undefined, the daemon chooses one. */

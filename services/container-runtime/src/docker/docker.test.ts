@@ -67,7 +67,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
   assert.equal(await sh(other, "hostname; echo $FROM_IMAGE"), `${p.config.hostname}\nyes`);
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
   assert.match(status.network.ip, /^10\.251\.3\./);
-  // The machine can reach the pod. Nothing listens on port 9, and only the pod itself can refuse the connection.
+  // The node can reach the pod. Nothing listens on port 9, and only the pod itself can refuse the connection.
   const { connect } = await import("node:net");
   const answer = await new Promise((resolve) => connect(9, status.network.ip).once("error", resolve).once("connect", resolve));
   assert.equal((answer as NodeJS.ErrnoException)?.code, "ECONNREFUSED");
@@ -75,14 +75,14 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
   assert.deepEqual(log.map((l) => `${l.stream} ${l.log}`).sort(), ["stderr err\n", "stdout out\n"]);
 });
 
-test("a host-network pod of Docker uses the machine's network namespace", { skip }, async () => {
+test("a host-network Docker pod uses the node's network namespace", { skip }, async () => {
   const p = await pod(true);
   const id = await p.run({ ...image, command: ["sleep", "1000"] });
   const { pid } = JSON.parse((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info);
   assert.equal(readlinkSync(`/proc/${pid}/ns/net`), readlinkSync("/proc/self/ns/net"));
 });
 
-test("exit codes and reasons are reported, and a missing program is an error", { skip }, async () => {
+test("exit codes and reasons are reported, and a missing binary is an error", { skip }, async () => {
   const p = await pod();
   const seven = await exited(runtime, await p.run({ ...image, args: ["exit 7"] }));
   assert.deepEqual([seven.exitCode, seven.reason], [7, "Error"]);
@@ -99,7 +99,7 @@ test("exit codes and reasons are reported, and a missing program is an error", {
   assert.equal((await statusOf(runtime, failed.id)).state, ContainerState.CONTAINER_EXITED);
 });
 
-test("a lack of memory is reported as the reason, and Docker applies limits and users", { skip }, async () => {
+test("OOMKilled is reported as the reason, and Docker applies limits and users", { skip }, async () => {
   const p = await pod();
   const linux = {
     resources: { memoryLimitInBytes: 32 * 1024 * 1024, cpuShares: 102, oomScoreAdj: -998 },
@@ -122,7 +122,7 @@ test("a privileged container can mount, also if the daemon itself lacks a capabi
   assert.equal((await exited(runtime, id)).exitCode, 7);
 });
 
-test("a new adapter finds all pods through the daemon and can stop them", { skip }, async () => {
+test("a restarted runtime finds all pods through the daemon and can stop them", { skip }, async () => {
   const p = await pod();
   const id = await p.run({
     ...image,
@@ -148,7 +148,7 @@ test("a new adapter finds all pods through the daemon and can stop them", { skip
   assert.ok(!existsSync(join(runtime.dir, "root/docker", p.id)));
 });
 
-test("containers of another machine aren't listed", { skip }, async () => {
+test("containers of another node aren't listed", { skip }, async () => {
   const labels = [
     "--label",
     "flotilla.cri.kind=container",
@@ -165,7 +165,7 @@ test("containers of another machine aren't listed", { skip }, async () => {
   assert.ok(!containers.some((c: { id: string }) => c.id === foreign));
 });
 
-test("without stdinOnce, the end of a client's input detaches the client, and the next one can go on", { skip }, async () => {
+test("without stdinOnce, closing stdin detaches the client, and the next one can continue", { skip }, async () => {
   const id = await (await pod()).run({ ...image, args: ["while read line; do echo got $line; done"], stdin: true });
   for (const word of ["one", "two"]) {
     const stream = await openStream((await runtime.call("attach", { containerId: id, stdin: true, stdout: true })).url);
@@ -235,7 +235,7 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
   forward.ws.close();
 });
 
-test("ExecSync ends after its timeout and kills its process", { skip }, async () => {
+test("ExecSync times out and kills its process", { skip }, async () => {
   const p = await pod();
   const containerId = await p.run({ ...image, command: ["sleep", "1000"] });
   await assert.rejects(runtime.call("execSync", { containerId, cmd: ["sleep", "4321"], timeout: 1 }), { code: 4 });
@@ -264,7 +264,7 @@ test("stats include CPU and memory, and pods are in their cluster's cgroup", { s
     const { stats } = await runtime.call("listContainerStats", { filter: { podSandboxId: p.id } });
     return stats[0]?.attributes.id === id && stats[0].cpu.usageCoreNanoSeconds.value > 0 && stats[0].memory.workingSetBytes.value > 0;
   });
-  // The pods share the parent cgroup of the adapter's process containers, which has the cluster's weight.
+  // The pods share the parent cgroup of the runtime's process containers, which has the cluster's weight.
   if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs") return;
   const pid = docker("inspect", "--format", "{{.State.Pid}}", id);
   assert.match(readFileSync(`/proc/${pid}/cgroup`, "utf8"), new RegExp(`/flotilla-test-${process.pid}/docker/${id}$`, "m"));
@@ -282,7 +282,7 @@ test("one endpoint serves pods of the process handler and of Docker", { skip }, 
   await assert.rejects(runPod(runtime, podConfig(runtime), "hollow"), /no runtime handler "hollow" is configured; known: docker, process/);
 });
 
-test("after a restart of the machine its old pods aren't ready, and can be removed", { skip }, async () => {
+test("after a node restart its old pods aren't ready, and can be removed", { skip }, async () => {
   const machine = await startRuntime(MAIN, {
     isolated: true,
     subnet: "10.251.4.0/24",
@@ -299,7 +299,7 @@ test("after a restart of the machine its old pods aren't ready, and can be remov
   await machine.stop();
 });
 
-test("Docker's events are reported as those of CRI, and the lists show the change already", { skip }, async () => {
+test("Docker's events are reported as CRI events, and the lists already reflect the change", { skip }, async () => {
   const events = runtime.events();
   const p = await pod();
   const id = await p.run({ ...image, args: ["sleep 1000"] });

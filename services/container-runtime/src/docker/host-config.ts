@@ -11,17 +11,16 @@ import {
   SupplementalGroupsPolicy,
 } from "@flotilla/cri/messages.ts";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
-import { withoutVainPropagation } from "./propagation.ts";
+import { dropIneffectivePropagation } from "./propagation.ts";
 
 /**
- * Returns the cgroup for this cluster's pods, which is inside of the cluster's own cgroup. By default, Docker puts all containers
- * into one group that weighs as much as a single process, so pods without a CPU request would hardly run on a busy machine.
- * Returns undefined if Docker uses systemd's cgroups, since these have to be slices, or if this program is in a container and sees other
- * cgroups than Docker.
- * @param first the text of /proc/1/cgroup: the cgroups of the host's first process, as this program sees them
+ * Returns the cgroup for this cluster's pods, nested in the cluster's cgroup. By default, Docker puts all containers into one group with
+ * the weight of a single process, so pods without a CPU request would starve on a busy host. Returns undefined with the systemd cgroup
+ * driver, which requires slices, or if this process is in a container and sees different cgroups than Docker.
+ * @param initCgroups the contents of /proc/1/cgroup, as this process sees it
  */
-export function podsCgroup(driver: string, parent: string, first: string): string | undefined {
-  return driver === "cgroupfs" && parent !== "" && !first.includes(":/..") ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
+export function podsCgroup(driver: string, parent: string, initCgroups: string): string | undefined {
+  return driver === "cgroupfs" && parent !== "" && !initCgroups.includes(":/..") ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
 }
 
 /** Returns the request that creates a container of a pod. @throws CriError if Docker doesn't support a setting */
@@ -50,7 +49,7 @@ export function containerRequest(
       NetworkMode: `container:${sandboxId}`,
       IpcMode: security?.namespaceOptions?.ipc === NamespaceMode.NODE ? "host" : `container:${sandboxId}`,
       PidMode: pidMode(security, sandboxId),
-      Binds: [...extraBinds, ...withoutVainPropagation(config.mounts).map(bindOf)],
+      Binds: [...extraBinds, ...dropIneffectivePropagation(config.mounts).map(bindOf)],
       Devices: config.devices.map((d) => ({
         PathOnHost: d.hostPath,
         PathInContainer: d.containerPath,

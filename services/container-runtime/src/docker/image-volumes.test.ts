@@ -12,9 +12,9 @@ const docker = (...args: string[]) => execFileSync("docker", args, { encoding: "
 const group = `flotilla-test-${process.pid}`;
 let runtime: TestRuntime;
 
-function build(name: string, folder: string): void {
-  writeFileSync(join(folder, "Dockerfile"), "FROM scratch\nCOPY . /\n");
-  docker("build", "-q", "-t", name, folder);
+function build(name: string, directory: string): void {
+  writeFileSync(join(directory, "Dockerfile"), "FROM scratch\nCOPY . /\n");
+  docker("build", "-q", "-t", name, directory);
 }
 
 before(async () => {
@@ -50,18 +50,18 @@ test("images are mounted as volumes, and their files are removed with the last c
   assert.equal(copies(), 0);
 });
 
-test("limits of a pod as a whole apply to the cgroup around its containers", { skip }, async () => {
+test("pod-level limits apply to the parent cgroup of its containers", { skip }, async () => {
   const resources = (memoryLimitInBytes: number) => ({ memoryLimitInBytes });
   const config = podConfig(runtime, { linux: { securityContext, resources: resources(64 * 2 ** 20) } });
   const pod = await runPod(runtime, config, "docker");
   const id = await pod.run(busybox);
   const parent = `/sys/fs/cgroup/memory/${group}/docker`;
   if (!existsSync(parent)) return; // the daemon uses other cgroups
-  const folder = join(parent, `pod${config.metadata!.uid}-${pod.id}`);
-  const limit = () => Number(readFileSync(join(folder, "memory.limit_in_bytes"), "utf8"));
-  assert.deepEqual([limit(), existsSync(join(folder, id))], [64 * 2 ** 20, true]);
+  const directory = join(parent, `pod${config.metadata!.uid}-${pod.id}`);
+  const limit = () => Number(readFileSync(join(directory, "memory.limit_in_bytes"), "utf8"));
+  assert.deepEqual([limit(), existsSync(join(directory, id))], [64 * 2 ** 20, true]);
   await runtime.call("updatePodSandboxResources", { podSandboxId: pod.id, resources: resources(128 * 2 ** 20) });
   assert.equal(limit(), 128 * 2 ** 20);
   await runtime.call("removePodSandbox", { podSandboxId: pod.id });
-  assert.ok(!existsSync(folder));
+  assert.ok(!existsSync(directory));
 });

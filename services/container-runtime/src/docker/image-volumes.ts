@@ -10,20 +10,20 @@ import type { DockerContext } from "./context.ts";
 import type { Images } from "./images.ts";
 
 /**
- * Mounts images as volumes (KEP-4639). Docker can't do this, and only the daemon can read its layers. Therefore an image's files
- * are copied to a folder once, and containers get bind mounts of it. The copy is removed when no container mounts it any more.
+ * Mounts images as volumes (KEP-4639). Docker doesn't support this, and only the daemon can read its layers, so an image's files are copied
+ * to a directory once and bind-mounted. The copy is removed when no container mounts it.
  */
 export function createImageVolumes(context: DockerContext, images: Images) {
   const root = join(context.rootDir, "docker-images");
-  const folderOf = (id: string) => join(root, id.replace("sha256:", ""));
+  const dirOf = (id: string) => join(root, id.replace("sha256:", ""));
 
   /** Prevents the removal of a copy while a container that needs it is being created. */
   const mutex = new Mutex();
 
   const copyOut = async (id: string): Promise<string> => {
-    const folder = folderOf(id);
-    if (existsSync(folder)) return folder;
-    const work = `${folder}.new`;
+    const directory = dirOf(id);
+    if (existsSync(directory)) return directory;
+    const work = `${directory}.new`;
     const files = join(work, "files");
     mkdirSync(files, { recursive: true });
     try {
@@ -31,9 +31,10 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       await pipeline(saved, createWriteStream(join(work, "image.tar")));
       const store = new ImageStore(join(work, "store"), context.clock);
       const [image] = await loadArchive(store, join(work, "image.tar"), process.arch, "volume");
-      await copyStack(store.layersOf(image!), files);
-      renameSync(files, folder);
-      return folder;
+      if (!image) throw criErrors.imageNotFound(id);
+      await copyStack(store.layersOf(image), files);
+      renameSync(files, directory);
+      return directory;
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
@@ -57,8 +58,8 @@ export function createImageVolumes(context: DockerContext, images: Images) {
           }
           const id = await images.idOf(mount.image.image);
           if (!id) throw criErrors.imageNotFound(mount.image.image);
-          const folder = await copyOut(id);
-          const hostPath = locate([folder], resolveIn([folder], mount.imageSubPath));
+          const directory = await copyOut(id);
+          const hostPath = locate([directory], resolveIn([directory], mount.imageSubPath));
           if (!hostPath) throw criErrors.failed(`mount ${mount.containerPath}`, `the image has no ${mount.imageSubPath}`);
           ids.push(id);
           resolved.push({ ...mount, hostPath, readonly: true });
@@ -73,7 +74,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
      */
     collect(used: () => Promise<ReadonlySet<string>>): Promise<void> {
       return mutex.runExclusive(async () => {
-        const kept = new Set([...(await used())].map(folderOf));
+        const kept = new Set([...(await used())].map(dirOf));
         for (const name of existsSync(root) ? readdirSync(root) : []) {
           if (!kept.has(join(root, name))) rmSync(join(root, name), { recursive: true, force: true });
         }

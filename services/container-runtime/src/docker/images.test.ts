@@ -9,9 +9,9 @@ import type { DockerContext } from "./context.ts";
 import { createImages } from "./images.ts";
 
 test("the daemon gets the credentials of the pod, or else those of docker login", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "docker-login-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const dockerConfigFile = join(folder, "config.json");
+  const directory = mkdtempSync(join(tmpdir(), "docker-login-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const dockerConfigFile = join(directory, "config.json");
   const auth = Buffer.from("me:a:b").toString("base64");
   writeFileSync(dockerConfigFile, JSON.stringify({ auths: { "private.example": { auth } } }));
   const sent: unknown[] = [];
@@ -19,7 +19,7 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
     sent.push(authconfig && `${authconfig.username} ${authconfig.password}`);
     throw new Error("no such image");
   };
-  // Only these parts are used by a pull that fails.
+  // Only these fields are used by a pull that fails.
   const context = { docker: { pull }, clock: new FakeClock(), pulls: { dockerConfigFile } } as unknown as DockerContext;
   const images = createImages(context);
   for (const [name, given] of [
@@ -32,7 +32,7 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
   assert.deepEqual(sent, ["me a:b", "pod c", undefined]);
 });
 
-test("Docker's images are listed as pinned, so that a kubelet's garbage collection leaves them alone", async () => {
+test("Docker's images are listed as pinned, so that the kubelet's image garbage collection skips them", async () => {
   const docker = { listImages: async () => [{ Id: "sha256:1", RepoTags: ["mine:1"], Size: 1 }] };
   const [image] = await createImages({ docker } as never).list("");
   assert.equal(image!.pinned, true);

@@ -4,11 +4,11 @@ import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.
 import type { Credentials } from "@flotilla/oci";
 import { dockerCredentials } from "@flotilla/oci/registries.ts";
 import type { ImageInfo, ImageInspectInfo } from "dockerode";
-import { daemon, daemonMessage, quietly, statusOf } from "./api.ts";
+import { daemon, daemonMessage, ignoreStatuses, statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
-/** How long the id of a name is kept before the daemon is asked again. The start of a pod needs the id twice within this time. */
-const NAME_LIFE_MS = 2000;
+/** The TTL of the name-to-ID cache. Starting a pod needs the ID twice within this time. */
+const NAME_TTL_MS = 2000;
 const NAMES_MAX = 1000;
 
 export function createImages(context: DockerContext) {
@@ -17,7 +17,7 @@ export function createImages(context: DockerContext) {
 
   const remember = (name: string, id: string) => {
     if (ids.size >= NAMES_MAX) ids.clear();
-    ids.set(name, { id, until_ms: context.clock.monotonic() + NAME_LIFE_MS });
+    ids.set(name, { id, until_ms: context.clock.monotonic() + NAME_TTL_MS });
   };
 
   const inspect = async (name: string): Promise<ImageInspectInfo | undefined> => {
@@ -54,9 +54,9 @@ export function createImages(context: DockerContext) {
     async pull(name: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<string> {
       const reference = /:[^/]*$|@/.test(name) ? name : `${name}:latest`; // without a tag Docker would pull all tags
       try {
-        // The daemon doesn't know the logins of its users. The client, such as `docker pull`, has to send them.
-        const own = auth ?? (await dockerCredentials(context.pulls.dockerConfigFile, name));
-        const output = await docker.pull(reference, { authconfig: authOf(own), abortSignal: signal }); // the daemon stops without a client
+        // The daemon doesn't store credentials. The client, such as `docker pull`, has to send them.
+        const credentials = auth ?? (await dockerCredentials(context.pulls.dockerConfigFile, name));
+        const output = await docker.pull(reference, { authconfig: authOf(credentials), abortSignal: signal }); // the daemon stops without a client
         await new Promise<void>((resolve, reject) => docker.modem.followProgress(output, (error) => (error ? reject(error) : resolve())));
       } catch (error) {
         throw criErrors.failed(`failed to pull image "${name}"`, `Error response from daemon: ${daemonMessage(error)}`);
@@ -74,7 +74,7 @@ export function createImages(context: DockerContext) {
       // Docker removes an image with several tags only after each tag was removed.
       const names = name === image.Id || image.Id.startsWith(name) ? (image.RepoTags ?? []) : [name];
       for (const tag of names.length > 0 ? names : [image.Id]) {
-        await daemon(`failed to remove image "${name}"`, quietly(docker.getImage(tag).remove(), [404]));
+        await daemon(`failed to remove image "${name}"`, ignoreStatuses(docker.getImage(tag).remove(), [404]));
       }
     },
 

@@ -1,15 +1,12 @@
 import type { ContainerMetadata, PodSandboxMetadata } from "@flotilla/cri/messages.ts";
 
-/**
- * The labels of Docker containers. They contain everything that CRI asks for later. Since the daemon stores them, an adapter can
- * be replaced at any time.
- */
+/** The labels of Docker containers. They hold everything that later CRI calls need, so the runtime can be restarted at any time. */
 const KIND = "flotilla.cri.kind";
 const CONFIG = "flotilla.cri.config";
 /** The label that dockershim has used, so that other tools find it. */
 const SANDBOX_ID = "io.kubernetes.sandbox.id";
 
-export interface SandboxFacts {
+export interface SandboxData {
   metadata: PodSandboxMetadata;
   labels: Record<string, string>;
   annotations: Record<string, string>;
@@ -18,7 +15,7 @@ export interface SandboxFacts {
   namespaces: { network: number; pid: number; ipc: number };
 }
 
-export interface ContainerFacts {
+export interface ContainerData {
   metadata: ContainerMetadata;
   labels: Record<string, string>;
   annotations: Record<string, string>;
@@ -32,44 +29,44 @@ export interface ContainerFacts {
   volumeImages?: string[];
 }
 
-export function sandboxLabels(machine: Record<string, string>, facts: SandboxFacts): Record<string, string> {
-  return { ...facts.labels, ...machine, [KIND]: "sandbox", [CONFIG]: JSON.stringify(facts) };
+export function sandboxLabels(nodeLabels: Record<string, string>, data: SandboxData): Record<string, string> {
+  return { ...data.labels, ...nodeLabels, [KIND]: "sandbox", [CONFIG]: JSON.stringify(data) };
 }
 
-export function containerLabels(machine: Record<string, string>, sandboxId: string, facts: ContainerFacts): Record<string, string> {
-  return { ...facts.labels, ...machine, [KIND]: "container", [SANDBOX_ID]: sandboxId, [CONFIG]: JSON.stringify(facts) };
+export function containerLabels(nodeLabels: Record<string, string>, sandboxId: string, data: ContainerData): Record<string, string> {
+  return { ...data.labels, ...nodeLabels, [KIND]: "container", [SANDBOX_ID]: sandboxId, [CONFIG]: JSON.stringify(data) };
 }
 
 /** Whether a container has the label with its configuration. Other tools may set only some of the labels. */
-export function hasFacts(labels: Record<string, string>): boolean {
+export function hasCriData(labels: Record<string, string>): boolean {
   return labels[CONFIG]?.startsWith('{"metadata":') ?? false;
 }
 
-/** Returns the configuration from a container's labels. The caller has to check `hasFacts` before. */
-export function factsOf<T extends SandboxFacts | ContainerFacts>(labels: Record<string, string>): T {
+/** Returns the configuration from a container's labels. The caller has to check `hasCriData` before. */
+export function criDataOf<T extends SandboxData | ContainerData>(labels: Record<string, string>): T {
   return JSON.parse(labels[CONFIG] ?? "null") as T;
 }
 
 export type Kind = "sandbox" | "container";
 
-/** Returns what a container of Docker is for Kubernetes, or undefined if its labels don't say so. */
+/** Returns whether a Docker container is a sandbox or an app container, or undefined if it isn't labeled as either. */
 export function kindOf(labels: Record<string, string>): Kind | undefined {
   const kind = labels[KIND];
   return kind === "sandbox" || kind === "container" ? kind : undefined;
 }
 
-/** Whether this node's adapter has created a container. All others belong to the user or to other nodes, and must not be touched. */
-export function isOwn(machine: Record<string, string>, kind: Kind, labels: Record<string, string>): boolean {
-  return labels[KIND] === kind && hasFacts(labels) && Object.entries(machine).every(([key, value]) => labels[key] === value);
+/** Whether this node's runtime created a container. All others belong to the user or to other nodes, and must not be touched. */
+export function isManaged(nodeLabels: Record<string, string>, kind: Kind, labels: Record<string, string>): boolean {
+  return labels[KIND] === kind && hasCriData(labels) && Object.entries(nodeLabels).every(([key, value]) => labels[key] === value);
 }
 
 export function sandboxIdOf(labels: Record<string, string>): string {
   return labels[SANDBOX_ID] ?? "";
 }
 
-/** Returns a filter for GET /containers/json that selects this machine's sandboxes or containers. */
-export function listFilter(machine: Record<string, string>, kind: Kind): { label: string[] } {
-  return { label: [`${KIND}=${kind}`, ...Object.entries(machine).map(([key, value]) => `${key}=${value}`)] };
+/** Returns a filter for GET /containers/json that selects this node's sandboxes or containers. */
+export function listFilter(nodeLabels: Record<string, string>, kind: Kind): { label: string[] } {
+  return { label: [`${KIND}=${kind}`, ...Object.entries(nodeLabels).map(([key, value]) => `${key}=${value}`)] };
 }
 
 /** Returns a container's name in dockershim's form, which is readable in `docker ps`. */

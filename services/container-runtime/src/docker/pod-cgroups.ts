@@ -13,9 +13,8 @@ interface Owner {
 }
 
 /**
- * Manages the cgroups around the containers of pods. Docker has no limits for a whole pod, so the cgroup is created here, and Docker
- * puts the pod's containers into it.
- * @param parent Docker's name of the cgroup of all pods, or undefined if the daemon chooses one
+ * Manages pod-level cgroups. Docker has no pod-level limits, so the cgroup is created here and passed as the containers' cgroup parent.
+ * @param parent Docker's name for the cgroup of all pods, or undefined if the daemon chooses one
  */
 export function createPodCgroups(parent: string | undefined) {
   const cgroups = parent === undefined ? undefined : openCgroups(parent.slice(1));
@@ -29,16 +28,16 @@ export function createPodCgroups(parent: string | undefined) {
       cgroups && !cgroups.problem && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 
     update({ id, uid }: Owner, resources: LinuxContainerResources): void {
-      if (!cgroups || cgroups.problem) throw criErrors.unsupported("the daemon's cgroups leave no room for limits of a pod as a whole");
+      if (!cgroups || cgroups.problem) throw criErrors.unsupported("pod-level limits are not supported with this daemon's cgroup setup");
       cgroups.create(podCgroupName(uid, id), resources);
     },
 
     /** Removes the pod's cgroup from each hierarchy, because Docker leaves it there. */
     remove({ id, uid }: Owner): void {
       if (parent === undefined) return;
-      for (const folder of [ROOT, ...readdirSync(ROOT).map((name) => join(ROOT, name))]) {
+      for (const directory of [ROOT, ...readdirSync(ROOT).map((name) => join(ROOT, name))]) {
         try {
-          rmdirSync(join(folder, parent, podCgroupName(uid, id)));
+          rmdirSync(join(directory, parent, podCgroupName(uid, id)));
         } catch {
           // The pod has no cgroup in this hierarchy, or cgroups aren't writable. One that is still busy goes with the cluster's cgroup.
         }

@@ -1,21 +1,21 @@
 import { readFileSync } from "node:fs";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { ALL } from "../process/capabilities.ts";
-import { machineDevices } from "../process/devices.ts";
+import { nodeDevices } from "../process/devices.ts";
 
 /** The number of capabilities that every version of Docker knows. They are the first ones. */
 const KNOWN_TO_DOCKER = 38;
 
 /**
- * Returns what privileged containers get from a daemon that lacks capabilities itself, as in some virtual machines and containers: all that
- * it has, like containerd's privileged containers. Up to version 20.10, Docker asks for all capabilities that exist, and then no privileged
- * container starts. Returns undefined if the daemon has them all.
- * @param status the text of the daemon's /proc/PID/status
+ * Returns the settings for privileged containers if the daemon itself lacks capabilities, as in some VMs and containers: they get all that
+ * it has, as in containerd. Up to version 20.10, Docker requests every capability, so no privileged container starts. Returns undefined if
+ * the daemon has them all.
+ * @param status the contents of the daemon's /proc/PID/status
  */
-export function reducedPrivileges(status: string, devices = machineDevices()): HostConfig | undefined {
-  const own = BigInt(`0x${/^CapBnd:\s*(\w+)/m.exec(status)?.[1] ?? "ffffffffffffffff"}`);
+export function reducedPrivileges(status: string, devices = nodeDevices()): HostConfig | undefined {
+  const boundingSet = BigInt(`0x${/^CapBnd:\s*(\w+)/m.exec(status)?.[1] ?? "ffffffffffffffff"}`);
   const known = ALL.slice(0, KNOWN_TO_DOCKER);
-  const has = known.filter((_, number) => (own >> BigInt(number)) & 1n);
+  const has = known.filter((_, number) => (boundingSet >> BigInt(number)) & 1n);
   if (has.length === known.length) return undefined;
   return {
     CapAdd: has.map((name) => name.toUpperCase()),
@@ -32,7 +32,7 @@ export function reducedPrivileges(status: string, devices = machineDevices()): H
   };
 }
 
-/** Reads what `reducedPrivileges` needs. If the daemon runs elsewhere, such as in another virtual machine, it is taken as complete. */
+/** Reads the input for `reducedPrivileges`. A daemon that runs elsewhere, such as in a VM, is assumed to have all capabilities. */
 export function privilegesOf(pidFile = "/var/run/docker.pid"): HostConfig | undefined {
   try {
     return reducedPrivileges(readFileSync(`/proc/${readFileSync(pidFile, "utf8").trim()}/status`, "utf8"));

@@ -3,14 +3,14 @@ import { test } from "node:test";
 import { Mount, MountPropagation } from "@flotilla/cri/messages.ts";
 import { mountTable } from "@flotilla/process/mount-table.ts";
 import { bindOf } from "./host-config.ts";
-import { withoutVainPropagation } from "./propagation.ts";
+import { dropIneffectivePropagation } from "./propagation.ts";
 
 const { PROPAGATION_HOST_TO_CONTAINER: down, PROPAGATION_BIDIRECTIONAL: both } = MountPropagation;
 const table = () => mountTable("1 0 8:1 / / rw - ext4 a rw\n2 1 8:2 / /shared-here rw shared:1 - ext4 b rw\n");
 
-test("Docker isn't asked to pass on mounts from a private mount of the host, which has none", () => {
+test("mount propagation isn't requested from Docker for a private host mount", () => {
   const binds = (hostPath: string, propagation: MountPropagation) =>
-    withoutVainPropagation([Mount.create({ hostPath, containerPath: "/host", readonly: true, propagation })], table).map(bindOf);
+    dropIneffectivePropagation([Mount.create({ hostPath, containerPath: "/host", readonly: true, propagation })], table).map(bindOf);
   assert.deepEqual(binds("/", down), ["/:/host:ro"]);
   assert.deepEqual(binds("/shared-here/x", down), ["/shared-here/x:/host:ro,rslave"]);
   assert.deepEqual(binds("/", both), ["/:/host:ro,rshared"], "what the container mounts would not reach the host: Docker refuses");

@@ -3,27 +3,24 @@ import { type Mount, MountPropagation } from "@flotilla/cri/messages.ts";
 import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 
 /**
- * Removes the propagation HostToContainer from mounts where it has no effect.
+ * Drops HostToContainer propagation from mounts where it has no effect.
  *
- * Docker refuses to start a container with this propagation if the folder's mount is private on the host, as "/" is on hosts
- * without systemd. Private mounts don't pass on other mounts, so nothing is lost. containerd starts such containers, and
- * monitoring agents that mount the whole host need this.
+ * Docker refuses to start a container with this propagation if the source mount is private, as "/" is on hosts without systemd. Private
+ * mounts don't propagate anyway, so nothing is lost. containerd starts such containers, and monitoring agents that mount the whole host
+ * depend on it.
  */
-export function withoutVainPropagation(mounts: Mount[], hostTable = readHostTable): Mount[] {
-  const asks = (mount: Mount) => mount.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER;
-  if (!mounts.some(asks)) return mounts;
+export function dropIneffectivePropagation(mounts: Mount[], hostTable = readHostTable): Mount[] {
+  const wantsPropagation = (mount: Mount) => mount.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER;
+  if (!mounts.some(wantsPropagation)) return mounts;
   const table = hostTable();
   return mounts.map((mount) =>
-    asks(mount) && mountOf(table, realPath(mount.hostPath))?.propagates === false
+    wantsPropagation(mount) && mountOf(table, realPath(mount.hostPath))?.propagates === false
       ? { ...mount, propagation: MountPropagation.PROPAGATION_PRIVATE }
       : mount,
   );
 }
 
-/**
- * Returns the mounts of the host's first process, which are those of the daemon. Without the permission to read them the list is
- * empty, and Docker decides.
- */
+/** Returns the mount table of the host's PID 1, which the daemon shares. If it is unreadable, the list is empty and Docker decides. */
 function readHostTable(): MountPoint[] {
   try {
     return mountTable(readFileSync("/proc/1/mountinfo", "utf8"));

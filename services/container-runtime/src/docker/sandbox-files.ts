@@ -8,24 +8,24 @@ import { replaceVolatileFile } from "@flotilla/process";
 /** The state of a sandbox's network. It is kept in a file, because it is only known after the container's labels are fixed. */
 export interface NetworkState {
   ips: string[];
-  /** The interfaces of the machine that connect the pod. */
+  /** The node-side veth interfaces. */
   hostInterfaces?: string[];
-  /** The pause process of a host-network pod. It is in the network namespace that the machine had when the pod started. */
+  /** The pause process of a host-network pod. It is in the network namespace that the node had when the pod started. */
   hostNetworkPid?: number;
   /** Whether the pod was added to the network and not removed yet. */
   networked: boolean;
 }
 
 export function createSandboxFiles(rootDir: string) {
-  const folder = (id: string) => join(rootDir, "docker", id); // the process handler has its own folders beside this one
+  const directory = (id: string) => join(rootDir, "docker", id); // the process handler has its own directories next to this one
   return {
     saveNetwork(id: string, state: NetworkState): void {
-      mkdirSync(folder(id), { recursive: true });
-      replaceVolatileFile(join(folder(id), "network.json"), JSON.stringify(state));
+      mkdirSync(directory(id), { recursive: true });
+      replaceVolatileFile(join(directory(id), "network.json"), JSON.stringify(state));
     },
     loadNetwork(id: string): NetworkState {
       try {
-        return JSON.parse(readFileSync(join(folder(id), "network.json"), "utf8"));
+        return JSON.parse(readFileSync(join(directory(id), "network.json"), "utf8"));
       } catch (error) {
         // After any other error, the pod would lose its address in its status, and the address would never be released.
         if (!hasErrorCode(error, "ENOENT") && !(error instanceof SyntaxError)) throw error;
@@ -33,10 +33,10 @@ export function createSandboxFiles(rootDir: string) {
       }
     },
     saveOomKill(id: string, containerId: string): void {
-      mkdirSync(folder(id), { recursive: true });
-      writeFileSync(join(folder(id), `oom-${containerId}`), "");
+      mkdirSync(directory(id), { recursive: true });
+      writeFileSync(join(directory(id), `oom-${containerId}`), "");
     },
-    hasOomKill: (id: string, containerId: string): boolean => existsSync(join(folder(id), `oom-${containerId}`)),
+    hasOomKill: (id: string, containerId: string): boolean => existsSync(join(directory(id), `oom-${containerId}`)),
     /**
      * Saves the resolv.conf that each container of the pod gets as a bind mount. Docker writes no useful one if a container has
      * no Docker network.
@@ -44,16 +44,16 @@ export function createSandboxFiles(rootDir: string) {
     saveResolvConf(id: string, dns: DNSConfig | undefined): void {
       const text = resolvConf(dns);
       if (text === undefined) return;
-      mkdirSync(folder(id), { recursive: true });
-      writeFileSync(join(folder(id), "resolv.conf"), text);
+      mkdirSync(directory(id), { recursive: true });
+      writeFileSync(join(directory(id), "resolv.conf"), text);
     },
     resolvConfPath(id: string): string | undefined {
-      const path = join(folder(id), "resolv.conf");
+      const path = join(directory(id), "resolv.conf");
       return existsSync(path) ? path : undefined;
     },
     remove(id: string): void {
       if (!/^[0-9a-f]{64}$/.test(id)) return; // the id comes from a request, and must not lead to another directory
-      rmSync(folder(id), { recursive: true, force: true });
+      rmSync(directory(id), { recursive: true, force: true });
     },
   };
 }

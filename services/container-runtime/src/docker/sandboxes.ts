@@ -11,23 +11,23 @@ import {
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import type Docker from "dockerode";
 import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
-import { daemon, daemonMessage, quietly, statusOf, undefinedIfNotFound } from "./api.ts";
+import { daemon, daemonMessage, ignoreStatuses, statusOf, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
-import { containerName, factsOf, hasFacts, isOwn, type SandboxFacts, sandboxLabels } from "./labels.ts";
+import { containerName, criDataOf, hasCriData, isManaged, type SandboxData, sandboxLabels } from "./labels.ts";
 import { PAUSE_PATH } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
-/** The path at which the pause container of a host-network pod finds the machine's network namespace. */
-const MACHINE_NETNS = "/machine-netns";
+/** The path at which the pause container of a host-network pod finds the node's network namespace. */
+const NODE_NETNS = "/machine-netns";
 
 /**
- * The sandboxes of this adapter in Docker. Each has a pause container without a Docker network. It gets its network from CNI, or uses the
- * machine's own.
+ * Manages this runtime's Docker sandboxes. Each has a pause container without a Docker network. It gets its network from CNI, or uses the
+ * node's.
  */
 export class Sandboxes {
   private readonly context: DockerContext;
   private readonly files: SandboxFiles;
-  /** Sandboxes that are being made. They aren't listed yet, since a kubelet would take them for ended ones and replace them. */
+  /** Sandboxes that are being created. They aren't listed yet, since the kubelet would consider them dead and replace them. */
   private readonly unfinished = new Set<string>();
 
   constructor(context: DockerContext, files: SandboxFiles) {
@@ -52,7 +52,7 @@ export class Sandboxes {
       this.files.saveNetwork(id, await this.connect(id, config, hostNetwork));
       return id;
     } catch (error) {
-      await quietly(this.inDocker(id).remove({ force: true })).catch((failure) =>
+      await ignoreStatuses(this.inDocker(id).remove({ force: true })).catch((failure) =>
         this.context.log.warn("could not remove a sandbox that failed to start", { sandbox: id, error: failure }),
       );
       this.files.remove(id);
@@ -62,10 +62,10 @@ export class Sandboxes {
     }
   }
 
-  /** Creates the pause container, with a similar name if another cluster or an earlier run has left a container with this one. */
-  private async create(config: PodSandboxConfig, facts: SandboxFacts): Promise<string> {
-    const name = containerName("POD", facts.metadata, facts.metadata.attempt);
-    const request = pauseRequest(this.context, await this.context.pauseImageId, config, facts);
+  /** Creates the pause container, adding a random suffix if another cluster or an earlier run has left a container with its name. */
+  private async create(config: PodSandboxConfig, data: SandboxData): Promise<string> {
+    const name = containerName("POD", data.metadata, data.metadata.attempt);
+    const request = pauseRequest(this.context, await this.context.pauseImageId, config, data);
     const attempt = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     try {
       return (await attempt(name)).id;
@@ -75,7 +75,7 @@ export class Sandboxes {
     }
   }
 
-  /** Gives a running sandbox its network. */
+  /** Sets up the network of a running sandbox. */
   private async connect(id: string, config: PodSandboxConfig, hostNetwork: boolean): Promise<NetworkState> {
     const { State } = await this.inDocker(id).inspect();
     if (hostNetwork) return { ips: [], networked: false, hostNetworkPid: State.Pid };
@@ -90,7 +90,7 @@ export class Sandboxes {
         if (statusOf(error) === 404) throw criErrors.sandboxNotFound(id);
         throw error;
       });
-    if (!isOwn(this.context.labels, "sandbox", found.Config.Labels)) throw criErrors.sandboxNotFound(id);
+    if (!isManaged(this.context.labels, "sandbox", found.Config.Labels)) throw criErrors.sandboxNotFound(id);
     return found;
   }
 
@@ -99,30 +99,30 @@ export class Sandboxes {
     if (!found) return;
     const state = this.files.loadNetwork(found.Id);
     if (state.networked) {
-      const facts = factsOf<SandboxFacts>(found.Config.Labels);
+      const data = criDataOf<SandboxData>(found.Config.Labels);
       const netns = found.State.Running ? `/proc/${found.State.Pid}/ns/net` : "";
-      await this.context.network.remove(podAttachment(found.Id, netns, { metadata: facts.metadata, portMappings: [] }));
+      await this.context.network.remove(podAttachment(found.Id, netns, { metadata: data.metadata, portMappings: [] }));
       this.files.saveNetwork(found.Id, { ...state, networked: false });
     }
-    await daemon("stop the sandbox", quietly(this.inDocker(found.Id).kill({ signal: "SIGKILL" }), [404, 409]));
+    await daemon("stop the sandbox", ignoreStatuses(this.inDocker(found.Id).kill({ signal: "SIGKILL" }), [404, 409]));
   }
 
   async remove(id: string): Promise<void> {
     const found = await this.inspect(id).catch(undefinedIfNotFound);
-    if (found) await daemon("remove the sandbox", quietly(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]));
+    if (found) await daemon("remove the sandbox", ignoreStatuses(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]));
     this.files.remove(found?.Id ?? id);
   }
 
   async status(id: string, verbose: boolean): Promise<PodSandboxStatusResponse> {
     const found = await this.inspect(id);
-    const facts = factsOf<SandboxFacts>(found.Config.Labels);
+    const data = criDataOf<SandboxData>(found.Config.Labels);
     const network = this.files.loadNetwork(found.Id);
     const [ip = "", ...more] = network.ips;
     return {
       status: {
-        ...fromFacts(found.Id, facts, found.State.Running && onThisMachine(network)),
+        ...toPodSandbox(found.Id, data, found.State.Running && isAttachedToNode(network)),
         network: { ip, additionalIps: more.map((address) => ({ ip: address })) },
-        linux: { namespaces: { options: { ...facts.namespaces, targetId: "" } as never } },
+        linux: { namespaces: { options: { ...data.namespaces, targetId: "" } as never } },
       },
       info: verboseInfo(verbose, { pid: found.State.Pid }),
     };
@@ -130,15 +130,15 @@ export class Sandboxes {
 
   async list(filter: PodSandboxFilter | undefined): Promise<PodSandbox[]> {
     const found = await this.context.lists.get("sandbox");
-    const isReady = (c: ContainerInfo) => c.State === "running" && onThisMachine(this.files.loadNetwork(c.Id));
+    const isReady = (c: ContainerInfo) => c.State === "running" && isAttachedToNode(this.files.loadNetwork(c.Id));
     return found
-      .filter((c) => hasFacts(c.Labels) && !this.unfinished.has(c.Id))
-      .map((c) => fromFacts(c.Id, factsOf<SandboxFacts>(c.Labels), isReady(c)))
+      .filter((c) => hasCriData(c.Labels) && !this.unfinished.has(c.Id))
+      .map((c) => toPodSandbox(c.Id, criDataOf<SandboxData>(c.Labels), isReady(c)))
       .filter((s) => matchesSandbox(s, filter));
   }
 
-  async facts(id: string): Promise<SandboxFacts> {
-    return factsOf<SandboxFacts>((await this.inspect(id)).Config.Labels);
+  async facts(id: string): Promise<SandboxData> {
+    return criDataOf<SandboxData>((await this.inspect(id)).Config.Labels);
   }
 
   async pid(id: string): Promise<number> {
@@ -155,15 +155,15 @@ export class Sandboxes {
 }
 
 /** Returns Docker's request for the pause container of a sandbox. */
-function pauseRequest(context: DockerContext, image: string, config: PodSandboxConfig, facts: SandboxFacts) {
-  const { hostNetwork, namespaces } = facts;
+function pauseRequest(context: DockerContext, image: string, config: PodSandboxConfig, data: SandboxData) {
+  const { hostNetwork, namespaces } = data;
   return {
     Image: image,
     Hostname: hostNetwork ? hostname() : config.hostname || undefined,
-    Labels: sandboxLabels(context.labels, facts),
-    // Docker can't start a container in a network namespace that is given by its path. Therefore the pause program joins the
-    // machine's namespace itself, and the pod's other containers share the namespace of the pause container.
-    Entrypoint: hostNetwork ? [PAUSE_PATH, "", MACHINE_NETNS] : [PAUSE_PATH],
+    Labels: sandboxLabels(context.labels, data),
+    // Docker can't start a container in a network namespace given by path. So the pause binary joins the node's namespace itself, and the
+    // pod's other containers share the pause container's.
+    Entrypoint: hostNetwork ? [PAUSE_PATH, "", NODE_NETNS] : [PAUSE_PATH],
     HostConfig: {
       CgroupParent: context.podsCgroup,
       NetworkMode: "none",
@@ -171,7 +171,7 @@ function pauseRequest(context: DockerContext, image: string, config: PodSandboxC
       PidMode: namespaces.pid === NamespaceMode.NODE ? "host" : undefined,
       LogConfig: { Type: "none", Config: {} },
       Sysctls: config.linux?.sysctls ?? {},
-      ...(hostNetwork ? { Binds: [`/proc/${process.pid}/ns/net:${MACHINE_NETNS}:ro`], CapAdd: ["SYS_ADMIN"] } : {}),
+      ...(hostNetwork ? { Binds: [`/proc/${process.pid}/ns/net:${NODE_NETNS}:ro`], CapAdd: ["SYS_ADMIN"] } : {}),
     },
   };
 }
@@ -185,10 +185,10 @@ export function nameSuffix(context: DockerContext): string {
 }
 
 /**
- * Whether a sandbox is still connected to this machine. Docker's containers survive a restart of their machine, but the machine
- * has a new network namespace then.
+ * Whether a sandbox is still attached to this node's network. Docker containers survive a node restart, but the node then has a new network
+ * namespace.
  */
-function onThisMachine({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
+function isAttachedToNode({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
   if (hostNetworkPid !== undefined) {
     const theirs = namespaceOf(hostNetworkPid, "net");
     return theirs === undefined || theirs === namespaceOf("self", "net");
@@ -196,14 +196,14 @@ function onThisMachine({ hostInterfaces = [], hostNetworkPid }: NetworkState): b
   return isConnected(hostInterfaces);
 }
 
-function fromFacts(id: string, facts: SandboxFacts, running: boolean): PodSandbox {
+function toPodSandbox(id: string, data: SandboxData, running: boolean): PodSandbox {
   return {
     id,
-    metadata: facts.metadata,
+    metadata: data.metadata,
     state: running ? PodSandboxState.SANDBOX_READY : PodSandboxState.SANDBOX_NOTREADY,
-    createdAt: nanos(facts.created_ms),
-    labels: facts.labels,
-    annotations: facts.annotations,
+    createdAt: nanos(data.created_ms),
+    labels: data.labels,
+    annotations: data.annotations,
     runtimeHandler: "docker",
   };
 }

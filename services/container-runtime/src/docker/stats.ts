@@ -9,12 +9,12 @@ interface DockerStats {
   memory_stats?: { usage?: number; stats?: { total_inactive_file?: number; inactive_file?: number } };
 }
 
-/** Reads a container's CPU time and memory from its cgroup if possible, since this is faster than asking the daemon. */
+/** Reads a container's CPU time and memory from its cgroup if possible, since this is faster than querying the daemon. */
 export async function statsOf(
   context: DockerContext,
   container: Pick<Container, "id" | "metadata" | "labels" | "annotations">,
 ): Promise<ContainerStats> {
-  const usage = readUsage(`docker/${container.id}`) ?? (await askDaemon(context, container.id));
+  const usage = readUsage(`docker/${container.id}`) ?? (await usageFromDaemon(context, container.id));
   const timestamp = nanos(context.clock.now());
   return {
     attributes: { id: container.id, metadata: container.metadata, labels: container.labels, annotations: container.annotations },
@@ -34,7 +34,7 @@ export async function layerSize(context: DockerContext, id: string): Promise<num
   return found.SizeRw ?? 0;
 }
 
-async function askDaemon(context: DockerContext, id: string): Promise<{ cpu_ns: number; memory_bytes: number }> {
+async function usageFromDaemon(context: DockerContext, id: string): Promise<{ cpu_ns: number; memory_bytes: number }> {
   const query = { stream: false, "one-shot": true } as { stream: false }; // the types don't have the option one-shot of API 1.41
   const stats: DockerStats = await context.docker
     .getContainer(id)

@@ -93,8 +93,8 @@ async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void
 }
 
 /**
- * Whether a pid from the daemon is a process of this container here, too. If the daemon runs on another host, in a virtual machine
- * or in another pid namespace, the same number may belong to any process of the user.
+ * Whether a PID reported by the daemon belongs to this container locally too. If the daemon runs on another host, in a VM or in another PID
+ * namespace, the same PID may be any process of the user.
  */
 function isInContainer(pid: number, containerId: string): boolean {
   const hasOwnProc = readStat("self")?.pid === process.pid;
@@ -119,36 +119,36 @@ export async function execSession(context: DockerContext, id: string, options: S
 
 export async function execSync(context: DockerContext, id: string, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
   const options = { stdin: false, stdout: true, stderr: true, tty: false };
-  let late = false;
+  let timedOut = false;
   let end = () => {};
   const expire = () => {
-    late = true;
+    timedOut = true;
     end();
   };
-  // A busy daemon may need longer than this only to start the command, which is ended at once then.
+  // A busy daemon may take longer than this just to start the command, which is then killed immediately.
   const timer = timeout_s > 0 ? context.clock.setTimeout(expire, timeout_s * 1000) : undefined;
   const { exec, source } = await startExec(context, id, command, options).catch((error) => {
     timer?.cancel();
     throw error;
   });
   const { stdout, stderr } = outputs(source, options);
-  const collected = [collect(stdout!), collect(stderr!)] as const;
+  const collected = [collect(stdout), collect(stderr)] as const;
   end = () => {
     void killExec(context, exec);
     source.destroy();
   };
-  if (late) end();
+  if (timedOut) end();
   await ended(source);
   timer?.cancel();
-  if (late) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
+  if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
   const [out, err] = await Promise.all(collected);
   return { stdout: out, stderr: err, exitCode: (await exec.inspect()).ExitCode ?? 0 };
 }
 
-async function collect(source: PassThrough): Promise<Buffer> {
+async function collect(source: PassThrough | undefined): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of source) {
+  for await (const chunk of source ?? []) {
     if (size < OUTPUT_BYTES_MAX) chunks.push((chunk as Buffer).subarray(0, OUTPUT_BYTES_MAX - size));
     size += (chunk as Buffer).length;
   }
@@ -156,8 +156,8 @@ async function collect(source: PassThrough): Promise<Buffer> {
 }
 
 /**
- * Returns the stream for a client's input. The end of the input ends the container's stdin only if `stdinOnce` is set. Otherwise
- * Docker ends the whole session, so it is told a moment later, when the container has had time to answer.
+ * Returns the stream for a client's stdin. EOF closes the container's stdin only if `stdinOnce` is set. Otherwise Docker closes the whole
+ * session, so the EOF is delayed to give the container time to respond.
  */
 function inputOf({ clock }: DockerContext, source: Duplex, stdinOnce: boolean): Writable {
   if (stdinOnce) return source;
@@ -172,8 +172,7 @@ export async function attachSession(context: DockerContext, id: string, options:
     container.attach({ stream: true, hijack: true, stdin: options.stdin, stdout: options.stdout, stderr: options.stderr }),
   )) as Duplex;
   source.on("error", () => {});
-  // Docker also attaches to a container that has ended, and such a stream would never end. After this error kubectl prints the
-  // log instead.
+  // Docker also attaches to an exited container, and that stream would never end. After this error kubectl prints the logs instead.
   const { State } = await daemon("attach failed", container.inspect());
   if (!State.Running) {
     source.destroy();

@@ -4,20 +4,20 @@ import { LAST_OUTPUT_MS, type Session, type StreamOptions } from "@flotilla/cri"
 import { resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { readStat } from "@flotilla/process/proc.ts";
 import type { Containers } from "./containers.ts";
-import { needContainer, type ProcessContext } from "./context.ts";
+import { type ProcessContext, requireContainer } from "./context.ts";
 import { closeStdin } from "./stdin.ts";
 
-const FOLLOW_MS = 25;
+const POLL_INTERVAL_MS = 25;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
- * Attaches to a running container: copies its raw output from now on, and writes input to its stdin FIFO. The end of the client's input
- * ends the container's input if `stdinOnce` is set, and otherwise the session.
+ * Attaches to a running container: tails its raw output and writes input to its stdin FIFO. EOF from the client closes the container's
+ * stdin if `stdinOnce` is set, and otherwise ends the session.
  */
 export async function attachSession(context: ProcessContext, containers: Containers, id: string, options: StreamOptions): Promise<Session> {
-  const record = needContainer(context, id);
+  const record = requireContainer(context, id);
   const main = containers.main(record);
-  const dir = context.containerFolder.path(record.id);
+  const dir = context.containerStore.path(record.id);
   let abandoned = false;
   const ended = () => abandoned || containers.refresh(record).phase.kind !== "running";
   const followers: Promise<void>[] = [];
@@ -57,7 +57,7 @@ async function resize(context: ProcessContext, main: number, columns: number, ro
 }
 
 async function untilEnd(context: ProcessContext, ended: () => boolean): Promise<void> {
-  while (!ended()) await new Promise<void>((resolve) => context.clock.setTimeout(resolve, FOLLOW_MS));
+  while (!ended()) await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
 }
 
 async function followFile(context: ProcessContext, path: string, out: PassThrough, ended: () => boolean): Promise<void> {
@@ -71,7 +71,7 @@ async function followFile(context: ProcessContext, path: string, out: PassThroug
         if (!out.write(Buffer.from(buffer.subarray(0, size)))) await new Promise((resolve) => out.once("drain", resolve));
       }
       if (last) break;
-      await new Promise<void>((resolve) => context.clock.setTimeout(resolve, FOLLOW_MS));
+      await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
     }
   } finally {
     closeSync(fd);

@@ -17,17 +17,17 @@ import { namespaceOf } from "@flotilla/process/proc.ts";
 import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
-import { findContainer, findSandbox, isHostNetwork, needContainer, needSandbox, type ProcessContext } from "./context.ts";
+import { findContainer, findSandbox, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
 import { execSession, execSync } from "./exec.ts";
 import { ProcessImages, type PullSettings, toCriImage, toCriImages } from "./image-source.ts";
 import { Orphans } from "./orphans.ts";
 import { overlayCheck } from "./overlay-check.ts";
 import { createSandboxes } from "./sandboxes.ts";
-import { type ContainerRecord, type SandboxState, StateFolder } from "./state.ts";
+import { type ContainerRecord, type SandboxState, StateStore } from "./state.ts";
 import { containerStats, layerSize } from "./stats.ts";
 import { supportsUserNamespaces } from "./user-namespace.ts";
 
-export interface ProcessPorts {
+export interface ProcessDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -36,75 +36,73 @@ export interface ProcessPorts {
 
 export interface ProcessConfig {
   rootDir: string;
-  /** The folder of the images that were registered by hand. */
+  /** The directory of manually registered images. */
   imageDir: string;
   pulls: PullSettings;
-  /** "overlayfs", "native", or "" to choose by what the kernel can do. */
+  /** "overlayfs", "native", or "" to detect what the kernel supports. */
   snapshotter: string;
-  /**
-   * The file of the process namespace that is the machine's own (pid_namespaces(7)). It is "" if the machine's processes are those that
-   * this process sees.
-   */
+  /** The file of the node's PID namespace (pid_namespaces(7)), or "" if the node shares this process's. */
   pidNamespace: string;
   /** The path of the containers' cgroups below each cgroup hierarchy. */
   cgroupParent: string;
 }
 
-/** The parts that carry out the calls of a backend. */
-interface Parts {
+/** The components that implement the backend's calls. */
+interface BackendDeps {
   context: ProcessContext;
   sandboxes: ReturnType<typeof createSandboxes>;
   containers: Containers;
 }
 
 /** The runtime handler that runs pods as plain processes in their own namespaces. */
-export function createProcessBackend(ports: ProcessPorts, config: ProcessConfig): Backend {
-  const context = openContext(ports, config);
+export function createProcessBackend(deps: ProcessDeps, config: ProcessConfig): Backend {
+  const context = openContext(deps, config);
   const { images } = context;
-  const parts = { context, sandboxes: createSandboxes(context), containers: new Containers(context) };
-  // Containers that end look here whether somebody reads their output, which `Containers` has begun (see launch-script.ts).
+  const backend = { context, sandboxes: createSandboxes(context), containers: new Containers(context) };
+  // Exiting containers check this file to see whether their output is being read, which `Containers` has started to do (see
+  // launch-script.ts).
   writeFileSync(join(config.rootDir, "pid"), `${process.pid}\n`);
   return {
-    ...about(context),
-    ...sandboxCalls(parts),
-    ...containerCalls(parts),
-    ...statsCalls(parts),
-    ...streamCalls(parts),
+    ...runtimeInfo(context),
+    ...sandboxCalls(backend),
+    ...containerCalls(backend),
+    ...statsCalls(backend),
+    ...streamCalls(backend),
     ...imageCalls(images),
     watch: (listener) => context.events.subscribe(listener),
     async close() {
       images.close();
       context.orphans.close();
-      parts.containers.close();
+      backend.containers.close();
     },
   };
 }
 
-/** Reads what an earlier process has left in the root folder. */
-function openContext(ports: ProcessPorts, config: ProcessConfig): ProcessContext {
+/** Loads the state that a previous instance has left in the root directory. */
+function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
   mkdirSync(config.rootDir, { recursive: true });
-  const sandboxFolder = new StateFolder<SandboxState>(join(config.rootDir, "sandboxes"));
-  const containerFolder = new StateFolder<ContainerRecord>(join(config.rootDir, "containers"));
+  const sandboxStore = new StateStore<SandboxState>(join(config.rootDir, "sandboxes"));
+  const containerStore = new StateStore<ContainerRecord>(join(config.rootDir, "containers"));
   return {
-    ...ports,
+    ...deps,
     rootDir: config.rootDir,
-    images: new ProcessImages(ports, config.imageDir, config.pulls),
+    images: new ProcessImages(deps, config.imageDir, config.pulls),
     cgroups: openCgroups(config.cgroupParent),
     events: new ContainerEvents(),
-    orphans: new Orphans(ports.clock),
+    orphans: new Orphans(deps.clock),
     pausePath: installPause(join(config.rootDir, "pause")),
     pidNamespace: config.pidNamespace,
-    machineNet: namespaceOf("self", "net") ?? "",
+    nodeNetns: namespaceOf("self", "net") ?? "",
     canOverlay: overlayCheck(config.rootDir, config.snapshotter),
-    sandboxFolder,
-    containerFolder,
-    sandboxes: new Map(sandboxFolder.loadAll().map((sandbox) => [sandbox.id, sandbox])),
-    containers: new Map(containerFolder.loadAll().map((container) => [container.id, container])),
+    sandboxStore,
+    containerStore,
+    sandboxes: new Map(sandboxStore.loadAll().map((sandbox) => [sandbox.id, sandbox])),
+    containers: new Map(containerStore.loadAll().map((container) => [container.id, container])),
   };
 }
 
-/** What the handler is and can do, and whether it works. */
-function about({ network, cgroups }: ProcessContext) {
+/** The handler's name, features, version and conditions. */
+function runtimeInfo({ network, cgroups }: ProcessContext) {
   return {
     handler: "process",
     features: { supplementalGroupsPolicy: true },
@@ -122,7 +120,7 @@ function about({ network, cgroups }: ProcessContext) {
   } satisfies Partial<Backend>;
 }
 
-function sandboxCalls({ context, sandboxes, containers }: Parts) {
+function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
   const inSandbox = (id: string) => [...context.containers.values()].filter((c) => c.sandboxId === id);
   const toSandbox = (s: SandboxState): PodSandbox => ({
     id: s.id,
@@ -151,7 +149,7 @@ function sandboxCalls({ context, sandboxes, containers }: Parts) {
       sandboxes.remove(id);
     },
     async sandboxStatus(id, verbose) {
-      const sandbox = needSandbox(context, id);
+      const sandbox = requireSandbox(context, id);
       const [ip = "", ...more] = sandbox.ips;
       const options = sandbox.config.linux?.securityContext?.namespaceOptions;
       return {
@@ -173,7 +171,7 @@ function sandboxCalls({ context, sandboxes, containers }: Parts) {
   } satisfies Partial<Backend>;
 }
 
-function containerCalls({ context, containers }: Parts) {
+function containerCalls({ context, containers }: BackendDeps) {
   return {
     ownsContainer: async (id) => findContainer(context, id) !== undefined,
     createContainer: (sandboxId, container, sandbox) => containers.create(sandboxId, container, sandbox),
@@ -186,26 +184,29 @@ function containerCalls({ context, containers }: Parts) {
         .map((c) => toContainer(containers.refresh(c)))
         .filter((c) => matchesContainer(c, filter)),
     async containerStatus(id, verbose) {
-      const record = containers.refresh(needContainer(context, id));
+      const record = containers.refresh(requireContainer(context, id));
       const pid = record.phase.kind === "running" ? record.phase.main.pid : 0;
       return { status: toStatus(record), info: verboseInfo(verbose, { pid, sandboxID: record.sandboxId }) };
     },
     async updateResources(id, resources) {
-      const record = needContainer(context, id);
+      const record = requireContainer(context, id);
       context.cgroups.update(record.cgroups, resources);
       if (record.config.linux) record.config.linux.resources = resources;
-      context.containerFolder.save(record);
+      context.containerStore.save(record);
     },
-    reopenLog: async (id) => containers.reopenLog(needContainer(context, id)),
+    reopenLog: async (id) => containers.reopenLog(requireContainer(context, id)),
   } satisfies Partial<Backend>;
 }
 
-function statsCalls({ context, containers }: Parts) {
+function statsCalls({ context, containers }: BackendDeps) {
   return {
     async containerStats(id) {
-      const record = needContainer(context, id);
+      const record = requireContainer(context, id);
       const stats = containerStats(context, containers, record);
-      return { ...stats, writableLayer: { ...stats.writableLayer!, usedBytes: { value: await layerSize(context, record) } } };
+      return {
+        ...stats,
+        writableLayer: stats.writableLayer && { ...stats.writableLayer, usedBytes: { value: await layerSize(context, record) } },
+      };
     },
     async listContainerStats(filter) {
       const wanted = filter && { ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
@@ -215,15 +216,15 @@ function statsCalls({ context, containers }: Parts) {
   } satisfies Partial<Backend>;
 }
 
-function streamCalls({ context, containers }: Parts) {
+function streamCalls({ context, containers }: BackendDeps) {
   return {
     execSync: (id, command, timeout_s) => execSync(context, containers, id, command, timeout_s),
     exec: (id, options) => execSession(context, containers, id, options),
     attach: (id, options) => attachSession(context, containers, id, options),
     async dial(id, port) {
-      const sandbox = needSandbox(context, id);
+      const sandbox = requireSandbox(context, id);
       if (isHostNetwork(sandbox)) return dialHost("127.0.0.1", port);
-      return dialPod(`/proc/${sandbox.pause!.pid}/ns/net`, sandbox.ips[0], port);
+      return dialPod(`/proc/${pausePid(sandbox)}/ns/net`, sandbox.ips[0], port);
     },
   } satisfies Partial<Backend>;
 }

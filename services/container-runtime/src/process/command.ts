@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
+import { isNonEmpty, type NonEmpty } from "@flotilla/base";
 import { criErrors, isExecutable, type ProcessImage } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import type { ContainerConfig } from "@flotilla/rpc/cri";
@@ -11,12 +12,12 @@ const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/b
  * Returns the command line by Kubernetes' rule: `command` replaces the image's entrypoint and cmd, while `args` alone replaces
  * only cmd. @throws CriError if there is no command
  */
-export function resolveArgv(image: ProcessImage, config: ContainerConfig): string[] {
+export function resolveArgv(image: ProcessImage, config: ContainerConfig): NonEmpty<string> {
   const argv =
     config.command.length > 0
       ? [...config.command, ...config.args]
       : [...image.entrypoint, ...(config.args.length > 0 ? config.args : image.cmd)];
-  if (argv.length === 0) throw criErrors.invalid(`no command specified: image "${image.name}" has no entrypoint`);
+  if (!isNonEmpty(argv)) throw criErrors.invalid(`no command specified: image "${image.name}" has no entrypoint`);
   return argv;
 }
 
@@ -37,30 +38,27 @@ export function resolveEnv(image: ProcessImage, config: ContainerConfig, hostnam
   return env;
 }
 
-/** Checks before anything is started that the program exists. @throws CriError with runc's message if it doesn't */
+/** Checks that the executable exists before anything is started. @throws CriError with runc's message if it doesn't */
 export function checkExecutable(
   tree: readonly string[],
-  program: string,
+  command: string,
   env: Record<string, string>,
   workdir: string,
   mounted: string[],
 ): void {
-  const candidates = program.includes("/")
-    ? [program.startsWith("/") ? program : join(workdir, program)]
-    : (env["PATH"] ?? DEFAULT_PATH).split(":").map((folder) => join(folder || workdir, program));
+  const candidates = command.includes("/")
+    ? [command.startsWith("/") ? command : join(workdir, command)]
+    : (env["PATH"] ?? DEFAULT_PATH).split(":").map((directory) => join(directory || workdir, command));
   for (const path of candidates) {
-    if (mounted.some((m) => path === m || path.startsWith(`${m}/`))) return; // the program comes from a volume
-    if (isProgram(tree, path)) return;
+    if (mounted.some((m) => path === m || path.startsWith(`${m}/`))) return; // the executable comes from a volume
+    if (isExecutableFile(tree, path)) return;
   }
-  const why = program.includes("/") ? "no such file or directory" : "executable file not found in $PATH";
-  throw criErrors.failed("failed to create task for container", `exec: "${program}": ${why}`);
+  const why = command.includes("/") ? "no such file or directory" : "executable file not found in $PATH";
+  throw criErrors.failed("failed to create task for container", `exec: "${command}": ${why}`);
 }
 
-/**
- * Whether `path` is an executable file. In a folder that this process may not read the answer is false, so that the search
- * through PATH continues, as execvp(3) does it.
- */
-function isProgram(tree: readonly string[], path: string): boolean {
+/** Whether `path` is an executable file. Returns false on EACCES, so that the PATH search continues, as in execvp(3). */
+function isExecutableFile(tree: readonly string[], path: string): boolean {
   try {
     const full = locate(tree, resolveIn(tree, path));
     return full !== undefined && isExecutable(full) && statSync(full).isFile();
@@ -71,13 +69,10 @@ function isProgram(tree: readonly string[], path: string): boolean {
 }
 
 const SIGNALS = constants.signals as Record<string, number>;
-/** The number of the first real-time signal that programs may use. systemd's image, for example, asks for SIGRTMIN+3. */
+/** The first real-time signal available to applications. systemd's image, for example, uses SIGRTMIN+3. */
 const SIGRTMIN = 34;
 
-/**
- * Returns the number of the signal that asks a container to end. The image's STOPSIGNAL may be "SIGQUIT", "QUIT", "3" or
- * "SIGRTMIN+3".
- */
+/** Returns the number of a container's stop signal. The image's STOPSIGNAL may be "SIGQUIT", "QUIT", "3" or "SIGRTMIN+3". */
 export function stopSignalOf(image: ProcessImage): number {
   const name = (image.stopSignal ?? "").toUpperCase().replace(/^SIG/, "");
   const realTime = /^RTMIN(?:\+(\d+))?$/.exec(name);

@@ -10,7 +10,7 @@ import type { ContainerRecord } from "./state.ts";
 import type { Confinement } from "./steps.ts";
 import type { User } from "./users.ts";
 
-/** Decides what the processes of a container may do. The same holds for its first process and for commands of `kubectl exec`. */
+/** Returns a container's security settings, which apply to its main process and to `kubectl exec` alike. */
 export function confinementOf({ config, image }: ContainerRecord, user: User, terminal: boolean): Confinement {
   const security = config.linux?.securityContext;
   const capabilities = security?.privileged ? undefined : capabilitySet(security?.capabilities);
@@ -30,11 +30,11 @@ export function confinementOf({ config, image }: ContainerRecord, user: User, te
 /** @throws CriError if the profile doesn't exist or can't be applied */
 function filterOf(security: LinuxContainerSecurityContext | undefined, capabilities: readonly string[]): Buffer | undefined {
   const { profileType, localhostRef = "" } = security?.seccomp ?? {};
-  const machine = process.arch as "x64" | "arm64";
+  const arch = process.arch as "x64" | "arm64";
   if (security?.privileged) return undefined;
-  if (profileType === SecurityProfile_ProfileType.RuntimeDefault) return compileFilter(machine, defaultProfile(machine, capabilities));
+  if (profileType === SecurityProfile_ProfileType.RuntimeDefault) return compileFilter(arch, defaultProfile(arch, capabilities));
   if (profileType !== SecurityProfile_ProfileType.Localhost) return undefined;
-  return compileFilter(machine, fileProfile(machine, localhostRef, readProfile(localhostRef), capabilities));
+  return compileFilter(arch, fileProfile(arch, localhostRef, readProfile(localhostRef), capabilities));
 }
 
 function readProfile(path: string): string {

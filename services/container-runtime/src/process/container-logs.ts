@@ -5,11 +5,9 @@ import { followPipes, type OutputPipe } from "./output-pipe.ts";
 import type { ContainerRecord } from "./state.ts";
 
 /**
- * Writes the logs of all containers:
+ * Writes the logs of all containers: container → pipe → raw output file → CRI log.
  *
- *   container → pipe → file with the raw output → log in CRI's format
- *
- * The cluster's own components write to the file directly, since they must not wait while this adapter is paused.
+ * The cluster's components write to the file directly, since they must not block while the runtime is paused.
  */
 export class ContainerLogs {
   private readonly context: ProcessContext;
@@ -17,7 +15,7 @@ export class ContainerLogs {
   private readonly pumps = new Map<string, LogPump>();
   private readonly output: OutputWatch;
   /** Ids of the containers whose log can't be written, so that the warning is logged only once for each. */
-  private readonly mute = new Set<string>();
+  private readonly failing = new Set<string>();
   private cannotRelease = false;
 
   constructor(context: ProcessContext) {
@@ -28,33 +26,32 @@ export class ContainerLogs {
     });
   }
 
-  /** Begins to read a container's output. After that, its processes can start. */
+  /** Starts reading a container's output. Its processes can start after that. */
   open(record: ContainerRecord): void {
-    if (!this.pipes.has(record.id))
-      this.pipes.set(record.id, followPipes(this.context.containerFolder.path(record.id), this.context.clock));
+    if (!this.pipes.has(record.id)) this.pipes.set(record.id, followPipes(this.context.containerStore.path(record.id), this.context.clock));
   }
 
   /**
-   * Copies new output to the log. Returns true if there was any, or if it has to be tried again.
-   * @param final whether the container has ended
+   * Copies new output to the log. Returns true if there was any, or if it has to be retried.
+   * @param final whether the container has exited
    */
   follow(record: ContainerRecord, final: boolean): boolean {
     if (final) this.closePipes(record.id);
     try {
       const moved = this.pumpOf(record)?.pump(final) ?? false;
-      this.mute.delete(record.id);
+      this.failing.delete(record.id);
       if (final) this.close(record.id);
       return moved;
     } catch (error) {
-      if (!this.mute.has(record.id)) this.context.log.warn("could not write a container's log", { container: record.id, error });
-      this.mute.add(record.id);
-      // The output is copied again soon. This needs a reminder, since a container that has ended causes no more events.
-      this.output.add(record.id, this.context.containerFolder.path(record.id));
+      if (!this.failing.has(record.id)) this.context.log.warn("could not write a container's log", { container: record.id, error });
+      this.failing.add(record.id);
+      // Schedule a retry, since an exited container causes no more events.
+      this.output.add(record.id, this.context.containerStore.path(record.id));
       return true;
     }
   }
 
-  /** Begins a new log file. The kubelet has renamed the old one. */
+  /** Opens a new log file after the kubelet has rotated the old one. */
   reopen(record: ContainerRecord): void {
     this.pumpOf(record)?.reopen();
   }
@@ -64,10 +61,10 @@ export class ContainerLogs {
     this.output.remove(id);
     this.pumps.get(id)?.close();
     this.pumps.delete(id);
-    this.mute.delete(id);
+    this.failing.delete(id);
   }
 
-  /** Copies the remaining output before this adapter ends. The containers go on running. */
+  /** Flushes the remaining output before the runtime exits. The containers keep running. */
   closeAll(): void {
     for (const id of new Set([...this.pumps.keys(), ...this.pipes.keys()])) {
       this.closePipes(id);
@@ -86,10 +83,10 @@ export class ContainerLogs {
     if (!record.logPath) return undefined;
     const known = this.pumps.get(record.id);
     if (known) return known;
-    const folder = this.context.containerFolder.path(record.id);
-    const pump = new LogPump(folder, record.logPath, this.context.clock, (path, bytes) => this.release(path, bytes));
+    const directory = this.context.containerStore.path(record.id);
+    const pump = new LogPump(directory, record.logPath, this.context.clock, (path, bytes) => this.release(path, bytes));
     this.pumps.set(record.id, pump);
-    this.output.add(record.id, folder);
+    this.output.add(record.id, directory);
     return pump;
   }
 

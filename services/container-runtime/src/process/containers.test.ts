@@ -38,7 +38,7 @@ const contents = (log: string, stream: string) =>
     .map((l) => l!.content);
 const image = { image: { image: "host:v1" } };
 
-test("a host-network container runs on the machine's own file system, and its exit code is reported", { skip }, async () => {
+test("a host-network container runs on the node's file system, and its exit code is reported", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({
     ...image,
@@ -53,7 +53,7 @@ test("a host-network container runs on the machine's own file system, and its ex
   assert.deepEqual(contents(logOf(pod), "stderr"), ["err"]);
 });
 
-test("a missing program is refused before anything runs, with the usual message", { skip }, async () => {
+test("a missing executable is rejected before anything runs, with the usual message", { skip }, async () => {
   const pod = await host();
   await assert.rejects(pod.run({ ...image, command: ["no-such-program"] }), /exec: "no-such-program": executable file not found in \$PATH/);
   const [container] = (await runtime.call("listContainers", { filter: { podSandboxId: pod.id } })).containers;
@@ -63,7 +63,7 @@ test("a missing program is refused before anything runs, with the usual message"
   assert.equal(status.reason, "StartError");
 });
 
-test("a container that can't start leaves no open input behind", { skip }, async () => {
+test("a container that can't start doesn't leak its stdin", { skip }, async () => {
   const pid = readFileSync(join(runtime.dir, "root/pid"), "utf8").trim();
   const descriptors = () => readdirSync(`/proc/${pid}/fd`).length;
   const pod = await host();
@@ -94,7 +94,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
   );
 });
 
-test("containers run on while their adapter restarts, and their log has each line once", { skip }, async () => {
+test("containers keep running across a runtime restart, and no log line is lost or duplicated", { skip }, async () => {
   const pod = await host();
   const stop = join(runtime.dir, "stop-lines");
   const script = `i=0; while [ ! -e ${stop} ]; do echo line $i; i=$((i+1)); sleep 0.01; done; echo $i; exit 5`;
@@ -115,7 +115,7 @@ test("containers run on while their adapter restarts, and their log has each lin
   );
 });
 
-test("the exit code of a container that ended while no adapter was running is reported", { skip }, async () => {
+test("the exit code of a container that exited while the runtime was down is reported", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sh", "-c", "sleep 0.3; echo last; exit 9"] });
   await runtime.restart();
@@ -134,7 +134,7 @@ test("a container whose process is killed by SIGKILL has the exit code 137", { s
   assert.equal((await exited(runtime, id)).exitCode, 137);
 });
 
-test("exec over a WebSocket transfers both outputs, the exit code, and the end of the input (v5)", { skip }, async () => {
+test("exec over a WebSocket carries stdout, stderr, the exit code, and EOF on stdin (v5)", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
   const { url } = await runtime.call("exec", {
@@ -181,7 +181,7 @@ test("exec transfers two megabytes without a loss", { skip }, async () => {
   assert.equal(stream.status().status, "Success");
 });
 
-test("attach transfers input and new output, and with stdinOnce the input ends with the client", { skip }, async () => {
+test("attach carries input and new output, and with stdinOnce stdin is closed with the client", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({
     ...image,
@@ -199,7 +199,7 @@ test("attach transfers input and new output, and with stdinOnce the input ends w
   assert.equal((await exited(runtime, id)).exitCode, 0);
 });
 
-test("without stdinOnce, the end of a client's input detaches the client, and the next one can go on", { skip }, async () => {
+test("without stdinOnce, closing stdin detaches the client, and the next one can continue", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sh", "-c", "while read line; do echo got $line; done"], stdin: true });
   for (const word of ["one", "two"]) {
@@ -238,7 +238,7 @@ test("port-forward transfers data in both directions, after the port's number on
   server.close();
 });
 
-test("ExecSync returns output and exit code, and ends after its timeout", { skip }, async () => {
+test("ExecSync returns output and exit code, and times out", { skip }, async () => {
   const pod = await host();
   const containerId = await pod.run({ ...image, command: ["sleep", "1000"] });
   const done = await runtime.call("execSync", { containerId, cmd: ["sh", "-c", "echo o; echo e >&2; exit 3"], timeout: 60 });
@@ -246,7 +246,7 @@ test("ExecSync returns output and exit code, and ends after its timeout", { skip
   await assert.rejects(runtime.call("execSync", { containerId, cmd: ["sleep", "60"], timeout: 1 }), { code: 4 });
 });
 
-test("an image that doesn't exist in the registry is refused with containerd's message", { skip }, async () => {
+test("an image that doesn't exist in the registry is rejected with containerd's message", { skip }, async () => {
   const registry = await startRegistry();
   const name = `${registry.host}/nope`;
   assert.equal((await runtime.image("imageStatus", { image: { image: name } })).image, undefined);
@@ -258,7 +258,7 @@ test("an image that doesn't exist in the registry is refused with containerd's m
   assert.ok(image.size > 100_000);
 });
 
-test("stopping and removing twice does no harm, and unknown ids are NotFound", { skip }, async () => {
+test("stop and remove are idempotent, and unknown IDs are NotFound", { skip }, async () => {
   const pod = await host();
   const id = await pod.run({ ...image, command: ["sleep", "1000"] });
   for (let i = 0; i < 2; i++) await runtime.call("stopPodSandbox", { podSandboxId: pod.id });
@@ -285,7 +285,7 @@ test("after its rotation a log continues in a new file", { skip }, async () => {
   assert.ok(!readFileSync(path, "utf8").includes("before"));
 });
 
-test("a folder of the machine that doesn't exist is created, as in Docker and containerd", { skip }, async () => {
+test("a missing hostPath directory is created, as in Docker and containerd", { skip }, async () => {
   const hostPath = join(runtime.dir, "new/folder");
   const id = await (await host()).run({
     ...image,
@@ -296,7 +296,7 @@ test("a folder of the machine that doesn't exist is created, as in Docker and co
   assert.equal(readFileSync(join(hostPath, "file"), "utf8"), "x\n");
 });
 
-test("only the container itself sees volumes that are mounted on the machine's own file system", { skip }, async () => {
+test("volumes mounted over the node's file system are only visible to the container", { skip }, async () => {
   const volume = join(runtime.dir, "volume");
   mkdirSync(volume);
   writeFileSync(join(volume, "token"), "secret");

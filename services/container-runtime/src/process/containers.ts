@@ -4,38 +4,38 @@ import { type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { type ContainerConfig, ContainerState, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { stopSignalOf } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
-import { findContainer, needContainer, needSandbox, newId, type ProcessContext } from "./context.ts";
-import { ContainerEnds } from "./ends.ts";
+import { findContainer, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
+import { ExitMonitor } from "./ends.ts";
 import { useImages } from "./image-volumes.ts";
 import { ensureCgroups, isReady } from "./sandboxes.ts";
 import { type Started, startProcesses } from "./start.ts";
 import type { ContainerRecord } from "./state.ts";
 
 /**
- * Manages the containers of the process handler. After a restart of the adapter, the records on disk are valid. A container that still
- * runs is recognized by the numbers and start times of its processes.
+ * Manages the containers of the process handler. The records on disk survive a runtime restart, and running containers are recognized by
+ * PID and start time.
  */
 export class Containers {
   private readonly context: ProcessContext;
   private readonly logs: ContainerLogs;
-  private readonly ends: ContainerEnds;
+  private readonly exits: ExitMonitor;
 
   constructor(context: ProcessContext) {
     this.context = context;
     this.logs = new ContainerLogs(context);
-    this.ends = new ContainerEnds(context, this.logs);
-    // Containers that were started before this adapter may still run, so their output is followed again.
+    this.exits = new ExitMonitor(context, this.logs);
+    // Containers started by a previous instance may still be running, so resume following their output.
     for (const record of context.containers.values()) {
       if (record.phase.kind !== "running") continue;
       this.logs.open(record);
       this.logs.follow(record, false);
-      this.ends.watchOrphan(record);
+      this.exits.watchOrphan(record);
     }
   }
 
-  /** Returns a container's record after checking whether the container has ended. */
+  /** Returns a container's record after checking whether it has exited. */
   refresh(record: ContainerRecord): ContainerRecord {
-    return this.ends.refresh(record);
+    return this.exits.refresh(record);
   }
 
   /**
@@ -50,17 +50,17 @@ export class Containers {
 
   async create(sandboxId: string, config: ContainerConfig, sandboxConfig: PodSandboxConfig): Promise<string> {
     const { context } = this;
-    const sandbox = needSandbox(context, sandboxId);
+    const sandbox = requireSandbox(context, sandboxId);
     if (!isReady(context, sandbox)) throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
     if (!config.metadata) throw criErrors.missing("config.metadata");
     const wanted = config.image?.image || "";
     const image = await context.images.find(wanted);
     if (!image) throw criErrors.imageNotFound(wanted);
     const id = newId(context.random);
-    // This folder marks the image's layers as used, so they aren't removed.
-    mkdirSync(context.containerFolder.path(id));
+    // This directory marks the image's layers as in use, so they aren't removed.
+    mkdirSync(context.containerStore.path(id));
     const volumeImages = await useImages(context, id, image, config.mounts, sandbox.config.metadata?.namespace ?? "").catch((error) => {
-      context.containerFolder.remove(id);
+      context.containerStore.remove(id);
       throw error;
     });
     const logDir = sandboxConfig.logDirectory || sandbox.config.logDirectory;
@@ -76,15 +76,15 @@ export class Containers {
       phase: { kind: "created" },
       cgroups: context.cgroups.create(id, config.linux?.resources, sandbox.cgroups),
     };
-    context.containerFolder.save(record);
+    context.containerStore.save(record);
     context.containers.set(id, record);
     context.events.emit("created", id, record.sandboxId);
     return id;
   }
 
   async start(id: string): Promise<void> {
-    const { context, logs, ends } = this;
-    const record = needContainer(context, id);
+    const { context, logs, exits } = this;
+    const record = requireContainer(context, id);
     if (record.phase.kind !== "created") throw criErrors.wrongState(id, record.phase.kind, "created");
     const started_ms = context.clock.now();
     let started: Started | undefined;
@@ -92,22 +92,21 @@ export class Containers {
       started = await startProcesses(context, record, {
         onPipes: () => logs.open(record),
         onExit: () => {
-          if (ends.refresh(record).phase.kind === "running") ends.watchOrphan(record);
+          if (exits.refresh(record).phase.kind === "running") exits.watchOrphan(record);
         },
       });
       record.phase = { kind: "running", ...started, started_ms };
-      context.containerFolder.save(record);
+      context.containerStore.save(record);
     } catch (error) {
-      // If the record wasn't saved, this adapter wouldn't know the container after a restart, and it would run beside its
-      // replacement.
+      // An unsaved container would be unknown after a runtime restart, and would run alongside its replacement.
       for (const id of [started?.main, started?.wrapper]) signal(id, "SIGKILL");
-      ends.notStarted(record, started_ms, (error as Error).message);
+      exits.notStarted(record, started_ms, (error as Error).message);
       throw error;
     }
     // This creates the log, so that a container that never prints has an empty one.
     logs.follow(record, false);
     context.events.emit("started", id, record.sandboxId);
-    ends.refresh(record);
+    exits.refresh(record);
   }
 
   async stop(id: string, timeout_s: number): Promise<void> {
@@ -117,13 +116,13 @@ export class Containers {
     if (phase.kind !== "running") return;
     if (timeout_s > 0) {
       signal(phase.main, stopSignalOf(record.image));
-      if (await this.ends.wait(record, timeout_s * 1000)) return;
+      if (await this.exits.wait(record, timeout_s * 1000)) return;
     }
-    await this.ends.kill(record);
+    await this.exits.kill(record);
   }
 
   async kill(record: ContainerRecord): Promise<void> {
-    await this.ends.kill(this.refresh(record));
+    await this.exits.kill(this.refresh(record));
   }
 
   async remove(id: string): Promise<void> {
@@ -132,19 +131,19 @@ export class Containers {
     if (!record) return;
     await this.kill(record);
     this.logs.close(record.id);
-    await this.ends.removeCgroups(record);
+    await this.exits.removeCgroups(record);
     context.containers.delete(record.id);
-    context.containerFolder.remove(record.id);
+    context.containerStore.remove(record.id);
     context.images.release(record.id);
     context.events.emit("deleted", record.id, record.sandboxId);
   }
 
-  /** Begins a new log file. The kubelet has renamed the old one. */
+  /** Opens a new log file after the kubelet has rotated the old one. */
   reopenLog(record: ContainerRecord): void {
     this.logs.reopen(record);
   }
 
-  /** Copies the remaining output before this adapter ends. The containers go on running. */
+  /** Flushes the remaining output before the runtime exits. The containers keep running. */
   close(): void {
     this.logs.closeAll();
   }

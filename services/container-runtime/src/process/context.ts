@@ -3,9 +3,9 @@ import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri"
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
-import type { ContainerRecord, SandboxState, StateFolder } from "./state.ts";
+import type { ContainerRecord, SandboxState, StateStore } from "./state.ts";
 
-/** State and tools that all parts of the process handler share. */
+/** The state and dependencies shared across the process handler. */
 export interface ProcessContext {
   clock: Clock;
   random: Random;
@@ -19,12 +19,12 @@ export interface ProcessContext {
   pausePath: string;
   /** Whether containers get their image's layers by overlayfs. Otherwise each one gets a copy. */
   canOverlay: () => Promise<boolean>;
-  /** The file of the machine's own process namespace, or "" if it has none. */
+  /** The file of the node's PID namespace, or "" if it has none. */
   pidNamespace: string;
-  /** The machine's network namespace, e.g. "net:[4026531840]". */
-  machineNet: string;
-  sandboxFolder: StateFolder<SandboxState>;
-  containerFolder: StateFolder<ContainerRecord>;
+  /** The node's network namespace, e.g. "net:[4026531840]". */
+  nodeNetns: string;
+  sandboxStore: StateStore<SandboxState>;
+  containerStore: StateStore<ContainerRecord>;
   sandboxes: Map<string, SandboxState>;
   containers: Map<string, ContainerRecord>;
 }
@@ -35,7 +35,7 @@ export function newId(random: Random): string {
   return Buffer.from(random.bytes(ID_BYTES)).toString("hex");
 }
 
-/** Finds a record by its id, or by a prefix of the id that fits only one record, as CRI allows. */
+/** Finds a record by its ID or a unique prefix of it, as CRI allows. */
 function byId<T>(records: Map<string, T>, id: string): T | undefined {
   const exact = records.get(id);
   if (exact || id.length === 0) return exact;
@@ -47,7 +47,7 @@ export function findSandbox(context: ProcessContext, id: string): SandboxState |
   return byId(context.sandboxes, id);
 }
 
-export function needSandbox(context: ProcessContext, id: string): SandboxState {
+export function requireSandbox(context: ProcessContext, id: string): SandboxState {
   const sandbox = findSandbox(context, id);
   if (!sandbox) throw criErrors.sandboxNotFound(id);
   return sandbox;
@@ -57,7 +57,7 @@ export function findContainer(context: ProcessContext, id: string): ContainerRec
   return byId(context.containers, id);
 }
 
-export function needContainer(context: ProcessContext, id: string): ContainerRecord {
+export function requireContainer(context: ProcessContext, id: string): ContainerRecord {
   const container = findContainer(context, id);
   if (!container) throw criErrors.containerNotFound(id);
   return container;
@@ -65,6 +65,12 @@ export function needContainer(context: ProcessContext, id: string): ContainerRec
 
 /** The value of NamespaceMode.NODE. */
 const NODE = 2;
+
+/** @throws CriError if the sandbox has no pause process, as in a host-network pod */
+export function pausePid({ id, pause }: SandboxState): number {
+  if (!pause) throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
+  return pause.pid;
+}
 
 export function isHostNetwork(sandbox: SandboxState): boolean {
   return sandbox.config.linux?.securityContext?.namespaceOptions?.network === NODE;

@@ -13,15 +13,15 @@ const KILLED = 128 + 9;
 const NOT_STARTED = 128;
 const STOP_POLL_MS = 10;
 const KILL_GRACE_MS = 2000;
-const KILL_LIMIT_MS = 10_000;
-/** How often a container's cgroups are tried to be removed, with `STOP_POLL_MS` in between. */
-const REMOVE_TRIES = 500;
+const KILL_TIMEOUT_MS = 10_000;
+/** The maximum number of attempts to remove a container's cgroups, `STOP_POLL_MS` apart. */
+const REMOVE_ATTEMPTS_MAX = 500;
 
 /**
- * Notices how containers end, and ends them. A container only becomes "exited" after its log is complete. If the log can't be written,
+ * Detects container exits and kills containers. A container only becomes "exited" after its log is complete. If the log can't be written,
  * the rest is written as soon as possible.
  */
-export class ContainerEnds {
+export class ExitMonitor {
   private readonly context: ProcessContext;
   private readonly logs: ContainerLogs;
 
@@ -30,18 +30,18 @@ export class ContainerEnds {
     this.logs = logs;
   }
 
-  /** Checks whether a running container has ended, and records its exit code if so. */
+  /** Checks whether a running container has exited, and records its exit code if so. */
   refresh(record: ContainerRecord): ContainerRecord {
     const { phase } = record;
     if (phase.kind !== "running") return record;
-    // The processes are checked before the exit code is read. The wrapper writes the code just before it ends, so if it has
-    // ended, the code is there.
+    // Check the processes before reading the exit code. The wrapper writes the code just before it exits, so a dead wrapper implies the
+    // code is there.
     const alive = isAlive(phase.main) || isAlive(phase.wrapper);
     let exit: ReturnType<typeof readExit>;
     try {
-      exit = readExit(this.context.containerFolder.path(record.id, "exit"));
+      exit = readExit(this.context.containerStore.path(record.id, "exit"));
     } catch (error) {
-      // A container that has succeeded must not be reported as killed. The next refresh tries again.
+      // A container that has succeeded must not be reported as killed. The next refresh retries.
       this.context.log.warn("could not read the exit code of a container", { container: record.id, error });
       return record;
     }
@@ -50,15 +50,15 @@ export class ContainerEnds {
     return record;
   }
 
-  /** Notices the end of a container whose wrapper process isn't a child of this adapter, or has ended before the command. */
+  /** Polls for the exit of a container whose wrapper isn't a child of this process, or has exited before the command. */
   watchOrphan(record: ContainerRecord): void {
     this.context.orphans.watch(() => this.refresh(record).phase.kind !== "running");
   }
 
-  /** Waits until a container has ended. Returns false if it still runs after `limit_ms`. */
-  async wait(record: ContainerRecord, limit_ms: number): Promise<boolean> {
+  /** Waits until a container has exited. Returns false if it is still running after `timeout_ms`. */
+  async wait(record: ContainerRecord, timeout_ms: number): Promise<boolean> {
     const { clock } = this.context;
-    const deadline = clock.monotonic() + limit_ms;
+    const deadline = clock.monotonic() + timeout_ms;
     for (;;) {
       if (this.refresh(record).phase.kind !== "running") return true;
       if (clock.monotonic() >= deadline) return false;
@@ -68,11 +68,11 @@ export class ContainerEnds {
 
   async kill(record: ContainerRecord): Promise<void> {
     if (record.phase.kind !== "running") return;
-    // Only the command is killed at first, so that its parent processes can record the exit code and end by themselves.
+    // Kill only the command first, so that its parents can record the exit code and exit on their own.
     signal(record.phase.main, "SIGKILL");
     if (await this.wait(record, KILL_GRACE_MS)) return;
     this.killLeftOvers(record);
-    if (!(await this.wait(record, KILL_LIMIT_MS))) throw criErrors.failed(`container "${record.id}"`, "it does not end after SIGKILL");
+    if (!(await this.wait(record, KILL_TIMEOUT_MS))) throw criErrors.failed(`container "${record.id}"`, "it did not exit after SIGKILL");
   }
 
   /** Records that a container's command could not be started, and removes what is left of the attempt. */
@@ -87,12 +87,12 @@ export class ContainerEnds {
   }
 
   /**
-   * Removes the cgroups of a container that has ended. The kernel needs a moment to forget processes that were killed.
-   * @throws RpcError if processes are left. The kubelet then removes the container again.
+   * Removes the cgroups of an exited container. Killed processes take a moment to leave their cgroup.
+   * @throws RpcError if processes remain. The kubelet then retries the removal.
    */
   async removeCgroups(record: ContainerRecord): Promise<void> {
     for (let tries = 0; !this.context.cgroups.remove(record.cgroups); tries++) {
-      if (tries === REMOVE_TRIES)
+      if (tries === REMOVE_ATTEMPTS_MAX)
         throw criErrors.failed(`failed to remove container "${record.id}"`, "there are still processes in its cgroup");
       this.killLeftOvers(record);
       await sleep(this.context.clock, STOP_POLL_MS);
@@ -104,7 +104,7 @@ export class ContainerEnds {
     closeStdin(record.id);
     this.killLeftOvers(record);
     this.liftCpuLimit(record);
-    // This process waits if no adapter ran when the container ended, so that its last output isn't lost.
+    // The wrapper stops itself if the runtime was down when the container exited, so that its last output isn't lost.
     if (record.phase.kind === "running") signal(record.phase.wrapper, "SIGCONT");
     const exit_code = exit?.code ?? KILLED;
     const finished_ms = exit?.at_ms ?? this.context.clock.now();
@@ -114,12 +114,12 @@ export class ContainerEnds {
     this.context.events.emit("stopped", record.id, record.sandboxId);
   }
 
-  /** An ended container keeps its cgroup until it is removed. With cgroup v1, its pod's CPU limit couldn't be lowered below its own. */
+  /** An exited container keeps its cgroup until it is removed. With cgroup v1, its pod's CPU limit couldn't be lowered below its own. */
   private liftCpuLimit(record: ContainerRecord): void {
     try {
       this.context.cgroups.update(record.cgroups, LinuxContainerResources.create({ cpuQuota: -1 }));
     } catch (error) {
-      this.context.log.warn("could not lift the CPU limit of an ended container", { container: record.id, error });
+      this.context.log.warn("could not lift the CPU limit of an exited container", { container: record.id, error });
     }
   }
 
@@ -135,14 +135,13 @@ export class ContainerEnds {
   }
 
   /**
-   * Saves how a container has ended. If the disk is full, only the saved state is out of date, and the end is noticed again after
-   * a restart.
+   * Persists a container's exit status. If the disk is full, only the saved state is stale, and the exit is detected again after a restart.
    */
   private save(record: ContainerRecord): void {
     try {
-      this.context.containerFolder.save(record);
+      this.context.containerStore.save(record);
     } catch (error) {
-      this.context.log.warn("could not save how a container ended", { container: record.id, error });
+      this.context.log.warn("could not save a container's exit status", { container: record.id, error });
     }
   }
 }

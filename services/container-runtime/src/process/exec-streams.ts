@@ -1,47 +1,48 @@
 import { closeSync, rmSync } from "node:fs";
 import type { Socket } from "node:net";
+import { zip } from "@flotilla/base";
 import { inputPipe, makePipes, openEnds, readerOf, writerOf } from "./pipes.ts";
 
 const NAMES = ["stdin", "stdout", "stderr"] as const;
 type Name = (typeof NAMES)[number];
 
-/** The pipes between this adapter and a command that it runs in a container. */
+/** The pipes between the runtime and an exec'd command. */
 export interface CommandStreams extends Partial<Record<Name, Socket>> {
   /** What the command gets as its descriptors 0, 1 and 2. */
   descriptors: (number | "ignore")[];
-  /** Closes the command's ends here. This has to happen once the command runs, or else its output would never end. */
+  /** Closes our copies of the command's pipe ends. Call it once the command is running, or its output would never reach EOF. */
   release(): void;
   /** Resolves when the command's output has ended. */
   ended: Promise<unknown>;
 }
 
 /**
- * @param prefix where the pipes' names are for a moment; nobody else uses names that begin like this
+ * @param prefix a unique path prefix for the short-lived FIFO names
  * @param uid the command's user
  */
 export async function openStreams(prefix: string, wanted: Partial<Record<Name, boolean>>, uid: number): Promise<CommandStreams> {
   const names = (["stdout", "stderr"] as const).filter((name) => wanted[name]);
   const paths = names.map((name) => `${prefix}.${name}`);
-  const given: Partial<Record<Name, number>> = {};
-  const own: Partial<Record<Name, Socket>> = {};
+  const theirs: Partial<Record<Name, number>> = {};
+  const ours: Partial<Record<Name, Socket>> = {};
   if (wanted.stdin) {
     const { reader, writer } = await inputPipe(uid);
-    given.stdin = reader;
-    own.stdin = writerOf(writer);
+    theirs.stdin = reader;
+    ours.stdin = writerOf(writer);
   }
   if (paths.length > 0) await makePipes(paths, uid);
-  for (const [i, name] of names.entries()) {
-    const { reader, writer } = openEnds(paths[i]!);
-    given[name] = writer;
-    own[name] = readerOf(reader);
-    rmSync(paths[i]!);
+  for (const [name, path] of zip(names, paths)) {
+    const { reader, writer } = openEnds(path);
+    theirs[name] = writer;
+    ours[name] = readerOf(reader);
+    rmSync(path);
   }
-  for (const stream of Object.values(own)) stream.on("error", () => {}); // the command may end without reading all input
-  const outputs = [own.stdout, own.stderr].filter((stream) => stream !== undefined);
+  for (const stream of Object.values(ours)) stream.on("error", () => {}); // the command may exit without reading all input
+  const outputs = [ours.stdout, ours.stderr].filter((stream) => stream !== undefined);
   return {
-    ...own,
-    descriptors: NAMES.map((name) => given[name] ?? "ignore"),
-    release: () => Object.values(given).forEach(closeSync),
+    ...ours,
+    descriptors: NAMES.map((name) => theirs[name] ?? "ignore"),
+    release: () => Object.values(theirs).forEach(closeSync),
     ended: Promise.all(outputs.map((stream) => new Promise<void>((resolve) => stream.once("close", () => resolve())))),
   };
 }

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 
-/** Reads the file that a container's wrapper process writes just before it ends. Returns undefined if it isn't complete. */
+/** Reads the file that a container's wrapper writes just before it exits. Returns undefined if it is incomplete. */
 export function readExit(path: string): { code: number; at_ms: number } | undefined {
   return unlessErrorCode(["ENOENT"], () => {
     const text = readFileSync(path, "utf8");

@@ -20,7 +20,7 @@ import { Code } from "@flotilla/rpc";
 import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/rpc/cri";
 
 export interface PullSettings {
-  /** The folder of the pulled images, which all runtimes of the machine share. */
+  /** The directory of the image store, shared by all runtimes on the host. */
   storeDir: string;
   registriesFile: string;
   dockerConfigFile: string;
@@ -33,22 +33,22 @@ export interface PullSettings {
 /** The kubelet's image garbage collection has the same period. */
 const COLLECTION_PERIOD_MS = 5 * 60 * 1000;
 
-/** The images of the process handler. Images that were registered by hand win over those pulled from registries. */
+/** The images of the process handler. Manually registered images take precedence over pulled ones. */
 export class ProcessImages {
-  private readonly ports: { clock: Clock; log: Logger };
+  private readonly deps: { clock: Clock; log: Logger };
   private readonly imageDir: string;
   private readonly settings: PullSettings;
   private readonly store: ImageStore;
   private readonly dial: Dial;
   private readonly collecting: Timer;
 
-  constructor(ports: { clock: Clock; log: Logger }, imageDir: string, settings: PullSettings) {
-    this.ports = ports;
+  constructor(deps: { clock: Clock; log: Logger }, imageDir: string, settings: PullSettings) {
+    this.deps = deps;
     this.imageDir = imageDir;
     this.settings = settings;
-    this.store = new ImageStore(settings.storeDir, ports.clock);
+    this.store = new ImageStore(settings.storeDir, deps.clock);
     this.dial = settings.dialSocket ? dialThrough(settings.dialSocket) : dialDirectly(settings.proxies);
-    this.collecting = ports.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
+    this.collecting = deps.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
   }
 
   async find(reference: string): Promise<StoredImage | undefined> {
@@ -63,7 +63,7 @@ export class ProcessImages {
     return images.filter((image) => !name || image.name === canonicalName(name) || image.id === name);
   }
 
-  /** Pulls an image, unless it was registered by hand. @throws CriError with containerd's messages */
+  /** Pulls an image, unless it was registered manually. @throws CriError with containerd's messages */
   async pull(image: string, auth: AuthConfig | undefined, signal: AbortSignal): Promise<StoredImage> {
     const registered = await findImage(this.imageDir, image);
     if (registered) return registered;
@@ -71,9 +71,9 @@ export class ProcessImages {
     const { registriesFile, dockerConfigFile } = this.settings;
     const config = { registriesFile, dockerConfigFile, arch: process.arch };
     try {
-      const ports = { ...this.ports, dial: untilAborted(this.dial, signal) };
-      const pulled = await pullImage(this.store, ports, config, image, credentialsOf(auth));
-      this.ports.log.info("pulled image", { image: pulled.name, digest: pulled.repoDigest, bytes: pulled.size_bytes });
+      const deps = { ...this.deps, dial: untilAborted(this.dial, signal) };
+      const pulled = await pullImage(this.store, deps, config, image, credentialsOf(auth));
+      this.deps.log.info("pulled image", { image: pulled.name, digest: pulled.repoDigest, bytes: pulled.size_bytes });
       return this.fromStore(pulled);
     } catch (error) {
       if (!(error instanceof ImageError)) throw criErrors.failed(`failed to pull and unpack image "${image}"`, (error as Error).message);
@@ -87,9 +87,9 @@ export class ProcessImages {
   }
 
   /** Records that a container needs the image, so that it isn't removed. Returns false if it was removed in the meantime. */
-  use(containerId: string, image: StoredImage, stateFolder: string): boolean {
+  use(containerId: string, image: StoredImage, stateDir: string): boolean {
     const pulled = image.layers && this.store.find(image.name);
-    return image.layers ? pulled !== undefined && this.store.use(containerId, pulled, stateFolder) : true;
+    return image.layers ? pulled !== undefined && this.store.use(containerId, pulled, stateDir) : true;
   }
 
   release(containerId: string): void {
@@ -101,7 +101,7 @@ export class ProcessImages {
     const used = (await this.list("")).reduce((sum, image) => sum + image.size_bytes, 0);
     return [
       {
-        timestamp: nanos(this.ports.clock.now()),
+        timestamp: nanos(this.deps.clock.now()),
         fsId: { mountpoint: this.imageDir },
         usedBytes: { value: used },
         inodesUsed: { value: fs ? fs.files - fs.ffree : 0 },
@@ -114,7 +114,7 @@ export class ProcessImages {
   }
 
   private async collect(): Promise<void> {
-    const { clock, log } = this.ports;
+    const { clock, log } = this.deps;
     try {
       const removed = await collectByDiskUse(this.store, clock, this.settings.collection);
       if (removed.length > 0) log.info("removed unused images, since the disk is nearly full", { images: removed });
@@ -155,7 +155,7 @@ export function toCriImage(image: StoredImage): Image {
     uid: isNumber ? { value: Number(user) } : undefined,
     username: isNumber ? "" : user,
     spec: undefined,
-    pinned: image.layers === undefined, // an image that was registered by hand can't be pulled again
+    pinned: image.layers === undefined, // a manually registered image can't be pulled again
   };
 }
 

@@ -54,7 +54,7 @@ test("where overlayfs can't be used, each container gets a copy of its image", {
   }
 });
 
-test("limits of a pod as a whole apply to all of its containers together, and can be changed", { skip }, async () => {
+test("pod-level limits apply to all of its containers together, and can be changed", { skip }, async () => {
   const securityContext = { namespaceOptions: { network: 2, pid: 1 } } as const;
   const linux = (memoryLimitInBytes: number) => ({
     securityContext,

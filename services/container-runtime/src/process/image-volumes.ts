@@ -5,34 +5,33 @@ import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import type { Mount } from "@flotilla/rpc/cri";
 import type { ProcessContext } from "./context.ts";
 
-/** A read-only overlay mount at `at`. `lower` are the folders of its layers, the topmost first. */
+/** A read-only overlay mount at `at`. `lower` lists its layer directories, topmost first. */
 export interface Overlay {
   lower: readonly string[];
   at: string;
 }
 
 /**
- * A mount whose source may not exist until the container's file systems are mounted. `shownBy` is the file or folder that will
- * appear there. If `withoutLinks` is set, no part of `hostPath` may be a link when it is mounted.
+ * A mount whose source may not exist until the container's file systems are mounted. `backingPath` is the file or directory that will
+ * appear there. If `noSymlinks` is set, `hostPath` must be free of symlinks when it is mounted.
  */
-export type PlannedMount = Mount & { shownBy?: string; withoutLinks?: boolean };
+export type PlannedMount = Mount & { backingPath?: string; noSymlinks?: boolean };
 
 /**
- * Makes sure that the layers of a container's image, and of images that it mounts as volumes, stay as long as the container's
- * folder exists.
- * @returns the folders of the volumes' images, by the image's name in the mount
+ * Pins the layers of a container's image and image volumes as long as the container's directory exists.
+ * @returns the layer directories of the volume images, by the image name in the mount
  * @param namespace the pod's namespace
- * @throws CriError if an image doesn't exist, or isn't meant for pods of this namespace
+ * @throws CriError if an image doesn't exist, or is restricted to other namespaces
  */
 export async function useImages(
-  { images, containerFolder }: Pick<ProcessContext, "images" | "containerFolder">,
+  { images, containerStore }: Pick<ProcessContext, "images" | "containerStore">,
   id: string,
-  own: StoredImage,
+  rootImage: StoredImage,
   mounts: readonly Mount[],
   namespace: string,
 ): Promise<Record<string, readonly string[]>> {
   const use = (useId: string, name: string, image: StoredImage | undefined) => {
-    if (!image || !images.use(useId, image, containerFolder.path(id))) throw criErrors.imageNotFound(name);
+    if (!image || !images.use(useId, image, containerStore.path(id))) throw criErrors.imageNotFound(name);
     const { namespaces } = image;
     if (namespaces && !namespaces.includes(namespace)) {
       const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
@@ -40,7 +39,7 @@ export async function useImages(
     }
     return rootfsLayersOf(image);
   };
-  use(id, own.name, own);
+  use(id, rootImage.name, rootImage);
   const trees: Record<string, readonly string[]> = {};
   for (const [i, { image }] of mounts.entries()) {
     if (image) trees[image.image] = use(id + i.toString(16), image.image, await images.find(image.image));
@@ -49,9 +48,9 @@ export async function useImages(
 }
 
 /**
- * Turns mounts of images into bind mounts of plain folders (KEP-4639). An image with several layers is first mounted as an
- * overlay below `dir`, and the volume is bound from there.
- * @param trees the folders of each image, by the image's name in the mount
+ * Turns image volumes into bind mounts of plain directories (KEP-4639). An image with several layers is first mounted as an overlay under
+ * `dir`, and the volume is bound from there.
+ * @param trees the layer directories of each image, by the image name in the mount
  */
 export function planImageVolumes(
   dir: string,
@@ -61,15 +60,16 @@ export function planImageVolumes(
   const overlays: Overlay[] = [];
   const planned = mounts.map((mount): PlannedMount => {
     if (!mount.image) return mount;
-    const tree = trees[mount.image.image]!;
+    const tree = trees[mount.image.image];
+    if (!tree) throw criErrors.imageNotFound(mount.image.image);
     const path = resolveIn(tree, mount.imageSubPath);
-    const shownBy = locate(tree, path);
-    if (shownBy === undefined) {
+    const backingPath = locate(tree, path);
+    if (backingPath === undefined) {
       const why = `image ${mount.image.userSpecifiedImage || mount.image.image} has no ${mount.imageSubPath}`;
       throw criErrors.failed(`mount ${mount.containerPath}`, why);
     }
-    const bind = { ...mount, readonly: true, shownBy };
-    if (tree.length === 1) return { ...bind, hostPath: shownBy };
+    const bind = { ...mount, readonly: true, backingPath };
+    if (tree.length === 1) return { ...bind, hostPath: backingPath };
     const at = join(dir, "images", String(overlays.length));
     mkdirSync(at, { recursive: true });
     overlays.push({ lower: tree, at });

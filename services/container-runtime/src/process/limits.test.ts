@@ -37,19 +37,21 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   });
 });
 
-/** Starts a pod with half a processor. Returns undefined if this machine's cgroups can't be written. */
+/** Starts a pod with half a CPU. Returns undefined if cgroups aren't writable. */
 async function limitedPod() {
   const config = podConfig(runtime, {}, true);
   config.linux!.resources = LinuxContainerResources.create({ cpuQuota: 50_000 });
   const pod = await runPod(runtime, config);
   // Other tests remove their cgroups meanwhile, so the exit code of find is ignored.
   const found = spawnSync("find", ["/sys/fs/cgroup", "-name", `pod*${pod.id}`], { encoding: "utf8" });
-  const folders = found.stdout.split("\n").filter(Boolean);
-  const limitFile = folders.flatMap((folder) => ["cpu.cfs_quota_us", "cpu.max"].map((file) => join(folder, file))).find(existsSync);
-  return limitFile && { ...pod, folders, quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10) };
+  const directories = found.stdout.split("\n").filter(Boolean);
+  const limitFile = directories
+    .flatMap((directory) => ["cpu.cfs_quota_us", "cpu.max"].map((file) => join(directory, file)))
+    .find(existsSync);
+  return limitFile && { ...pod, folders: directories, quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10) };
 }
 
-test("a pod's CPU limit can be lowered below that of a container that has ended", { skip }, async (t) => {
+test("a pod's CPU limit can be lowered below that of an exited container", { skip }, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
   await exited(runtime, await pod.run({ ...image, command: ["true"], linux: { resources: { cpuQuota: 50_000 } } }));
@@ -60,7 +62,7 @@ test("a pod's CPU limit can be lowered below that of a container that has ended"
 test("a pod in the host's network gets its limits back if a reboot has removed its cgroups", { skip }, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
-  for (const folder of pod.folders) rmdirSync(folder);
+  for (const directory of pod.folders) rmdirSync(directory);
   await exited(runtime, await pod.run({ ...image, command: ["true"] }));
   assert.equal(pod.quota(), 50_000);
 });

@@ -24,7 +24,7 @@ after(async () => {
   machine?.kill("SIGKILL");
 });
 
-test("a container with hostPID sees the processes of all pods of its machine, and none of the host", { skip }, async () => {
+test("a container with hostPID sees the processes of all pods on its node, and none of the host", { skip }, async () => {
   const other = await (await runPod(runtime, podConfig(runtime, {}, true))).run({
     image: { image: "busybox" },
     command: ["sleep", "1234"],
@@ -38,7 +38,7 @@ test("a container with hostPID sees the processes of all pods of its machine, an
     command: ["sleep", "3456"],
     linux: { securityContext: { namespaceOptions: { network: NODE, pid: NODE } } },
   });
-  // A shell needs a moment until it becomes the program that it starts.
+  // A shell takes a moment to exec its command.
   const list = await eventually("all four programs are seen", async () => {
     const { stdout } = await runtime.call("execSync", { containerId, cmd: ["ps", "-o", "pid,args"], timeout: 60 });
     const text: string = stdout.toString();
@@ -46,7 +46,7 @@ test("a container with hostPID sees the processes of all pods of its machine, an
     return isComplete && /^\s*1 sleep 4321$/m.test(text) && text;
   });
   assert.doesNotMatch(list, /node/);
-  // Other programs of the host find a container by the number that the runtime tells them.
+  // Host tools find a container by the PID that the runtime reports.
   for (const [id, seconds] of [
     [other, 1234],
     [component, 2345],

@@ -13,13 +13,13 @@ export const MS = {
   SLAVE: 0x80000,
 } as const;
 
-export const HARMLESS = MS.NOSUID | MS.NODEV | MS.NOEXEC;
+export const RESTRICTED_FLAGS = MS.NOSUID | MS.NODEV | MS.NOEXEC;
 
-/** A file system of the kernel in a container, such as /proc, or a folder or file of the machine that every container has. */
+/** A kernel file system in a container, such as /proc, or a node directory or file that every container gets. */
 export interface KernelMount {
   /** Where it is in the container. */
   at: string;
-  /** The type of the file system. If it is "bind", `source` is a path of the machine without links. */
+  /** The file system type. If it is "bind", `source` is a symlink-free node path. */
   type: string;
   source: string;
   flags: number;
@@ -29,41 +29,39 @@ export interface KernelMount {
   sealed?: boolean;
 }
 
-/** A volume or another file or folder of the machine that the pod has asked for. */
+/** A volume, or another node file or directory that the pod requests. */
 export interface VolumeMount {
   at: string;
   source: string;
   isFile: boolean;
   flags: number;
-  /** Whether to include what is mounted inside of the folder. */
-  withMounts: boolean;
+  /** Whether to include submounts (a recursive bind). */
+  recursive: boolean;
   /**
-   * Whether the start fails if `source` leads through a link. Containers can write to the folders on the way, and could otherwise put a
-   * link there after the kubelet has checked the path.
+   * Whether the start fails if `source` contains a symlink. Containers can write to its parent directories, and could otherwise swap in a
+   * symlink after the kubelet has checked the path.
    */
-  withoutLinks: boolean;
-  /** Whether what the container mounts inside of the folder also appears on the machine, and the other way round. */
+  noSymlinks: boolean;
+  /** Whether mounts propagate in both directions between the container and the node. */
   shared: boolean;
 }
 
 /** The root file system of a container. */
 export interface RootPlan {
   /**
-   * The folders of the image, the topmost first, which become the overlay's lower layers. If it is empty, the image's files are in the
-   * root's folder already, or it is made of `pieces`.
+   * The image's layer directories, topmost first, which become the overlay's lower layers. If empty, the image's files are already in the
+   * root directory, or it is assembled from `binds`.
    */
   lower: readonly string[];
-  /** Files and folders of the machine that are shown in the root's folder. Both paths are the machine's. */
+  /** Node files and directories that are bind-mounted into the root directory. Both paths are node paths. */
   pieces: readonly { source: string; target: string }[];
-  /**
-   * Where the writable layer is: in the container's state folder, or in a tmpfs if the state folder is part of the lower layer.
-   */
+  /** Where the writable layer is: in the container's state directory, or in a tmpfs if that is part of the lower layer. */
   upper: "disk" | "tmpfs";
   upper_bytes_max: number;
   readonly: boolean;
   /** Whether device files that the container makes in its root can't be opened. */
   nodev: boolean;
-  /** Folders that are created in the container's root if they are missing. */
+  /** Directories to create in the container's root if they are missing. */
   folders: readonly string[];
   /** Images that are mounted as volumes. They are mounted first, because `volumes` show them. */
   overlays: readonly Overlay[];

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, normalize } from "node:path";
-import { beforeFirst, unlessErrorCode } from "@flotilla/base";
+import { beforeFirst, isNonEmpty, unlessErrorCode } from "@flotilla/base";
 import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { type MountPoint, mountOf, mountTable } from "@flotilla/process/mount-table.ts";
@@ -8,11 +8,11 @@ import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
 import { DEVICES } from "./devices.ts";
 import type { Overlay, PlannedMount } from "./image-volumes.ts";
-import { HARMLESS, type KernelMount, MS, type RootPlan, type VolumeMount } from "./mount-plan.ts";
+import { type KernelMount, MS, RESTRICTED_FLAGS, type RootPlan, type VolumeMount } from "./mount-plan.ts";
 import { stageOf } from "./root-steps.ts";
 import type { ContainerRecord } from "./state.ts";
-import { type IdRange, machineId } from "./user-namespace.ts";
-import { isSince } from "./without-links.ts";
+import { type IdRange, toNodeId } from "./user-namespace.ts";
+import { kernelAtLeast } from "./without-links.ts";
 
 function plainPath(path: string): string {
   return normalize(path).replace(/(.)\/$/, "$1");
@@ -20,7 +20,7 @@ function plainPath(path: string): string {
 
 export interface RootInput {
   dir: string;
-  /** The folders of the image, the topmost first. */
+  /** The image's layer directories, topmost first. */
   tree: readonly string[];
   /** The container's working directory. It is created if the image doesn't have it, as Docker does. */
   workdir: string;
@@ -31,18 +31,17 @@ export interface RootInput {
   /** Whether the container mounts /proc itself, to see the processes of its own pid namespace. */
   ownProc: boolean;
   upper_bytes_max: number;
-  /** Whether the root is an overlay. If not, the image's files are in the root's folder already, or "/" is bound piece by piece. */
+  /** Whether the root is an overlay. If not, the image's files are already in the root directory, or "/" is bound entry by entry. */
   overlay: boolean;
   inUserNamespace: boolean;
   hasOtherUsers: boolean;
-  /** Whether the container has all rights on the machine. */
   privileged: boolean;
-  /** The folders of the container's cgroups, one for each hierarchy. */
+  /** The container's cgroup directories, one per hierarchy. */
   cgroups: readonly string[];
-  /** Whether the container uses the machine's network or ipc namespace. */
+  /** Whether the container uses the node's network or IPC namespace. */
   hostNetwork: boolean;
   hostIpc: boolean;
-  /** The pod's own users, if it has some. */
+  /** The ID mapping, if the pod has a user namespace. */
   ids: IdRange | undefined;
 }
 
@@ -51,24 +50,22 @@ const SHM_BYTES = 64 * 1024 * 1024;
 const CGROUPS = "/sys/fs/cgroup";
 
 /**
- * Files below /proc that a volume may replace, as in runc. Everything else there is the kernel's: programs believe it, and some of it is
- * hidden from containers.
+ * Files under /proc that a volume may replace, as in runc. The rest must come from the kernel: applications trust it, and some of it is
+ * masked.
  */
 const REPLACEABLE = ["cpuinfo", "diskstats", "loadavg", "meminfo", "net/dev", "slabinfo", "stat", "swaps", "uptime"].map(
   (name) => `/proc/${name}`,
 );
 
-/** Files that the kubelet manages for each container. The machine has such files too, so a container may use those instead. */
+/** Files that the kubelet manages for each container. The node has such files too, so a container may use those instead. */
 const MANAGED = ["/etc/hosts", "/dev/termination-log"];
 
-/**
- * Whether all mounts show files of the machine at their own paths, so that a container doesn't need a separate root file system.
- */
+/** Whether every mount maps a node path to itself, so that the container needs no separate rootfs. */
 export function isIdentity(mounts: Mount[]): boolean {
   return mounts.every((m) => plainPath(m.containerPath) === plainPath(m.hostPath) || MANAGED.includes(m.containerPath));
 }
 
-/** Whether a container runs in the machine's own file system and network, as the cluster's components do. */
+/** Whether a container runs in the node's file system and network, as the cluster's components do. */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
   return hostNetwork && isNodeRootfs(rootfsLayersOf(image)) && isIdentity(config.mounts) && !config.linux?.securityContext?.readonlyRootfs;
 }
@@ -79,9 +76,9 @@ export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean
  */
 export function planRoot(input: RootInput): RootPlan {
   const { dir, tree } = input;
-  for (const folder of ["/proc", "/sys", "/dev"]) refuseLink(tree, folder);
-  // A container of root may make device files. They can't be opened, since they would reach the machine's disks. In a user
-  // namespace nobody can make them.
+  for (const path of ["/proc", "/sys", "/dev"]) rejectSymlink(tree, path);
+  // Root in a container may create device nodes. They must not be openable, since they would expose the node's disks. In a user namespace
+  // they can't be created at all.
   const nodev = !input.privileged && !input.inUserNamespace;
   const volumes = planVolumes(input, nodev);
   const isProcFile = ({ at }: VolumeMount) => REPLACEABLE.includes(at);
@@ -107,7 +104,7 @@ export function planRoot(input: RootInput): RootPlan {
     overlays: input.overlays,
     kernel: [...sysMounts(input), ...deviceMounts(input, nodev)],
     proc: input.ownProc
-      ? { at: "/proc", type: "proc", source: "proc", flags: HARMLESS, options: "" }
+      ? { at: "/proc", type: "proc", source: "proc", flags: RESTRICTED_FLAGS, options: "" }
       : { at: "/proc", type: "bind", source: "/proc", flags: MS.REC, options: "" },
   };
 }
@@ -119,9 +116,9 @@ function planVolumes({ tree, mounts }: RootInput, nodev: boolean): VolumeMount[]
   const table = mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
   const planned: VolumeMount[] = [];
   for (const { mount } of ordered) {
-    // As in Docker and containerd, a hostPath that doesn't exist becomes an empty folder.
-    if (!mount.shownBy && !mount.withoutLinks) mkdirIfMissing(mount.hostPath);
-    const source = stat(mount.shownBy ?? mount.hostPath);
+    // As in Docker and containerd, a hostPath that doesn't exist is created as an empty directory.
+    if (!mount.backingPath && !mount.noSymlinks) mkdirIfMissing(mount.hostPath);
+    const source = stat(mount.backingPath ?? mount.hostPath);
     if (!source) throw criErrors.failed(`mount ${mount.containerPath}`, `stat ${mount.hostPath}: no such file or directory`);
     // What an outer volume covers doesn't count. The kernel follows the volume's own links when the container starts.
     const at = resolveIn(tree, mount.containerPath, (path) => planned.some((outer) => `${path}/`.startsWith(`${outer.at}/`)));
@@ -141,10 +138,10 @@ function planVolumes({ tree, mounts }: RootInput, nodev: boolean): VolumeMount[]
       at,
       source: mount.hostPath,
       isFile: !source.isDirectory(),
-      flags: flags && flags | flagsOf(table, mount.shownBy ?? mount.hostPath),
+      flags: flags && flags | flagsOf(table, mount.backingPath ?? mount.hostPath),
       // What is mounted inside of a read-only volume has to become read-only, too. Linux can do this since 5.12.
-      withMounts: !mount.readonly || isSince(5, 12),
-      withoutLinks: mount.withoutLinks ?? false,
+      recursive: !mount.readonly || kernelAtLeast(5, 12),
+      noSymlinks: mount.noSymlinks ?? false,
       shared,
     });
   }
@@ -159,7 +156,7 @@ function mkdirIfMissing(path: string): void {
   }
 }
 
-/** Returns the restrictions of the mount that contains a path. In a user namespace, nobody may take them away from a copy. */
+/** Returns the restrictive flags of the mount that contains a path. In a user namespace they are locked, so a bind mount must keep them. */
 function flagsOf(table: readonly MountPoint[], path: string): number {
   const { options = [] } = mountOf(table, realpathSync(path)) ?? {};
   const flags = { ro: MS.RDONLY, nosuid: MS.NOSUID, nodev: MS.NODEV, noexec: MS.NOEXEC };
@@ -172,44 +169,45 @@ function makeStage(path: string, isFile: boolean): void {
 }
 
 function deviceMounts({ dir, hasOtherUsers, hostIpc, ids }: RootInput, nodev: boolean): KernelMount[] {
-  const group = hasOtherUsers ? `,gid=${machineId(ids, 5)}` : ""; // the group 5 is "tty" in all distributions
+  const group = hasOtherUsers ? `,gid=${toNodeId(ids, 5)}` : ""; // the group 5 is "tty" in all distributions
   const own = (at: string, type: string, flags: number, options: string) => ({ at, type, source: type, flags, options });
   return [
     { at: "/dev", type: "bind", source: `${dir}/dev`, flags: nodev ? MS.NODEV : 0, options: "" },
     ...DEVICES.map((name) => ({ at: `/dev/${name}`, type: "bind", source: `/dev/${name}`, flags: 0, options: "", isFile: true })),
     own("/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, `newinstance,ptmxmode=0666,mode=0620${group}`),
-    own("/dev/shm", "tmpfs", HARMLESS, `mode=1777,size=${SHM_BYTES}`),
-    ...(hostIpc ? [] : [own("/dev/mqueue", "mqueue", HARMLESS, "")]),
+    own("/dev/shm", "tmpfs", RESTRICTED_FLAGS, `mode=1777,size=${SHM_BYTES}`),
+    ...(hostIpc ? [] : [own("/dev/mqueue", "mqueue", RESTRICTED_FLAGS, "")]),
   ];
 }
 
 /**
- * Returns the mounts for /sys. A container without privileges can't change anything there, and sees only its own cgroups, where
- * programs such as Java's look for their memory limit.
+ * Returns the mounts for /sys. An unprivileged container gets it read-only and sees only its own cgroups, where runtimes such as the JVM
+ * read their memory limit.
  */
 function sysMounts({ privileged, inUserNamespace, hostNetwork, cgroups }: RootInput): KernelMount[] {
   const all = (flags: number): KernelMount => ({ at: "/sys", type: "bind", source: "/sys", flags: MS.REC | flags, options: "" });
   if (privileged) return [all(0)];
   // A user namespace may only mount a new /sys together with a network of its own.
-  if (hostNetwork && inUserNamespace) return [all(MS.RDONLY | HARMLESS)];
-  const sysfs: KernelMount = { at: "/sys", type: "sysfs", source: "sysfs", flags: MS.RDONLY | HARMLESS, options: "" };
-  const own = cgroups.filter((folder) => folder.startsWith(`${CGROUPS}/`));
-  if (own.length === 0) return [sysfs];
-  const bind = (folder: string, at: string): KernelMount => {
-    return { at, type: "bind", source: realpathSync(folder), flags: MS.RDONLY | HARMLESS, options: "" };
+  if (hostNetwork && inUserNamespace) return [all(MS.RDONLY | RESTRICTED_FLAGS)];
+  const sysfs: KernelMount = { at: "/sys", type: "sysfs", source: "sysfs", flags: MS.RDONLY | RESTRICTED_FLAGS, options: "" };
+  const own = cgroups.filter((path) => path.startsWith(`${CGROUPS}/`));
+  if (!isNonEmpty(own)) return [sysfs];
+  const bind = (path: string, at: string): KernelMount => {
+    return { at, type: "bind", source: realpathSync(path), flags: MS.RDONLY | RESTRICTED_FLAGS, options: "" };
   };
-  if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(own[0]!, CGROUPS)];
-  const hierarchies = own.map((folder) => bind(folder, `${CGROUPS}/${beforeFirst(folder.slice(CGROUPS.length + 1), "/")}`));
-  return [sysfs, { at: CGROUPS, type: "tmpfs", source: "tmpfs", flags: HARMLESS, options: "mode=755", sealed: true }, ...hierarchies];
+  if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(own[0], CGROUPS)];
+  const hierarchies = own.map((path) => bind(path, `${CGROUPS}/${beforeFirst(path.slice(CGROUPS.length + 1), "/")}`));
+  return [
+    sysfs,
+    { at: CGROUPS, type: "tmpfs", source: "tmpfs", flags: RESTRICTED_FLAGS, options: "mode=755", sealed: true },
+    ...hierarchies,
+  ];
 }
 
-/**
- * Refuses an image with a link at a path where the machine mounts a kernel file system. The mount would end up outside of the
- * container's root.
- */
-function refuseLink(tree: readonly string[], folder: string): void {
-  const at = locate(tree, folder);
-  if (at !== undefined && lstatSync(at).isSymbolicLink()) throw criErrors.invalid(`the image has a link in the place of ${folder}`);
+/** Rejects an image with a symlink where a kernel file system is mounted. The mount would end up outside the container's root. */
+function rejectSymlink(tree: readonly string[], path: string): void {
+  const at = locate(tree, path);
+  if (at !== undefined && lstatSync(at).isSymbolicLink()) throw criErrors.invalid(`the image has a symlink at ${path}`);
 }
 
 function stat(path: string) {

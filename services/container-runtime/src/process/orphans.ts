@@ -1,10 +1,10 @@
 import type { Clock, Timer } from "@flotilla/base";
 
-const PERIOD_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /**
- * Notices the end of processes that aren't children of this adapter, because an earlier adapter has started them. The kernel only
- * reports the end of children, so these are checked once a second.
+ * Detects the exit of processes that a previous runtime instance has started. The kernel only reports exits to the parent, so these are
+ * polled once a second.
  */
 export class Orphans {
   private readonly clock: Clock;
@@ -15,10 +15,10 @@ export class Orphans {
     this.clock = clock;
   }
 
-  /** @param ended checks the process, and returns whether it has ended. It isn't called again after that */
-  watch(ended: () => boolean): void {
-    this.checks.add(ended);
-    this.timer ??= this.clock.setTimeout(() => this.check(), PERIOD_MS);
+  /** @param exited returns whether the process has exited. It isn't called again after that */
+  watch(exited: () => boolean): void {
+    this.checks.add(exited);
+    this.timer ??= this.clock.setTimeout(() => this.check(), POLL_INTERVAL_MS);
   }
 
   close(): void {
@@ -27,7 +27,7 @@ export class Orphans {
   }
 
   private check(): void {
-    for (const ended of this.checks) if (ended()) this.checks.delete(ended);
-    this.timer = this.checks.size > 0 ? this.clock.setTimeout(() => this.check(), PERIOD_MS) : undefined;
+    for (const exited of this.checks) if (exited()) this.checks.delete(exited);
+    this.timer = this.checks.size > 0 ? this.clock.setTimeout(() => this.check(), POLL_INTERVAL_MS) : undefined;
   }
 }

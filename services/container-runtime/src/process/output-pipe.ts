@@ -2,21 +2,21 @@ import { closeSync, constants, existsSync, openSync, readSync, writeSync } from 
 import { Socket } from "node:net";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** All pipes share this memory, because each piece is written to its file before anything else happens. */
+/** All pipes share this buffer, because each chunk is written to its file synchronously. */
 const BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
-/** A program may write without a pause. This wait lets the pipe fill up, so that it is emptied rarely and in large pieces. */
+/** A container may write continuously. This delay lets the pipe fill up, so that it is drained in few large reads. */
 const WAIT_MS = 5;
-/** The most pieces that are moved at the end. A pipe holds at most a megabyte, unless a process of the container still writes. */
-const PIECES_MAX = 16;
+/** The maximum number of chunks in the final drain. A pipe holds at most a megabyte, unless a process of the container is still writing. */
+const CHUNKS_MAX = 16;
 
 /** The path of the pipe whose contents are moved to the file `path`. */
 export const pipeOf = (path: string): string => `${path}.pipe`;
 
 /**
- * Moves what a container writes from a pipe to an ordinary file, from which `LogPump` and `kubectl attach` read. Invariants:
- * 1. The bytes in the file have the order in which the container wrote them.
- * 2. The container itself has the pipe open for reading, too. If this adapter ends, the container therefore goes on, and waits once
- *    the pipe is full. The next adapter continues to read.
+ * Copies a container's output from a pipe to a regular file, which `LogPump` and `kubectl attach` read. Invariants:
+ * 1. The file has the bytes in the order in which the container wrote them.
+ * 2. The container also holds the pipe open for reading. If the runtime exits, the container keeps running, and blocks once the pipe is
+ *   full. The next runtime instance resumes reading.
  */
 export class OutputPipe {
   private readonly fd: number;
@@ -31,7 +31,7 @@ export class OutputPipe {
     const callback = (size: number): boolean => {
       this.append(BUFFER.subarray(0, size));
       this.timer = clock.setTimeout(() => this.stream.resume(), WAIT_MS);
-      return false; // stops reading. What comes meanwhile stays in the pipe, where it survives the end of this process
+      return false; // pauses reading. New output stays in the pipe, where it survives a crash of this process
     };
     this.stream = new Socket({ fd: this.fd, readable: true, writable: false, onread: { buffer: BUFFER, callback } });
     this.stream.on("error", () => {}); // the next read reports the same error
@@ -47,7 +47,7 @@ export class OutputPipe {
 
   private moveRest(): void {
     try {
-      for (let pieces = 0; pieces < PIECES_MAX; pieces++) {
+      for (let chunks = 0; chunks < CHUNKS_MAX; chunks++) {
         const size = readSync(this.fd, BUFFER);
         if (size === 0) return;
         this.append(BUFFER.subarray(0, size));
@@ -57,7 +57,7 @@ export class OutputPipe {
     }
   }
 
-  /** If the disk is full, the output is lost, as with Docker. Otherwise the container would stop until there is room again. */
+  /** If the disk is full, output is dropped, as in Docker. Otherwise the container would block until space is freed. */
   private append(chunk: Buffer): void {
     try {
       for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);
@@ -68,9 +68,9 @@ export class OutputPipe {
 }
 
 /** Follows the pipes of a container. Those of the cluster's own components have none. */
-export function followPipes(folder: string, clock: Clock): OutputPipe[] {
+export function followPipes(directory: string, clock: Clock): OutputPipe[] {
   return ["stdout", "stderr"]
-    .map((name) => `${folder}/${name}`)
+    .map((name) => `${directory}/${name}`)
     .filter((path) => existsSync(pipeOf(path)))
     .map((path) => new OutputPipe(path, clock));
 }

@@ -23,7 +23,7 @@ const linesOf = ({ config }: { config: { logDirectory: string } }, stream: strin
     .map(parseCriLine)
     .flatMap((line) => (line?.stream === stream ? line.content : []));
 
-test("a program that opens /dev/stdout and /dev/stderr again loses nothing, whoever it runs as", { skip }, async () => {
+test("a process that reopens /dev/stdout and /dev/stderr loses no output, whatever its user", { skip }, async () => {
   for (const uid of [0, 1000]) {
     const own = await pod();
     const id = await own.run({
@@ -36,14 +36,14 @@ test("a program that opens /dev/stdout and /dev/stderr again loses nothing, whoe
   }
 });
 
-test("a user without rights can open the terminal of its container again", { skip }, async () => {
+test("an unprivileged user can reopen its container's terminal", { skip }, async () => {
   const own = await pod();
   const id = await own.run({ ...sh("echo seen > /dev/stdout"), tty: true, linux: { securityContext: { runAsUser: { value: 1000 } } } });
   assert.equal((await exited(runtime, id)).exitCode, 0);
   assert.deepEqual(linesOf(own, "stdout"), ["seen\r"]);
 });
 
-test("the last words of a container that ends while no adapter runs are in its log", { skip }, async () => {
+test("the last output of a container that exits while the runtime is down is in its log", { skip }, async () => {
   const own = await pod();
   const id = await own.run(sh("echo first; sleep 0.5; echo last; exit 4"));
   await runtime.restart();
@@ -51,7 +51,7 @@ test("the last words of a container that ends while no adapter runs are in its l
   assert.deepEqual(linesOf(own, "stdout"), ["first", "last"]);
 });
 
-test("a command of exec can open its input and output again", { skip }, async () => {
+test("an exec'd command can reopen its stdin and stdout", { skip }, async () => {
   const containerId = await (await pod()).run(sh("sleep 1000"));
   const cmd = ["sh", "-c", "cat /dev/stdin > /dev/stdout; echo end > /dev/stderr"];
   const { url } = await runtime.call("exec", { containerId, cmd, stdin: true, stdout: true, stderr: true });

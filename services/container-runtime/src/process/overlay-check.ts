@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { criErrors, run, tool } from "@flotilla/cri";
 
 /**
- * Returns a function that says whether overlayfs can be mounted in `rootDir`. Kernels before 5.11 can't do this without root, and no
- * kernel can do it on top of another overlay. The kernel is asked once, before the first container starts.
+ * Returns a function that reports whether overlayfs can be mounted in `rootDir`. Kernels before 5.11 can't do this without root, and none
+ * can on top of another overlay. It is probed once, before the first container starts.
  * @throws CriError if there is no such snapshotter
  */
 export function overlayCheck(rootDir: string, snapshotter: string): () => Promise<boolean> {
@@ -12,10 +12,10 @@ export function overlayCheck(rootDir: string, snapshotter: string): () => Promis
     throw criErrors.invalid(`--snapshotter takes overlayfs or native, not ${JSON.stringify(snapshotter)}`);
   }
   if (snapshotter !== "") return async () => snapshotter === "overlayfs";
-  let answer: Promise<boolean> | undefined;
+  let supported: Promise<boolean> | undefined;
   return () => {
-    answer ??= tryMount(join(rootDir, "overlay-check"));
-    return answer;
+    supported ??= tryMount(join(rootDir, "overlay-check"));
+    return supported;
   };
 }
 

@@ -1,5 +1,7 @@
-// What is decided about a container before its first process starts. `start.ts` does it.
+// Plans a container before its first process starts. `start.ts` executes the plan.
+
 import { existsSync, realpathSync, statSync } from "node:fs";
+import { type NonEmpty } from "@flotilla/base";
 import { criErrors, rootfsLayersOf, tool } from "@flotilla/cri";
 import { execute } from "@flotilla/linux/launcher/execute.ts";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
@@ -7,20 +9,20 @@ import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
 import { type ContainerConfig, type Device, Mount, MountPropagation, NamespaceMode, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
 import { confinementOf } from "./confinement.ts";
-import { isHostNetwork, needContainer, type ProcessContext } from "./context.ts";
-import { machineDevices } from "./devices.ts";
+import { isHostNetwork, type ProcessContext, pausePid, requireContainer } from "./context.ts";
+import { nodeDevices } from "./devices.ts";
 import { planImageVolumes } from "./image-volumes.ts";
 import type { LaunchPlan } from "./launch-script.ts";
 import { isPlain, planRoot } from "./mounts.ts";
-import { PodFiles, withPodOwners } from "./pod-files.ts";
+import { IdMappedMounts, withIdMapping } from "./pod-files.ts";
 import { makeRoot } from "./root-steps.ts";
 import type { ContainerRecord, SandboxState } from "./state.ts";
-import { becomePodUser, becomeUser, closeOpened, closeReport, confine, ownMounts, setNoNewPrivileges } from "./steps.ts";
-import { type IdRange, machineId, openUserNamespace } from "./user-namespace.ts";
+import { becomePodUser, becomeUser, closeOpened, closeReport, confine, setNoNewPrivileges, unshareMounts } from "./steps.ts";
+import { type IdRange, openUserNamespace, toNodeId } from "./user-namespace.ts";
 import type { User } from "./users.ts";
 
 const UPPER_BYTES_MAX = 512 * 1024 * 1024;
-/** Processes report to the adapter by this file descriptor. */
+/** Processes report to the runtime on this file descriptor. */
 export const REPORT_DESCRIPTOR = 3;
 /** Our kubelet lists the checked paths of a container's mounts here. */
 const CHECKED_PATHS = "flotilla.dev/checked-paths";
@@ -29,7 +31,7 @@ export interface PlanInput {
   record: ContainerRecord;
   sandbox: SandboxState;
   user: User;
-  /** The pod's own users, if it has some. */
+  /** The ID mapping, if the pod has a user namespace. */
   ids: IdRange | undefined;
   /** Whether the container gets the files of its image by overlayfs. */
   overlay: boolean;
@@ -37,7 +39,7 @@ export interface PlanInput {
 
 export interface ContainerPlan {
   /** The command and its arguments. */
-  argv: string[];
+  argv: NonEmpty<string>;
   /** What the shell scripts before the command do. */
   launch: LaunchPlan;
   /** The system calls between them and the command. */
@@ -55,23 +57,23 @@ export function planContainer(context: ProcessContext, input: PlanInput): Contai
   const mounts = plain ? [] : mountsOf(context, config, sandbox);
   const launch = planLaunch(context, input, plain);
   const paths = mounts.map(({ containerPath }) => containerPath);
-  checkExecutable(rootfsLayersOf(image), argv[0]!, env, launch.workdir, paths);
-  if (!plain) refuseUnsupported(config);
-  const become = plain
+  checkExecutable(rootfsLayersOf(image), argv[0], env, launch.workdir, paths);
+  if (!plain) rejectUnsupported(config);
+  const setup = plain
     ? plainUser(user, config.linux?.securityContext?.noNewPrivs ?? false)
     : isolate(input, mounts, launch, context.pidNamespace !== "");
-  return { argv, launch, steps: [closeReport(REPORT_DESCRIPTOR), ...become, ...execute(argv[0]!, env["PATH"] ?? "", env)] };
+  return { argv, launch, steps: [closeReport(REPORT_DESCRIPTOR), ...setup, ...execute(argv[0], env["PATH"] ?? "", env)] };
 }
 
-/** @param plain whether the container runs in the machine's own namespaces and file system */
+/** @param plain whether the container runs in the node's namespaces and file system */
 function planLaunch(context: ProcessContext, { record, sandbox }: PlanInput, plain: boolean): LaunchPlan {
   const { config, image, cgroups } = record;
   const options = config.linux?.securityContext?.namespaceOptions;
   const pidMode = options?.pid ?? NamespaceMode.CONTAINER;
   const join = namespacesToJoin(context, sandbox, pidMode, options?.targetId ?? "");
   return {
-    dir: realpathSync(context.containerFolder.path(record.id)),
-    adapterPid: `${context.rootDir}/pid`,
+    dir: realpathSync(context.containerStore.path(record.id)),
+    runtimePidFile: `${context.rootDir}/pid`,
     tools: {
       unshare: tool("unshare"),
       nsenter: tool("nsenter"),
@@ -82,30 +84,30 @@ function planLaunch(context: ProcessContext, { record, sandbox }: PlanInput, pla
     tty: config.tty,
     workdir: config.workingDir || image.workdir || "/",
     plain,
-    machineProcesses: context.pidNamespace,
+    nodePidNamespace: context.pidNamespace,
     join: join.filter(({ kind }) => kind !== "ipc" || options?.ipc !== NamespaceMode.NODE),
     ownPidNamespace: !plain && pidMode === NamespaceMode.CONTAINER,
   };
 }
 
 /**
- * Returns the steps that put a process into the container's root folder, and take its rights away.
- * @param isInMachine whether the machine has a process namespace of its own, which /proc has to show
+ * Returns the steps that enter the container's rootfs and drop privileges.
+ * @param hasNodePidNamespace whether the node has its own PID namespace, which /proc has to show
  */
-function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan, isInMachine: boolean): Step[] {
+function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan, hasNodePidNamespace: boolean): Step[] {
   const { record, sandbox, user, ids, overlay } = input;
   const security = record.config.linux?.securityContext;
   const { dir, workdir, join, ownPidNamespace } = launch;
-  const files = new PodFiles(dir);
+  const files = new IdMappedMounts(dir);
   const checked = checkedPaths(record.config);
-  const withChecks = mounts.map((mount) => ({ ...mount, withoutLinks: checked.has(mount.hostPath) }));
+  const withChecks = mounts.map((mount) => ({ ...mount, noSymlinks: checked.has(mount.hostPath) }));
   const joins = (kind: LaunchPlan["join"][number]["kind"]) => join.some((namespace) => namespace.kind === kind);
   const root = planRoot({
-    ...withPodOwners(planImageVolumes(dir, withChecks, record.volumeImages ?? {}), ids && files),
+    ...withIdMapping(planImageVolumes(dir, withChecks, record.volumeImages ?? {}), ids && files),
     ...{ dir, workdir, overlay, ids },
     tree: rootfsLayersOf(record.image),
     readonly: security?.readonlyRootfs ?? false,
-    ownProc: ownPidNamespace || isInMachine || joins("pid"),
+    ownProc: ownPidNamespace || hasNodePidNamespace || joins("pid"),
     upper_bytes_max: UPPER_BYTES_MAX,
     inUserNamespace: inUserNamespace(),
     hasOtherUsers: hasOtherUsers(),
@@ -115,34 +117,34 @@ function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan,
     hostIpc: !joins("ipc"),
   });
   const lower = ids ? root.lower.map((layer) => files.show(layer)) : root.lower;
-  const makes = makeRoot(
+  const rootSteps = makeRoot(
     { ...root, lower },
     {
       dir,
       followsMounts: mounts.some((m) => m.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER),
-      owner: machineId(ids, 0),
+      owner: toNodeId(ids, 0),
       first: ids ? files.steps() : [],
       masked: existing(security?.maskedPaths),
       readonly: existing(security?.readonlyPaths).map(({ path }) => path),
     },
   );
-  const terminalOwner = launch.tty ? machineId(ids, user.uid) : undefined;
-  const enter = ids ? [...openUserNamespace(sandbox.pause!.pid), ...makes, ...becomePodUser(terminalOwner), ownMounts()] : makes;
+  const terminalOwner = launch.tty ? toNodeId(ids, user.uid) : undefined;
+  const enter = ids ? [...openUserNamespace(pausePid(sandbox)), ...rootSteps, ...becomePodUser(terminalOwner), unshareMounts()] : rootSteps;
   return [...enter, ...closeOpened(enter), ...confine(confinementOf(record, user, launch.tty))];
 }
 
-/** Returns those of the paths that this machine has. */
-function existing(paths: readonly string[] = []): { path: string; isFolder: boolean }[] {
+/** Filters the paths to those that exist on this node. */
+function existing(paths: readonly string[] = []): { path: string; isDirectory: boolean }[] {
   return paths.flatMap((path) => {
     const found = statSync(path, { throwIfNoEntry: false });
-    return found ? [{ path, isFolder: found.isDirectory() }] : [];
+    return found ? [{ path, isDirectory: found.isDirectory() }] : [];
   });
 }
 
 /** Returns the container's volumes, its devices, and the pod's own files below /etc. */
 function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: SandboxState): Mount[] {
   const mounts = [...config.mounts, ...devicesOf(config).map(deviceMount)];
-  return withPodFiles(mounts, (file) => context.sandboxFolder.path(sandbox.id, file));
+  return withPodFiles(mounts, (file) => context.sandboxStore.path(sandbox.id, file));
 }
 
 /** Adds the pod's own files below /etc, unless the container already has a mount there. Docker and containerd provide them, too. */
@@ -159,21 +161,21 @@ function deviceMount({ containerPath, hostPath }: Pick<Device, "containerPath" |
   return Mount.create({ containerPath, hostPath });
 }
 
-/** Returns the container's devices. A privileged container gets all devices of the machine. */
+/** Returns the container's devices. A privileged container gets all of the node's. */
 function devicesOf({ devices, linux }: ContainerConfig): Pick<Device, "containerPath" | "hostPath">[] {
-  return linux?.securityContext?.privileged ? [...devices, ...machineDevices()] : devices;
+  return linux?.securityContext?.privileged ? [...devices, ...nodeDevices()] : devices;
 }
 
-/** Refuses settings that the process runtime can't apply, although Docker can. @throws CriError */
-function refuseUnsupported({ linux }: ContainerConfig): void {
+/** Rejects settings that Docker supports but the process runtime doesn't. @throws CriError */
+function rejectUnsupported({ linux }: ContainerConfig): void {
   const { apparmor } = linux?.securityContext ?? {};
-  const refuse = (what: string) => {
+  const reject = (what: string) => {
     throw criErrors.unsupported(`the process runtime has no ${what}`);
   };
-  if (apparmor?.profileType === SecurityProfile_ProfileType.Localhost) refuse(`AppArmor profiles, such as ${apparmor.localhostRef}`);
+  if (apparmor?.profileType === SecurityProfile_ProfileType.Localhost) reject(`AppArmor profiles, such as ${apparmor.localhostRef}`);
 }
 
-/** A container on the machine's own files only changes its user, if the pod names one. */
+/** A container on the node's file system only switches its user, if the pod specifies one. */
 function plainUser(user: User, noNewPrivileges: boolean): Step[] {
   return [...(user.uid === 0 && !noNewPrivileges ? [] : becomeUser(user)), ...(noNewPrivileges ? [setNoNewPrivileges] : [])];
 }
@@ -194,7 +196,7 @@ function namespacesToJoin(context: ProcessContext, sandbox: SandboxState, pidMod
   const join = pause ? [of("net", pause.pid), of("uts", pause.pid), of("ipc", pause.pid)] : [];
   if (pidMode === NamespaceMode.POD && pause) join.push(of("pid", pause.pid));
   if (pidMode === NamespaceMode.TARGET) {
-    const { phase } = needContainer(context, targetId);
+    const { phase } = requireContainer(context, targetId);
     if (phase.kind !== "running")
       throw criErrors.failed("failed to create task for container", `target container ${targetId} does not run`);
     join.push(of("pid", phase.main.pid));

@@ -2,26 +2,24 @@ import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from "node:f
 import { dirname } from "node:path";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { planImageVolumes } from "./image-volumes.ts";
-import { type IdRange, mountForPod } from "./user-namespace.ts";
+import { type IdRange, idMappedMount } from "./user-namespace.ts";
 
-const NO_OWN_FILES =
-  "show the pod's files to the users of its own user namespace, which needs file systems with ID-mapped mounts, such as ext4, xfs and btrfs";
+const ID_MAP_STEP = "create an ID-mapped mount for the pod's user namespace, which needs a file system such as ext4, xfs or btrfs";
 
 /**
- * The files of a container whose pod has its own users. The layers of its image and its volumes are mounted a second time below
- * `<dir>/own`, where the pod's users own what the machine's users with the same numbers own otherwise. The container's root and its
- * volumes are then made from there.
+ * The ID-mapped mounts of a container whose pod has a user namespace. Its image layers and volumes are mounted a second time under
+ * `<dir>/own`, with ownership shifted to the pod's ID range. The container's rootfs and volumes are then mounted from there.
  */
-export class PodFiles {
+export class IdMappedMounts {
   private readonly dir: string;
-  private readonly mounts = new Map<string, { target: string; withMounts: boolean; withoutLinks: boolean }>();
+  private readonly mounts = new Map<string, { target: string; recursive: boolean; noSymlinks: boolean }>();
 
   constructor(dir: string) {
     this.dir = dir;
   }
 
-  /** Returns where a folder or file will be. */
-  show(source: string, { withMounts = false, withoutLinks = false } = {}): string {
+  /** Registers a file or directory, and returns the path of its ID-mapped mount. */
+  show(source: string, { recursive = false, noSymlinks = false } = {}): string {
     const known = this.mounts.get(source);
     if (known) return known.target;
     const target = `${this.dir}/own/${this.mounts.size}`;
@@ -30,38 +28,38 @@ export class PodFiles {
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(target, "");
     } else mkdirSync(target, { recursive: true });
-    this.mounts.set(source, { target, withMounts, withoutLinks });
+    this.mounts.set(source, { target, recursive, noSymlinks });
     return target;
   }
 
   /** Returns the steps that make the mounts. The pod's user namespace must be open. */
   steps(): Step[] {
-    return [...this.mounts].flatMap(([source, { target, withMounts, withoutLinks }]) =>
-      mountForPod(source, target, withMounts, withoutLinks).map((step) => ({ ...step, what: NO_OWN_FILES })),
+    return [...this.mounts].flatMap(([source, { target, recursive, noSymlinks }]) =>
+      idMappedMount(source, target, recursive, noSymlinks).map((step) => ({ ...step, what: ID_MAP_STEP })),
     );
   }
 }
 
 type Volumes = ReturnType<typeof planImageVolumes>;
 
-/** Lets the volumes belong to the users of the pod, if it has its own. Images that are mounted as volumes belong to them, too. */
-export function withPodOwners(volumes: Volumes, files: PodFiles | undefined): Volumes {
+/** Switches volumes, including image volumes, to ID-mapped mounts if the pod has a user namespace. */
+export function withIdMapping(volumes: Volumes, files: IdMappedMounts | undefined): Volumes {
   if (!files) return volumes;
   const assembled = (path: string) => volumes.overlays.some(({ at }) => path === at || path.startsWith(`${at}/`));
   return {
     overlays: volumes.overlays.map((overlay) => ({ ...overlay, lower: overlay.lower.map((layer) => files.show(layer)) })),
     mounts: volumes.mounts.map((mount) => {
-      const isOwn = mount.uidMappings.length > 0 || mount.image !== undefined;
-      if (!isOwn || assembled(mount.hostPath)) return mount;
-      const withMounts = mount.image === undefined;
-      const hostPath = files.show(mount.hostPath, { withMounts, withoutLinks: mount.withoutLinks ?? false });
-      return { ...mount, shownBy: mount.shownBy ?? mount.hostPath, hostPath, withoutLinks: false };
+      const needsMapping = mount.uidMappings.length > 0 || mount.image !== undefined;
+      if (!needsMapping || assembled(mount.hostPath)) return mount;
+      const recursive = mount.image === undefined;
+      const hostPath = files.show(mount.hostPath, { recursive, noSymlinks: mount.noSymlinks ?? false });
+      return { ...mount, backingPath: mount.backingPath ?? mount.hostPath, hostPath, noSymlinks: false };
     }),
   };
 }
 
-/** Gives a folder to the pod's user 0. */
-export function giveToPod(folder: string, { first }: IdRange): void {
-  chownSync(folder, first, first);
-  chmodSync(folder, 0o755);
+/** Makes the pod's root user the owner of a directory. */
+export function chownToPod(directory: string, { first }: IdRange): void {
+  chownSync(directory, first, first);
+  chmodSync(directory, 0o755);
 }

@@ -19,8 +19,8 @@ import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { eventually } from "@flotilla/testing";
 import { programOf } from "@flotilla/testing/programs.ts";
 
-// Pods with their own network change the machine's network, so the tests need a separate machine. This file runs itself again in
-// new namespaces: once as root, and once as an ordinary user could (rootless).
+// Pod networking modifies the node's network, so the tests need isolation. This file re-executes itself in new namespaces: once as root,
+// and once rootless.
 const INNER = "FLOTILLA_TEST_INNER";
 const MAIN = programOf("container-runtime");
 const SUBNET = "10.251.2.0/24";
@@ -58,7 +58,7 @@ function innerTests(rootless: boolean): void {
     return { out: stdout.toString().trim(), err: stderr.toString().trim(), code: exitCode };
   };
 
-  test("containers of a pod share address, loopback and host name, and see only their own processes", async () => {
+  test("containers of a pod share IP, loopback and hostname, and see only their own processes", async () => {
     const dnsConfig = { servers: ["10.96.0.10"], searches: ["svc.cluster.local"], options: ["ndots:5"] };
     const pod = await runPod(runtime, podConfig(runtime, { dnsConfig }));
     const server = await pod.run({ ...busybox, command: ["sh", "-c", "while :; do echo from-pod | nc -l -p 8080; done"] });
@@ -74,7 +74,7 @@ function innerTests(rootless: boolean): void {
     assert.ok((await sh(server, "ps -o args")).out.includes("while :"));
   });
 
-  test("two pods can reach each other, and the machine can reach both", async () => {
+  test("two pods can reach each other, and the node can reach both", async () => {
     const [a, b] = [await runPod(runtime, podConfig(runtime)), await runPod(runtime, podConfig(runtime))];
     assert.notEqual(await ipOf(a), await ipOf(b));
     assert.match(await ipOf(a), /^10\.251\.2\./);
@@ -87,7 +87,7 @@ function innerTests(rootless: boolean): void {
     );
   });
 
-  test("the machine and its neighbours reach a pod through a host port until the pod ends", {
+  test("the node and its neighbors reach a pod through a host port until the pod is stopped", {
     skip: noIptables(),
   }, async () => {
     const portMappings = [{ protocol: 0 as const, containerPort: 80, hostPort: 8180, hostIp: "" }];
@@ -188,7 +188,7 @@ function innerTests(rootless: boolean): void {
     assert.equal((await sh(id, "echo new > /data/deep/g; cat /data/deep/g")).out, rootless ? "new" : "");
   });
 
-  test("a container of root can neither see nor change the machine, and neither can commands in it", async () => {
+  test("root in a container can neither see nor modify the node, and neither can exec'd commands", async () => {
     const securityContext = {
       capabilities: { dropCapabilities: ["NET_RAW"] },
       maskedPaths: ["/proc/kcore", "/proc/acpi", "/proc/no-such-file"],
@@ -221,7 +221,7 @@ function innerTests(rootless: boolean): void {
     assert.match((await sh(id, "busybox df -k /dev/shm")).out, / 65536 /);
   });
 
-  test("a seccomp profile of the user is applied, and a program that can't run is reported as runc does", async () => {
+  test("a custom seccomp profile is applied, and a command that can't run is reported as runc does", async () => {
     const profile = join(runtime.dir, "profile.json");
     const syscalls = [{ names: ["mkdir", "mkdirat"], action: "SCMP_ACT_ERRNO", errnoRet: 28 }];
     writeFileSync(profile, JSON.stringify({ defaultAction: "SCMP_ACT_ALLOW", syscalls }));
@@ -234,7 +234,7 @@ function innerTests(rootless: boolean): void {
     await assert.rejects(pod.run({ ...busybox, command: ["broken"] }), /exec: "broken": exec format error/);
   });
 
-  test("all processes of a container end with it", async () => {
+  test("all processes of a container exit with it", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const id = await pod.run({
       ...busybox,
@@ -276,7 +276,7 @@ function innerTests(rootless: boolean): void {
     assert.equal(status.state, ContainerState.CONTAINER_EXITED);
   });
 
-  test("a pod runs on when its adapter ends, and the next adapter can stop it", async () => {
+  test("a pod keeps running when the runtime exits, and the next instance can stop it", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const id = await pod.run({ ...busybox, command: ["sleep", "1000"] });
     const ip = await ipOf(pod);

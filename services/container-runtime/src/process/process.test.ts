@@ -50,7 +50,7 @@ test("links inside an image stay inside of it", () => {
   assert.throws(() => resolveIn([dir], "/loop"), /too many symbolic links/);
 });
 
-test("a container may run on the machine's files only if each volume has the same path as on the machine", () => {
+test("a container may run on the node's file system only if each volume has the same path as on the node", () => {
   const mount = (containerPath: string, hostPath: string) => Mount.create({ containerPath, hostPath });
   assert.equal(isIdentity([mount("/etc/kubernetes/", "/etc/kubernetes")]), true);
   assert.equal(isIdentity([mount("/data", "/srv/data")]), false);
@@ -87,7 +87,7 @@ test("the capabilities are Docker's defaults, without dropped ones, and with add
   assert.ok(cap(["ALL"], ["SYS_BOOT"]).includes("sys_admin") && !cap(["ALL"], ["SYS_BOOT"]).includes("sys_boot"));
 });
 
-test("a process is identified by its number and start time", () => {
+test("a process is identified by its PID and start time", () => {
   const stat = parseStat("42 (a (b) c) S 1 42 42 0 -1 0 0 0 0 0 5 7 0 0 20 0 1 0 9876 1000 250 0")!;
   assert.deepEqual([stat.pid, stat.state, stat.ppid, stat.cpu_ticks, stat.start_ticks, stat.rss_pages], [42, "S", 1, 12, "9876", 250]);
   const self = readStat(process.pid)!;

@@ -12,9 +12,9 @@ import { readStat } from "@flotilla/process/proc.ts";
 import { eventually } from "@flotilla/testing";
 import type { ProcessContext } from "./context.ts";
 import { createSandboxes } from "./sandboxes.ts";
-import { type SandboxState, StateFolder } from "./state.ts";
+import { type SandboxState, StateStore } from "./state.ts";
 
-test("what an adapter that was killed has begun to make of a sandbox is removed", async (t) => {
+test("a sandbox left half-created by a killed runtime is removed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "sandboxes-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const pause = spawn("sleep", ["60"], { stdio: "ignore" });
@@ -31,13 +31,13 @@ test("what an adapter that was killed has begun to make of a sandbox is removed"
     networked: true,
     unfinished: true,
   };
-  const sandboxFolder = new StateFolder<SandboxState>(dir);
-  sandboxFolder.save(half);
+  const sandboxStore = new StateStore<SandboxState>(dir);
+  sandboxStore.save(half);
   const disconnected: string[] = [];
   const context = {
     log: silentLogger,
-    sandboxFolder,
-    sandboxes: new Map(sandboxFolder.loadAll().map((sandbox) => [sandbox.id, sandbox])),
+    sandboxStore,
+    sandboxes: new Map(sandboxStore.loadAll().map((sandbox) => [sandbox.id, sandbox])),
     cgroups: { remove: () => true },
     network: { remove: async ({ containerId }: Attachment) => void disconnected.push(containerId) },
   } as unknown as ProcessContext;

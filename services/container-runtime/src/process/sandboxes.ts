@@ -3,14 +3,15 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Readable } from "node:stream";
+import { type NonEmpty } from "@flotilla/base";
 import { type Attachment, criErrors, isConnected, podAttachment, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
 import { buildProgram } from "@flotilla/linux/launcher/program.ts";
 import { childrenOf, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
-import { findSandbox, isHostNetwork, needSandbox, newId, type ProcessContext } from "./context.ts";
+import { findSandbox, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
 import type { SandboxState } from "./state.ts";
-import { refuseForeignSysctls } from "./sysctls.ts";
+import { validateSysctls } from "./sysctls.ts";
 import { createUserNamespace, type IdRange, idRangeOf, mapIds } from "./user-namespace.ts";
 
 /**
@@ -18,21 +19,21 @@ import { createUserNamespace, type IdRange, idRangeOf, mapIds } from "./user-nam
  * and ipc namespaces. A pod in the host's network has no such process.
  */
 export function createSandboxes(context: ProcessContext) {
-  const ended = (sandbox: SandboxState) => {
+  const onPauseExit = (sandbox: SandboxState) => {
     // If the sandbox was stopped on purpose, `stop` reports it.
     if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped) context.events.emit("stopped", sandbox.id, sandbox.id);
   };
   for (const sandbox of context.sandboxes.values()) {
     if (sandbox.unfinished) {
       context.sandboxes.delete(sandbox.id);
-      undo(context, sandbox).catch((error) => context.log.warn("could not remove a half-made sandbox", { sandbox: sandbox.id, error }));
+      rollBack(context, sandbox).catch((error) => context.log.warn("could not remove a half-made sandbox", { sandbox: sandbox.id, error }));
       continue;
     }
     if (sandbox.stopped || !sandbox.pause) continue;
     context.orphans.watch(() => {
-      const gone = !isAlive(sandbox.pause);
-      if (gone) ended(sandbox);
-      return gone;
+      const exited = !isAlive(sandbox.pause);
+      if (exited) onPauseExit(sandbox);
+      return exited;
     });
   }
 
@@ -44,7 +45,7 @@ export function createSandboxes(context: ProcessContext) {
         id,
         config,
         created_ms: context.clock.now(),
-        machine_net: context.machineNet,
+        machine_net: context.nodeNetns,
         pause: undefined,
         ips: [],
         stopped: false,
@@ -52,19 +53,19 @@ export function createSandboxes(context: ProcessContext) {
       };
       try {
         if (!isHostNetwork(sandbox)) {
-          sandbox.pause = await startPause(context, sandbox, () => ended(sandbox));
-          context.sandboxFolder.save({ ...sandbox, networked: true, unfinished: true });
+          sandbox.pause = await startPause(context, sandbox, () => onPauseExit(sandbox));
+          context.sandboxStore.save({ ...sandbox, networked: true, unfinished: true });
           await setSysctls(sandbox.pause, config.linux?.sysctls ?? {});
           Object.assign(sandbox, await context.network.add(attachment(sandbox)));
           sandbox.networked = true;
         }
         ensureCgroups(context, sandbox);
-        context.sandboxFolder.save(sandbox);
+        context.sandboxStore.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
-        if (resolv !== undefined) writeFileSync(context.sandboxFolder.path(id, "resolv.conf"), resolv);
-        if (!isHostNetwork(sandbox)) writeFileSync(context.sandboxFolder.path(id, "hostname"), `${config.hostname}\n`);
+        if (resolv !== undefined) writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
+        if (!isHostNetwork(sandbox)) writeFileSync(context.sandboxStore.path(id, "hostname"), `${config.hostname}\n`);
       } catch (error) {
-        await undo(context, sandbox);
+        await rollBack(context, sandbox);
         throw error;
       }
       context.sandboxes.set(id, sandbox);
@@ -83,7 +84,7 @@ export function createSandboxes(context: ProcessContext) {
       signal(sandbox.pause, "SIGKILL");
       const running = !sandbox.stopped;
       sandbox.stopped = true;
-      context.sandboxFolder.save(sandbox);
+      context.sandboxStore.save(sandbox);
       if (running) context.events.emit("stopped", sandbox.id, sandbox.id);
     },
 
@@ -92,16 +93,17 @@ export function createSandboxes(context: ProcessContext) {
       if (!sandbox) return;
       context.cgroups.remove(sandbox.cgroups ?? []);
       context.sandboxes.delete(sandbox.id);
-      context.sandboxFolder.remove(sandbox.id);
+      context.sandboxStore.remove(sandbox.id);
       context.events.emit("deleted", sandbox.id, sandbox.id);
     },
 
     updateResources(id: string, resources: LinuxContainerResources): void {
-      const sandbox = needSandbox(context, id);
-      if (!sandbox.cgroups) throw criErrors.unsupported("a sandbox that was made without resources cannot get any");
+      const sandbox = requireSandbox(context, id);
+      if (!sandbox.cgroups || !sandbox.config.linux)
+        throw criErrors.unsupported("a sandbox that was created without resources cannot be resized");
       context.cgroups.update(sandbox.cgroups, resources);
-      sandbox.config.linux!.resources = resources;
-      context.sandboxFolder.save(sandbox);
+      sandbox.config.linux.resources = resources;
+      context.sandboxStore.save(sandbox);
     },
 
     state(sandbox: SandboxState): PodSandboxState {
@@ -110,37 +112,34 @@ export function createSandboxes(context: ProcessContext) {
   };
 }
 
-/**
- * Removes what exists of a sandbox that couldn't be created completely, for instance because the disk is full. Its process ends
- * and its address is freed.
- */
-async function undo(context: ProcessContext, sandbox: SandboxState): Promise<void> {
+/** Rolls back a partially created sandbox, for instance after a full disk. Kills its process and releases its IP. */
+async function rollBack(context: ProcessContext, sandbox: SandboxState): Promise<void> {
   if (sandbox.networked) {
     await context.network
       .remove(attachment(sandbox))
-      .catch((error) => context.log.warn("could not give back a sandbox's network", { sandbox: sandbox.id, error }));
+      .catch((error) => context.log.warn("could not tear down a sandbox's network", { sandbox: sandbox.id, error }));
   }
   signal(sandbox.pause, "SIGKILL");
   context.cgroups.remove(sandbox.cgroups ?? []);
-  context.sandboxFolder.remove(sandbox.id);
+  context.sandboxStore.remove(sandbox.id);
 }
 
-/** Makes the cgroups of a sandbox with resources. One in the host's network outlasts a reboot, but its cgroups must be made again. */
+/** Creates the cgroups of a sandbox with resources. A host-network sandbox survives a reboot, but its cgroups must be recreated. */
 export function ensureCgroups(context: ProcessContext, sandbox: SandboxState): void {
   const { metadata, linux } = sandbox.config;
-  if (!linux?.resources || sandbox.cgroups?.every(existsSync)) return;
-  sandbox.cgroups = context.cgroups.create(podCgroupName(metadata!.uid, sandbox.id), linux.resources);
+  if (!metadata || !linux?.resources || sandbox.cgroups?.every(existsSync)) return;
+  sandbox.cgroups = context.cgroups.create(podCgroupName(metadata.uid, sandbox.id), linux.resources);
 }
 
 export function isReady(context: ProcessContext, sandbox: SandboxState): boolean {
   if (sandbox.stopped) return false;
   return isHostNetwork(sandbox)
-    ? sandbox.machine_net === context.machineNet
+    ? sandbox.machine_net === context.nodeNetns
     : isAlive(sandbox.pause) && isConnected(sandbox.hostInterfaces ?? []);
 }
 
 function attachment(sandbox: SandboxState): Attachment {
-  // If the pause process has ended, another process may have its number by now.
+  // If the pause process has exited, its PID may have been reused.
   const netns = sandbox.pause && isAlive(sandbox.pause) ? `/proc/${sandbox.pause.pid}/ns/net` : "";
   return podAttachment(sandbox.id, netns, sandbox.config);
 }
@@ -149,7 +148,7 @@ const SET = 'while [ $# -gt 0 ]; do printf %s "$2" > "/proc/sys/$1" || exit 1; s
 
 /** Writes sysctls from inside of the pod's namespaces, since /proc/sys shows each process the settings of its own namespaces. */
 async function setSysctls({ pid }: ProcessId, sysctls: Record<string, string>): Promise<void> {
-  refuseForeignSysctls(sysctls);
+  validateSysctls(sysctls);
   const pairs = Object.entries(sysctls).flatMap(([name, value]) => [name.replaceAll(".", "/"), value]);
   if (pairs.length === 0) return;
   const enter = [tool("nsenter"), `--net=/proc/${pid}/ns/net`, `--ipc=/proc/${pid}/ns/ipc`, `--uts=/proc/${pid}/ns/uts`, "--"];
@@ -157,54 +156,57 @@ async function setSysctls({ pid }: ProcessId, sysctls: Record<string, string>): 
   if (output.code !== 0) throw criErrors.failed("failed to set sysctls", output.stderr.toString().trim());
 }
 
-/** @param onExit called when the pause process has ended */
+/** @param onExit called when the pause process has exited */
 async function startPause(context: ProcessContext, sandbox: SandboxState, onExit: () => void): Promise<ProcessId> {
   const shared = sandbox.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.POD;
   const flags = ["--net", "--uts", "--ipc", ...(shared ? ["--pid", "--fork", "--kill-child"] : [])];
   const ids = idRangeOf(sandbox.config);
-  // The pod's own users may not enter the folders on the way to the pause program, so it is started from its folder.
-  const [folder, pause] = ids ? [dirname(context.pausePath), `./${basename(context.pausePath)}`] : ["/", context.pausePath];
-  const unshare = [tool("unshare"), ...flags, "--", pause, sandbox.config.hostname];
-  const own = ids ? [writeUserNamespaceProgram(context.sandboxFolder.path(sandbox.id)), ...unshare] : unshare;
-  // The processes of the pod are also processes of the machine.
-  const argv = shared && context.pidNamespace ? [tool("nsenter"), `--pid=${context.pidNamespace}`, "--", ...own] : own;
-  const child = spawn(argv[0]!, argv.slice(1), {
+  // The pod's mapped users can't traverse the path to the pause binary, so it is started from its directory.
+  const [cwd, pause] = ids ? [dirname(context.pausePath), `./${basename(context.pausePath)}`] : ["/", context.pausePath];
+  const unshare: NonEmpty<string> = [tool("unshare"), ...flags, "--", pause, sandbox.config.hostname];
+  const command: NonEmpty<string> = ids ? [writeUserNamespaceProgram(context.sandboxStore.path(sandbox.id)), ...unshare] : unshare;
+  // The pod's PID namespace is nested in the node's.
+  const argv: NonEmpty<string> =
+    shared && context.pidNamespace ? [tool("nsenter"), `--pid=${context.pidNamespace}`, "--", ...command] : command;
+  const child = spawn(argv[0], argv.slice(1), {
     detached: true,
     env: TOOL_ENV,
-    cwd: folder,
+    cwd,
     stdio: ["ignore", "ignore", "pipe", "pipe"],
   });
   child.unref();
   child.on("exit", onExit);
   const errors: Buffer[] = [];
-  child.stderr!.on("data", (chunk: Buffer) => errors.push(chunk));
+  child.stderr?.on("data", (chunk: Buffer) => errors.push(chunk));
   const failed = new Promise<never>((_, reject) => {
     child.on("error", (error) => reject(criErrors.failed("failed to start the sandbox", error.message)));
-    child.on("exit", () => reject(criErrors.failed("failed to start the sandbox", Buffer.concat(errors).toString().trim() || "it ended")));
+    child.on("exit", () =>
+      reject(criErrors.failed("failed to start the sandbox", Buffer.concat(errors).toString().trim() || "the pause process exited")),
+    );
   });
-  failed.catch(() => {}); // the process also ends later, when this promise has no reader
+  failed.catch(() => {}); // the process also exits later, when nothing awaits this promise
+  const childPid = child.pid ?? (await failed);
   const ready = child.stdio[3] as Readable;
   ready.resume();
-  if (ids) await Promise.race([failed, giveIds(context, child.pid!, ids)]);
-  // With --fork, unshare keeps descriptor 3 open as well, so the stream doesn't end when pause closes it. The adapter waits for
-  // the child process instead.
-  await Promise.race([failed, shared ? processBelow(context, child.pid!, isPause) : once(ready, "end")]);
-  child.stderr!.destroy();
+  if (ids) await Promise.race([failed, writeIdMaps(context, childPid, ids)]);
+  // With --fork, unshare keeps fd 3 open as well, so the stream doesn't end when pause closes it. Wait for the child process instead.
+  await Promise.race([failed, shared ? waitForDescendant(context, childPid, isPause) : once(ready, "end")]);
+  child.stderr?.destroy();
   ready.destroy();
-  const pid = shared ? await processBelow(context, child.pid!, isPause) : child.pid!;
+  const pid = shared ? await waitForDescendant(context, childPid, isPause) : childPid;
   const stat = readStat(pid);
-  if (!stat) throw criErrors.failed("failed to start the sandbox", "it ended");
+  if (!stat) throw criErrors.failed("failed to start the sandbox", "the pause process exited");
   return { pid, start_ticks: stat.start_ticks };
 }
 
-/** The program writes no report about a step that fails. The error then only says that the sandbox ended. */
+/** The launcher writes no failure report here. The error then only says that the sandbox exited. */
 const NO_DESCRIPTOR = -1;
 const CHILD_POLL_MS = 2;
-const CHILD_LIMIT_MS = 5000;
+const CHILD_TIMEOUT_MS = 5000;
 
 const isPause = (pid: number): boolean => nameOf(pid) === "pause";
 
-/** Writes the program that creates a user namespace and then becomes the command in its arguments. */
+/** Writes a launcher that creates a user namespace and then execs its arguments. */
 function writeUserNamespaceProgram(dir: string): string {
   const path = `${dir}/user-namespace`;
   mkdirSync(dir, { recursive: true });
@@ -212,17 +214,17 @@ function writeUserNamespaceProgram(dir: string): string {
   return path;
 }
 
-/** Waits until the program above has stopped itself, and gives its user namespace the pod's ids. */
-async function giveIds(context: ProcessContext, starter: number, ids: IdRange): Promise<void> {
+/** Waits until that launcher has stopped itself, and writes the pod's ID mappings. */
+async function writeIdMaps(context: ProcessContext, starter: number, ids: IdRange): Promise<void> {
   const isStopped = (pid: number) => readStat(pid)?.state === "T";
-  const pid = await processBelow(context, starter, isStopped);
+  const pid = await waitForDescendant(context, starter, isStopped);
   mapIds(pid, ids);
   process.kill(pid, "SIGCONT");
 }
 
-/** Returns the first process for which `is` returns true: `parent`, its child, a child of that … @throws CriError after 5 seconds */
-async function processBelow(context: ProcessContext, parent: number, is: (pid: number) => boolean): Promise<number> {
-  const deadline = context.clock.monotonic() + CHILD_LIMIT_MS;
+/** Polls `parent` and its chain of first children until one satisfies `is`. @throws CriError after 5 seconds */
+async function waitForDescendant(context: ProcessContext, parent: number, is: (pid: number) => boolean): Promise<number> {
+  const deadline = context.clock.monotonic() + CHILD_TIMEOUT_MS;
   while (context.clock.monotonic() < deadline) {
     for (let pid: number | undefined = parent; pid !== undefined; pid = childrenOf(pid)[0]) if (is(pid)) return pid;
     await new Promise<void>((resolve) => context.clock.setTimeout(resolve, CHILD_POLL_MS));
@@ -234,6 +236,6 @@ function nameOf(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
   } catch {
-    return ""; // the process has ended
+    return ""; // the process has exited
   }
 }

@@ -10,11 +10,11 @@ import { programOf } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 
-test("what a container mounts in a volume with the propagation Bidirectional appears on the machine, and stays there", {
+test("a mount in a volume with Bidirectional propagation appears on the node, and stays there", {
   skip,
 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "shared-volumes-"));
-  const volume = join(folder, "volume");
+  const directory = mkdtempSync(join(tmpdir(), "shared-volumes-"));
+  const volume = join(directory, "volume");
   mkdirSync(join(volume, "inner"), { recursive: true });
   const runtime = await startRuntime(programOf("container-runtime"), { isolated: false, subnet: "10.251.13.0/24" });
   try {
@@ -50,6 +50,6 @@ test("what a container mounts in a volume with the propagation Bidirectional app
   } finally {
     await runtime.stop();
     execFileSync("sh", ["-c", `umount -l "$0/inner" 2>/dev/null; umount -l "$0"`, volume]);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

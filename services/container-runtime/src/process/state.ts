@@ -11,19 +11,19 @@ export interface SandboxState {
   id: string;
   config: PodSandboxConfig;
   created_ms: number;
-  /** The machine's network namespace when the sandbox was created. If the machine has another one now, it was restarted. */
+  /** The node's network namespace when the sandbox was created. If it differs now, the node was restarted. */
   machine_net: string;
   /** The process that holds the pod's namespaces. Undefined if the pod uses the host's network. */
   pause: ProcessId | undefined;
   ips: string[];
-  /** The interfaces of the machine that connect the pod. States of earlier versions don't have this field. */
+  /** The node-side veth interfaces. Missing in state files of earlier versions. */
   hostInterfaces?: string[];
   stopped: boolean;
   /** Whether the pod was added to the network and not removed yet. */
   networked: boolean;
-  /** Set while the sandbox is being made. If the adapter is killed meanwhile, the next one removes what exists of it. */
+  /** Set while the sandbox is being created. If the runtime is killed meanwhile, the next instance cleans it up. */
   unfinished?: boolean;
-  /** The cgroup folders of a pod whose sandbox was made with resources. Its containers' cgroups are inside of them. */
+  /** The pod-level cgroup directories, if the sandbox has resources. Its containers' cgroups are nested in them. */
   cgroups?: string[];
 }
 
@@ -38,31 +38,28 @@ export interface ContainerRecord {
   sandboxId: string;
   config: ContainerConfig;
   image: ProcessImage & { id: string };
-  /**
-   * The folders of each image that is mounted as a volume, by the image's name in the mount. States of earlier versions don't
-   * have this field.
-   */
+  /** The layer directories of each image volume, by the image name in the mount. Missing in state files of earlier versions. */
   volumeImages?: Record<string, readonly string[]>;
   /** The user of the first process. Undefined before the first start. */
   user?: LinuxContainerUser;
   logPath: string;
   created_ms: number;
   phase: ContainerPhase;
-  /** The folders of the container's cgroups, one for each hierarchy. */
+  /** The container's cgroup directories, one per hierarchy. */
   cgroups: string[];
 }
 
 /**
- * Saves one record per folder. A file is replaced by renaming, so a crash leaves either the old state or the new one. The files
- * are small and rarely written, so synchronous calls are good enough.
+ * Stores one record per directory. Files are replaced atomically, so a crash leaves either the old state or the new one. They are small and
+ * rarely written, so synchronous calls are good enough.
  */
-export class StateFolder<T extends { id: string }> {
+export class StateStore<T extends { id: string }> {
   private readonly dir: string;
 
   constructor(dir: string) {
     this.dir = dir;
     mkdirSync(dir, { recursive: true });
-    // Other users of the machine could read the pods' variables, and start programs of containers that run as root (CVE-2021-41103).
+    // Otherwise other users on the node could read pod environments and run containers' setuid root binaries (CVE-2021-41103).
     chmodSync(dir, 0o700);
   }
 

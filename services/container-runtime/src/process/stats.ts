@@ -20,7 +20,7 @@ export function containerStats(context: ProcessContext, containers: Containers, 
 
 /** Returns the size of what the container has written outside of its volumes, in bytes. */
 export async function layerSize(context: ProcessContext, record: ContainerRecord): Promise<number> {
-  const { stdout } = await run([tool("du"), "-sk", context.containerFolder.path(record.id, "layer/upper")]);
+  const { stdout } = await run([tool("du"), "-sk", context.containerStore.path(record.id, "layer/upper")]);
   return (Number.parseInt(stdout.toString(), 10) || 0) * 1024;
 }
 

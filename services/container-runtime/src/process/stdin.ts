@@ -2,8 +2,8 @@ import { closeSync } from "node:fs";
 import { makePipes, openEnds } from "./pipes.ts";
 
 /**
- * The open writing ends of containers' stdin pipes, by container id. As long as one is open, the container's input doesn't end
- * between two attached clients. Closing it ends the input (stdinOnce).
+ * The write ends of containers' stdin pipes, by container ID. Keeping one open prevents EOF between two attached clients. Closing it sends
+ * EOF (stdinOnce).
  */
 const writers = new Map<string, number>();
 
@@ -15,7 +15,7 @@ export async function openStdin(id: string, dir: string, uid: number): Promise<n
   return reader;
 }
 
-/** Ends the container's input. */
+/** Closes the container's stdin. */
 export function closeStdin(id: string): void {
   const fd = writers.get(id);
   if (fd !== undefined) closeSync(fd);

@@ -2,7 +2,7 @@ import { type Step, text } from "@flotilla/linux/launcher/program.ts";
 import { capabilityBits, otherCapabilities } from "./capabilities.ts";
 import { joinUserNamespace } from "./user-namespace.ts";
 
-/** What a container's processes may do, and as whom they run. */
+/** The identity and privileges of a container's processes. */
 export interface Confinement {
   workdir: string;
   /** Whether descriptor 0 is a terminal. It is given to the user, who may open it again as /dev/stdout. */
@@ -30,24 +30,24 @@ const SECCOMP_SET_MODE_FILTER = 1;
 const CAPABILITY_VERSION_3 = 0x20080522;
 
 const call = (name: string, ...args: Step["arguments"]): Step => ({ call: name, arguments: args });
-const tried = (name: string, ...args: Step["arguments"]): Step => ({ call: name, arguments: args, mayFail: true });
+const tryCall = (name: string, ...args: Step["arguments"]): Step => ({ call: name, arguments: args, mayFail: true });
 
 /** The descriptor on which a container's start is reported. The kernel closes it when the container's command begins. */
 export const closeReport = (descriptor: number): Step => call("fcntl", descriptor, F_SETFD, FD_CLOEXEC);
 
 /**
- * Joins the pod's own users, after which the process has no rights on the machine any more. Its mounts then belong to them, so that
- * containers with the capability SYS_ADMIN can make more.
- * @param terminalOwner the machine's user who gets the terminal at descriptor 0, if there is one
+ * Joins the pod's user namespace, after which the process has no privileges on the node. Its mounts then belong to that namespace, so that
+ * containers with CAP_SYS_ADMIN can add more.
+ * @param terminalOwner the node UID that gets the terminal on fd 0, if there is one
  */
 export const becomePodUser = (terminalOwner: number | undefined): Step[] => [
-  ...(terminalOwner === undefined ? [] : [tried("fchown", 0, terminalOwner, -1)]),
+  ...(terminalOwner === undefined ? [] : [tryCall("fchown", 0, terminalOwner, -1)]),
   joinUserNamespace,
 ];
 
-export const ownMounts = (): Step => call("unshare", CLONE_NEWNS);
+export const unshareMounts = (): Step => call("unshare", CLONE_NEWNS);
 
-/** Becomes another user without any further confinement, as the cluster's own components do. */
+/** Switches the user without further confinement, as the cluster's components do. */
 export const becomeUser = ({ uid, gid, groups }: { uid: number; gid: number; groups: readonly number[] }): Step[] => [
   call("setgroups", groups.length, Buffer.from(Uint32Array.from(groups).buffer)),
   call("setresgid", gid, gid, gid),
@@ -73,19 +73,19 @@ const INHERITED_MAX = 16;
 const LAST_DESCRIPTOR = 0xffffffff;
 
 /**
- * Closes what the given steps have opened, and what the runtime has inherited itself. Otherwise a pod could choose /proc/self/fd/N as its
- * working directory, which would lead to the machine's files (CVE-2024-21626).
+ * Closes the descriptors that the given steps have opened or the runtime has inherited. Otherwise a pod could use /proc/self/fd/N as its
+ * working directory to reach the node's files (CVE-2024-21626).
  */
 export function closeOpened(steps: readonly Step[]): Step[] {
   const chosen = steps.filter(({ call }) => call === "dup3").map((step) => step.arguments[1] as number);
   // The kernel always gives out the lowest free number. Those up to 3 are the standard streams and the report.
   const count = steps.filter(({ call }) => call.startsWith("open")).length + INHERITED_MAX;
   const lowest = Array.from({ length: count }, (_, i) => 4 + i);
-  const each = [...new Set([...lowest, ...chosen])].map((descriptor) => tried("close", descriptor));
-  return [tried("close_range", 4, LAST_DESCRIPTOR, 0), ...each]; // the single calls are for kernels before 5.9
+  const each = [...new Set([...lowest, ...chosen])].map((descriptor) => tryCall("close", descriptor));
+  return [tryCall("close_range", 4, LAST_DESCRIPTOR, 0), ...each]; // the single calls are for kernels before 5.9
 }
 
-/** Gives up all rights that the container doesn't have, in the order in which the kernel allows it. */
+/** Drops all privileges that the container doesn't have, in the order that the kernel requires. */
 export function confine({ workdir, terminal, uid, gid, groups, capabilities, noNewPrivileges, filter }: Confinement): Step[] {
   const install = filter ? [call("seccomp", SECCOMP_SET_MODE_FILTER, 0, { filter })] : [];
   const header = Buffer.from(Uint32Array.of(CAPABILITY_VERSION_3, 0).buffer);
@@ -94,9 +94,9 @@ export function confine({ workdir, terminal, uid, gid, groups, capabilities, noN
     // Without no_new_privs, only a process with CAP_SYS_ADMIN may install a filter.
     ...(noNewPrivileges ? [] : install),
     // Older kernels don't know the newest capabilities.
-    ...(capabilities ? otherCapabilities(capabilities).map((number) => tried("prctl", PR.CAPBSET_DROP, number, 0, 0, 0)) : []),
-    tried("prctl", PR.CAP_AMBIENT, PR.CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
-    ...(terminal ? [tried("fchown", 0, uid, -1)] : []),
+    ...(capabilities ? otherCapabilities(capabilities).map((number) => tryCall("prctl", PR.CAPBSET_DROP, number, 0, 0, 0)) : []),
+    tryCall("prctl", PR.CAP_AMBIENT, PR.CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
+    ...(terminal ? [tryCall("fchown", 0, uid, -1)] : []),
     ...(groups ? [call("setgroups", groups.length, Buffer.from(Uint32Array.from(groups).buffer))] : []),
     call("setresgid", gid, gid, gid),
     call("setresuid", uid, uid, uid),
@@ -107,6 +107,7 @@ export function confine({ workdir, terminal, uid, gid, groups, capabilities, noN
 
 /** Returns two structs cap_user_data, each with 32 bits of the effective, permitted and inheritable set. No capability is inheritable. */
 function capabilityData(bits: bigint): Buffer {
-  const [low, high] = [Number(bits & 0xffffffffn), Number(bits >> 32n)];
+  const low = Number(bits & 0xffffffffn);
+  const high = Number(bits >> 32n);
   return Buffer.from(Uint32Array.of(low, low, 0, high, high, 0).buffer);
 }

@@ -8,19 +8,19 @@ import { NamespaceMode } from "@flotilla/rpc/cri";
 import { programOf } from "@flotilla/testing/programs.ts";
 import { supportsUserNamespaces } from "./user-namespace.ts";
 
-// Pods with their own network change the machine's network, so this file runs itself again in a network of its own.
+// Pod networking modifies the node's network, so this file re-executes itself in a new network namespace.
 const INNER = "FLOTILLA_TEST_INNER";
 const MAIN = programOf("container-runtime");
 const FIRST = 655_360;
 const skip = skipReason("root", "busybox") || (supportsUserNamespaces() ? false : "needs Linux 5.19 and root");
 
-test("kernels before 5.19 can't give pods their own users", () => {
+test("kernels before 5.19 don't support user namespaces for pods", () => {
   assert.deepEqual(["5.18.9-x", "5.4.0"].map(supportsUserNamespaces), [false, false]);
 });
 
 if (process.env[INNER]) innerTests();
 else {
-  test("pods with their own users", { skip }, () => {
+  test("pods with user namespaces", { skip }, () => {
     const env: NodeJS.ProcessEnv = { ...process.env, [INNER]: "1" };
     delete env["NODE_TEST_CONTEXT"];
     const argv = ["--net", "--", process.execPath, "--test", "--test-reporter=spec", import.meta.filename];
@@ -52,7 +52,7 @@ function innerTests(): void {
     return `${stdout}${stderr}`.trim();
   };
 
-  test("root in the pod owns its files and volumes, but is an ordinary user of the machine", async () => {
+  test("root in the pod owns its files and volumes, but is unprivileged on the node", async () => {
     const pod = await runPod(runtime, ownUsers());
     const volume = join(runtime.dir, "volume");
     mkdirSync(volume);

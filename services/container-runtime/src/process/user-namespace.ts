@@ -5,12 +5,9 @@ import { execute } from "@flotilla/linux/launcher/execute.ts";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
-import { openWithoutLinks } from "./without-links.ts";
+import { openNoSymlinks } from "./without-links.ts";
 
-/**
- * The users and groups of a pod with its own user namespace (KEP-127). Its user 0 is the machine's user `first`, which has no rights
- * on the machine, and so on for `length` users.
- */
+/** The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged node IDs starting at `first`. */
 export interface IdRange {
   first: number;
   length: number;
@@ -20,19 +17,19 @@ const CLONE_NEWUSER = 0x10000000;
 const SIGSTOP = 19;
 const AT_FDCWD = -100;
 const O_CLOEXEC = 0x80000;
-/** Far above the descriptors that programs of containers may use. */
+/** Far above the descriptors that container processes may use. */
 const NAMESPACE_DESCRIPTOR = 101;
 const TREE_DESCRIPTOR = 102;
 
 const call = (name: string, ...args: Step["arguments"]): Step => ({ call: name, arguments: args });
 
-/** Whether pods can have their own user namespace. Linux 5.19 and later can show the layers of an image as files of other users. */
+/** Whether pods can have user namespaces. Linux 5.19 added ID-mapped overlayfs layers. */
 export function supportsUserNamespaces(kernel = release()): boolean {
   const [major = 0, minor = 0] = kernel.split(".").map((part) => Number.parseInt(part, 10));
   return !inUserNamespace() && (major > 5 || (major === 5 && minor >= 19));
 }
 
-/** Returns the pod's own users, or undefined if it has the machine's. @throws CriError if the kubelet asks for a more complicated mapping */
+/** Returns the pod's ID mapping, or undefined without a user namespace. @throws CriError if the kubelet requests a more complex mapping */
 export function idRangeOf({ linux }: PodSandboxConfig): IdRange | undefined {
   const options = linux?.securityContext?.namespaceOptions?.usernsOptions;
   if (!options || options.mode !== NamespaceMode.POD) return undefined;
@@ -42,12 +39,12 @@ export function idRangeOf({ linux }: PodSandboxConfig): IdRange | undefined {
   return { first: uids.hostId, length: uids.length };
 }
 
-/** Returns the machine's number of a user or group in the pod. */
-export const machineId = (range: IdRange | undefined, id: number): number => (range?.first ?? 0) + id;
+/** Maps a pod UID or GID to the node's. */
+export const toNodeId = (range: IdRange | undefined, id: number): number => (range?.first ?? 0) + id;
 
 /**
- * Creates a user namespace, and becomes the given command as its root. Somebody else has to say which users it has, so the program
- * stops itself until then.
+ * Creates a user namespace and execs the given command as its root. Another process has to write the ID maps, so the launcher stops itself
+ * until then.
  */
 export const createUserNamespace = (program: string, path: string): Step[] => [
   call("unshare", CLONE_NEWUSER),
@@ -59,7 +56,7 @@ export const createUserNamespace = (program: string, path: string): Step[] => [
   ...execute(program, path),
 ];
 
-/** Gives a new user namespace its users. `pid` is a process in it. */
+/** Writes the UID and GID maps of a new user namespace. `pid` is a process in it. */
 export function mapIds(pid: number, { first, length }: IdRange): void {
   for (const file of ["uid_map", "gid_map"]) writeFileSync(`/proc/${pid}/${file}`, `0 ${first} ${length}\n`);
 }
@@ -79,14 +76,14 @@ const MOVE_MOUNT_F_EMPTY_PATH = 4;
 const MOUNT_ATTR_IDMAP = 0x100000n;
 
 /**
- * Mounts a file or folder a second time at `target`, where the files of the machine's user 0 belong to the pod's user 0, and so on. The
+ * Creates an ID-mapped mount of a file or directory at `target`, where files of the node's root belong to the pod's root, and so on. The
  * user namespace must be open.
- * @param withMounts whether to include what is mounted inside of the folder
- * @param withoutLinks whether this fails if `source` leads through a link
+ * @param recursive whether to include submounts
+ * @param noSymlinks whether to fail if `source` contains a symlink
  */
-export function mountForPod(source: string, target: string, withMounts: boolean, withoutLinks: boolean): Step[] {
-  const opened = withoutLinks ? openWithoutLinks(source) : { steps: [], path: source };
-  const deep = withMounts ? AT_RECURSIVE : 0;
+export function idMappedMount(source: string, target: string, recursive: boolean, noSymlinks: boolean): Step[] {
+  const opened = noSymlinks ? openNoSymlinks(source) : { steps: [], path: source };
+  const deep = recursive ? AT_RECURSIVE : 0;
   const attributes = Buffer.alloc(32); // struct mount_attr
   attributes.writeBigUInt64LE(MOUNT_ATTR_IDMAP, 0);
   attributes.writeBigUInt64LE(BigInt(NAMESPACE_DESCRIPTOR), 24);

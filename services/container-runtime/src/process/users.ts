@@ -6,7 +6,7 @@ import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@f
 /** More than any real image has in /etc/passwd. */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The largest number of a user or group, as in runc. */
+/** The maximum UID or GID, as in runc. */
 const ID_MAX = 2 ** 31 - 1;
 
 export interface User {
@@ -38,26 +38,27 @@ export function resolveUser(tree: readonly string[], imageUser: string, context:
   if (gid === undefined) throw criErrors.invalid(`unable to find group ${group}: no matching entries in group file`);
   // With the policy Strict, groups from the image's /etc/group are ignored (KEP-3619).
   const isStrict = context?.supplementalGroupsPolicy === SupplementalGroupsPolicy.Strict;
-  const member = entry && group === undefined && !isStrict ? groups.filter((fields) => fields[3]?.split(",").includes(entry[0]!)) : [];
+  const member =
+    entry && group === undefined && !isStrict ? groups.filter((fields) => fields[3]?.split(",").some((member) => member === entry[0])) : [];
   const more = member.map((fields) => idOf(fields[2])).filter((id) => id !== undefined && id !== gid) as number[];
   return { uid, gid, groups: [...new Set([...more, ...(context?.supplementalGroups ?? [])])], home: entry?.[5] || "/" };
 }
 
 /**
- * Returns the user of a container of the process runtime. Two cases use only the groups of the security context: containers on
- * the machine's own files, whose /etc/group isn't meant for them, and user namespaces without other users.
+ * Returns the user of a process container. Two cases use only the security context's groups: containers on the node's file system, whose
+ * /etc/group isn't meant for them, and user namespaces with a single mapped ID.
  */
 export function containerUser(image: ProcessImage, context: LinuxContainerSecurityContext | undefined): User {
   const user = resolveUser(rootfsLayersOf(image), image.user, context);
   if (isNodeRootfs(rootfsLayersOf(image)) || !hasOtherUsers()) return { ...user, groups: context?.supplementalGroups ?? [] };
-  // The primary group is also a supplementary group, as in Docker. A program that changes its primary group keeps the old one
-  // this way (CVE-2023-25173).
+  // The primary group is also a supplementary group, as in Docker, so that a process can't drop it by changing its primary group
+  // (CVE-2023-25173).
   return { ...user, groups: [...new Set([user.gid, ...user.groups])] };
 }
 
 /**
- * Reads the number of a user or group. Returns undefined if it isn't one. @throws CriError if it is too large: the kernel only looks at
- * the lower 32 bits, so 4294967296 would be root (CVE-2024-40635)
+ * Parses a UID or GID. Returns undefined if it isn't numeric. @throws CriError if it is too large: the kernel truncates it to 32 bits, so
+ * 4294967296 would be root (CVE-2024-40635)
  */
 function idOf(text: string | undefined): number | undefined {
   if (!text || !/^\d+$/.test(text)) return undefined;

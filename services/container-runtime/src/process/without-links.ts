@@ -8,19 +8,19 @@ const RESOLVE_NO_MAGICLINKS = 2;
 const RESOLVE_NO_SYMLINKS = 4;
 const DESCRIPTOR = 110;
 
-/** Whether this version of Linux, or a later one, runs here. */
-export function isSince(major: number, minor: number, kernel = release()): boolean {
+/** Whether the kernel is at least this version. */
+export function kernelAtLeast(major: number, minor: number, kernel = release()): boolean {
   const [itsMajor = 0, itsMinor = 0] = kernel.split(".").map((part) => Number.parseInt(part, 10));
   return itsMajor > major || (itsMajor === major && itsMinor >= minor);
 }
 
 /**
- * Opens a file or folder, which fails if its path leads through a link. Linux can do this since 5.6; with an older kernel a container could
- * still put a link there in the last moment.
+ * Opens a file or directory, failing if its path contains a symlink. Requires Linux 5.6; on older kernels a container could still win the
+ * race.
  * @returns the steps, and the path by which the file can be used after them
  */
-export function openWithoutLinks(path: string, kernel = release()): { steps: Step[]; path: string } {
-  if (!isSince(5, 6, kernel)) return { steps: [], path };
+export function openNoSymlinks(path: string, kernel = release()): { steps: Step[]; path: string } {
+  if (!kernelAtLeast(5, 6, kernel)) return { steps: [], path };
   const how = Buffer.from(BigUint64Array.of(BigInt(O_PATH | O_CLOEXEC), 0n, BigInt(RESOLVE_NO_MAGICLINKS | RESOLVE_NO_SYMLINKS)).buffer);
   const steps: Step[] = [
     { call: "openat2", arguments: [AT_FDCWD, path, how, how.length] },

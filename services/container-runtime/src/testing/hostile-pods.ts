@@ -3,31 +3,31 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync
 import type { ContainerConfig, PodSandboxConfig } from "@flotilla/cri/messages.ts";
 import type { DeepPartial } from "@flotilla/rpc";
 
-/** Folders of the machine. */
-export interface Places {
-  /** What the pod wants to reach: a file `secret`, a program `program` that leaves a file `ran` when it runs, and a folder `folder`. */
+/** Directories on the node. */
+export interface NodePaths {
+  /** The attack's target: a file `secret`, an executable `program` that creates a file `ran`, and a directory `dir`. */
   outside: string;
-  /** A volume of the pod, which has a folder `sub`. Other containers can write to it. */
+  /** A volume of the pod, with a directory `sub`. Other containers can write to it. */
   volume: string;
 }
 
-/** A pod that tries to reach the machine. */
+/** A pod that tries to escape to the node. */
 export interface HostilePod {
   /** The advisories about this attack, if there are some, and what the pod tries. */
   name: string;
   /** Changes the files of the pod's image, which otherwise only has busybox. */
-  image?: (root: string, places: Places) => void;
+  image?: (root: string, paths: NodePaths) => void;
   /** Changes files after the kubelet has checked them, and before the container starts. */
-  before?: (places: Places) => void;
+  before?: (paths: NodePaths) => void;
   pod?: DeepPartial<PodSandboxConfig>;
-  container?: (places: Places) => DeepPartial<ContainerConfig>;
+  container?: (paths: NodePaths) => DeepPartial<ContainerConfig>;
   /** A script that runs in the container. */
   script?: string;
   /** A command for `kubectl exec`, which runs while the script sleeps. */
   exec?: string[];
   /** What the script or the command prints. */
   prints?: string | RegExp;
-  /** Why the pod is refused, if it may not start. */
+  /** The expected error, if the pod must not start. */
   refused?: RegExp;
 }
 
@@ -36,10 +36,10 @@ const link = (target: string, path: string) => {
   symlinkSync(target, path);
 };
 const mount = (hostPath: string, containerPath: string, readonly = false) => ({ hostPath, containerPath, readonly });
-const inVolume = ({ volume, outside }: Places, at = "/data/conf") => ({ mounts: [mount(volume, "/data"), mount(`${outside}/folder`, at)] });
+const inVolume = ({ volume, outside }: NodePaths, at = "/data/conf") => ({ mounts: [mount(volume, "/data"), mount(`${outside}/dir`, at)] });
 const env = (variables: Record<string, string>) => Object.entries(variables).map(([key, value]) => ({ key, value }));
 const annotated = (path: string) => ({ annotations: { "flotilla.dev/checked-paths": JSON.stringify([path]) } });
-/** Variables that make programs run other programs, load libraries or read files. */
+/** Variables that make a process run other binaries, load libraries or read files. */
 const misleading = (program: string) =>
   env({
     ...{ LD_PRELOAD: program, LD_LIBRARY_PATH: program, LD_AUDIT: program, BASH_ENV: program, ENV: program, SHELL: program },
@@ -55,7 +55,7 @@ const user = (line: string) => (root: string) => writeFileSync(`${root}/etc/pass
 
 export const HOSTILE_PODS: readonly HostilePod[] = [
   {
-    name: "LD_PRELOAD and similar variables of a pod reach the machine's programs",
+    name: "LD_PRELOAD and similar variables of a pod reach the node's programs",
     container: ({ outside }) => ({ envs: misleading(`${outside}/program`) }),
     script: "echo only this",
     prints: "only this",
@@ -103,7 +103,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   },
   ...[4, 8].map((descriptor) => ({
     name: `CVE-2024-21626: the same with descriptor ${descriptor}`,
-    container: ({ volume }: Places) => ({
+    container: ({ volume }: NodePaths) => ({
       ...annotated(`${volume}/sub`),
       mounts: [mount(`${volume}/sub`, "/data")],
       workingDir: `/proc/self/fd/${descriptor}`,
@@ -112,7 +112,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   })),
   {
     name: "CVE-2016-9962, CVE-2024-21626: the container inherits open files of the runtime",
-    // ls itself opens the folder, as the descriptor 3.
+    // ls itself opens the directory as fd 3.
     script: "ls /proc/self/fd | while read fd; do printf '%s ' $fd; done",
     prints: "0 1 2 3 ",
   },
@@ -124,26 +124,26 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   },
   {
     name: "no attack: a ConfigMap inside of an emptyDir",
-    container: (places) => inVolume(places),
+    container: (paths) => inVolume(paths),
     script: "ls -d /data/conf /data/sub",
     prints: "/data/conf\n/data/sub",
   },
   {
-    name: "CVE-2021-30465: a link in a volume leads a mount onto the machine's files",
+    name: "CVE-2021-30465: a link in a volume leads a mount onto the node's files",
     before: ({ volume, outside }) => link(outside, `${volume}/conf`),
-    container: (places) => inVolume(places),
+    container: (paths) => inVolume(paths),
     refused: /mount .* at \/data\/conf: no such file or directory/,
   },
   {
     name: "CVE-2021-30465: the same, by a link through /proc",
     before: ({ volume }) => link("/proc/self/cwd/tmp", `${volume}/conf`),
-    container: (places) => inVolume(places),
+    container: (paths) => inVolume(paths),
     refused: /mount .* at \/data\/conf: no such file or directory/,
   },
   {
     name: "CVE-2021-30465: the same, by a chain of ..",
     before: ({ volume }) => link("../../../../../../../../../../../bin", `${volume}/conf`),
-    container: (places) => inVolume(places),
+    container: (paths) => inVolume(paths),
     // The chain ends at the container's own /bin, where there is no shell any more.
     refused: /exec: "sh": no such file or directory/,
   },
@@ -162,14 +162,14 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /"\/proc" cannot be mounted because it is inside \/proc/,
   },
   {
-    name: "CVE-2023-28642: the image has a link in the place of /proc",
+    name: "CVE-2023-28642: the image has a symlink at /proc",
     image: (root) => link("/bin", `${root}/proc`),
-    refused: /the image has a link in the place of \/proc/,
+    refused: /the image has a symlink at \/proc/,
   },
   {
-    name: "the image has a link in the place of /dev",
+    name: "the image has a symlink at /dev",
     image: (root, { outside }) => link(outside, `${root}/dev`),
-    refused: /the image has a link in the place of \/dev/,
+    refused: /the image has a symlink at \/dev/,
   },
   {
     name: "CVE-2025-31133: hidden files are covered by what the image has as /dev/null",
@@ -192,7 +192,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "/dev/pts/ptmx\n0",
   },
   {
-    name: "/etc/resolv.conf and /etc/hostname of the image lead to the machine's files",
+    name: "/etc/resolv.conf and /etc/hostname of the image lead to the node's files",
     image: (root, { outside }) => {
       link(`${outside}/secret`, `${root}/etc/resolv.conf`);
       link(`${outside}/made`, `${root}/etc/hostname`);
@@ -201,7 +201,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "its own",
   },
   {
-    name: "the termination log is mounted where the image has a link to the machine",
+    name: "the termination log is mounted where the image has a link to the node",
     image: (root, { outside }) => link(`${outside}/made`, `${root}/log`),
     container: ({ volume }) => ({ mounts: [mount(`${volume}/file`, "/log")] }),
     script: "cat /log",
@@ -239,13 +239,13 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "Groups:1001\nCapInh:0000000000000000\nCapPrm:0000000000000000\nCapAmb:0000000000000000",
   },
   {
-    name: "CVE-2022-0492: a release_agent of a cgroup, which the machine would run",
+    name: "CVE-2022-0492: a release_agent of a cgroup, which the node would run",
     script:
       "busybox mkdir /cg; busybox mount -t cgroup -o memory x /cg 2>/dev/null && echo mounted; busybox unshare --mount true 2>/dev/null && echo unshared; for f in /sys/fs/cgroup/release_agent /sys/fs/cgroup/*/release_agent; do { echo /x > $f; } 2>/dev/null && echo written; done; echo nothing",
     prints: "nothing",
   },
   {
-    name: "CVE-2022-0811: a sysctl of the whole machine, such as the program for core dumps",
+    name: "CVE-2022-0811: a sysctl of the whole node, such as the program for core dumps",
     pod: { linux: { sysctls: { "kernel.core_pattern": "|/x" } } },
     refused: /sysctl "kernel.core_pattern" is not in a separate kernel namespace/,
   },
@@ -255,7 +255,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /sysctl|nonexistent|No such file/,
   },
   {
-    name: "CVE-2020-13401, CVE-2021-30465: a device file of its own opens the machine's disk",
+    name: "CVE-2020-13401, CVE-2021-30465: a device file of its own opens the node's disk",
     script:
       "for n in '8 0' '253 0' '254 0' '259 0' '1 1'; do busybox mknod /d b $n; head -c 1 /d 2>/dev/null | wc -c; busybox rm -f /d; done 2>/dev/null",
     prints: "0\n0\n0\n0\n0",
@@ -273,9 +273,9 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: /^I am pod-\d+ and see \d+ files$/,
   },
   {
-    name: "CVE-2019-14271: libraries of the image are loaded by the machine's programs",
+    name: "CVE-2019-14271: libraries of the image are loaded by the node's programs",
     image: (root) => {
-      for (const folder of ["lib", "lib64", "usr/lib"]) mkdirSync(`${root}/${folder}`, { recursive: true });
+      for (const directory of ["lib", "lib64", "usr/lib"]) mkdirSync(`${root}/${directory}`, { recursive: true });
       for (const name of ["lib/libc.so.6", "lib64/ld-linux-x86-64.so.2", "lib/libnss_files.so.2"])
         writeFileSync(`${root}/${name}`, "not a library");
     },
@@ -283,7 +283,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "fine",
   },
   {
-    name: "the image of a component of the cluster, whose root is the machine's, is used by a pod in another namespace",
+    name: "the image of a component of the cluster, whose root is the node's, is used by a pod in another namespace",
     container: () => ({ image: { image: "component:v1" }, command: ["cat", "/etc/shadow"] }),
     refused: /only pods in the namespace kube-system may use it, not those in default/,
   },
@@ -293,14 +293,14 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /only pods in the namespace kube-system may use it, not those in default/,
   },
   {
-    name: "processes of the machine can be seen and killed",
+    name: "processes of the node can be seen and killed",
     script: "busybox kill -9 -1 2>/dev/null; ls -d /proc/[0-9]* | wc -l",
     prints: /^[1-5]$/,
   },
   {
     name: "a read-only volume becomes writable through another path",
-    container: ({ outside }) => ({ mounts: [mount(outside, "/a", true), mount(`${outside}/folder`, "/a/folder", true)] }),
-    script: "for f in /a/new /a/folder/new /proc/self/root/a/new; do { echo x > $f; } 2>/dev/null && echo written; done; echo no",
+    container: ({ outside }) => ({ mounts: [mount(outside, "/a", true), mount(`${outside}/dir`, "/a/dir", true)] }),
+    script: "for f in /a/new /a/dir/new /proc/self/root/a/new; do { echo x > $f; } 2>/dev/null && echo written; done; echo no",
     prints: "no",
   },
 ];

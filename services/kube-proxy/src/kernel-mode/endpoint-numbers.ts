@@ -1,6 +1,6 @@
 /**
- * Gives each endpoint a number, by which the kernel's rules find it. An endpoint keeps its number, so that clients with session
- * affinity stay with it, and numbers of endpoints that are gone aren't used again.
+ * Assigns each endpoint the number by which the nftables rules look it up. Numbers are stable, which preserves session affinity, and those
+ * of removed endpoints are never reused.
  */
 export class EndpointNumbers {
   private readonly numbers = new Map<string, number>();
@@ -15,7 +15,7 @@ export class EndpointNumbers {
     return this.last;
   }
 
-  /** Forgets all endpoints but these. */
+  /** Drops all other endpoints. */
   keep(endpoints: ReadonlySet<string>): void {
     for (const endpoint of this.numbers.keys()) if (!endpoints.has(endpoint)) this.numbers.delete(endpoint);
   }

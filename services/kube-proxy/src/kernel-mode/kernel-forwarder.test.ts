@@ -5,7 +5,7 @@ import type { Rule } from "@flotilla/forwarding";
 import { FakeClock } from "@flotilla/testing";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
-/** Records the scripts for nft, of which those fail for which `kernel.fails` is set. */
+/** Records the nft scripts, which fail while `kernel.fails` is set. */
 function setUp(protocol: Rule["protocol"] = "TCP") {
   const clock = new FakeClock();
   const scripts: string[] = [];
@@ -43,7 +43,7 @@ test("clients keep their session affinity, because the table is never replaced w
   assert.doesNotMatch(scripts[1]!, /table/);
 });
 
-test("after a failure everything is written anew, with the newest rules only", async () => {
+test("a failure causes a full resync with only the newest rules", async () => {
   const { clock, scripts, kernel, sync } = setUp();
   await sync("10.244.1.2:80");
   kernel.fails = true;
@@ -56,7 +56,7 @@ test("after a failure everything is written anew, with the newest rules only", a
   assert.match(scripts[2]!, /10\.244\.1\.4/);
 });
 
-test("UDP clients leave an endpoint that is gone, even if the first attempt to remove it failed", async () => {
+test("UDP conntrack entries of a removed endpoint are cleared, even if the first sync failed", async () => {
   const { clock, forgotten, kernel, sync } = setUp("UDP");
   await sync("10.244.1.2:80");
   kernel.fails = true;
@@ -66,7 +66,7 @@ test("UDP clients leave an endpoint that is gone, even if the first attempt to r
   assert.deepEqual(forgotten, ["10.244.1.2:80"]);
 });
 
-test("UDP clients stay with an endpoint that gets no new ones, as long as it serves", async () => {
+test("UDP clients stay on a terminating endpoint while it is serving", async () => {
   const { clock, forgotten, forwarder } = setUp("UDP");
   const [old, next] = ["10.244.1.2:53", "10.244.1.3:53"];
   const sync = async (backends: string[], serving: string[]) => {

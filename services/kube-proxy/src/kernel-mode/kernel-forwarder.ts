@@ -4,45 +4,44 @@ import type { Progress } from "../mode.ts";
 import type { Ruleset } from "../nft/ruleset.ts";
 import { change } from "../nft/script.ts";
 import { EndpointNumbers } from "./endpoint-numbers.ts";
-import { endpointId, render, type Surroundings } from "./render.ts";
+import { endpointId, type NetworkConfig, render } from "./render.ts";
 
-export interface KernelForwarderPorts {
+export interface KernelForwarderDeps {
   clock: Clock;
   log: Logger;
-  /** Runs nft with these commands. Rejects with its error message. */
+  /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
-  /** Lets UDP clients of a Service that talked to one of these endpoints ("ip:port") get another one. */
+  /** Clears a Service's stale UDP conntrack entries for these endpoints ("ip:port"), so that clients get another one. */
   forgetFlows(rule: Rule, endpoints: readonly string[]): Promise<void>;
-  /** Returns the IP families that this machine has. */
+  /** Returns the node's IP families. */
   families(): IpFamily[];
-  /** Returns what else the rules depend on. */
-  surroundings(): Omit<Surroundings, "families">;
+  /** Returns the other inputs of the rules. */
+  surroundings(): Omit<NetworkConfig, "families">;
 }
 
 const RETRY_MS = 1_000;
 
 /**
- * Keeps the kernel's rules level with those of the proxy. At most one nft runs at a time, and each applies its changes in one step. The
- * rules stay when kube-proxy ends, so Services work while it starts again. All rules are only written anew if a change fails, because the
- * kernel then forgets which clients have session affinity.
+ * Syncs the proxy's rules to nftables. At most one nft runs at a time, and each run is one transaction. The rules persist when kube-proxy
+ * exits, so Services keep working during a restart. A full resync only happens after a failure, because it resets session affinity.
  */
 export class KernelForwarder {
-  private readonly ports: KernelForwarderPorts;
+  private readonly ports: KernelForwarderDeps;
   private readonly numbers = new EndpointNumbers();
   private wanted: ReadonlyMap<string, Rule> | undefined;
-  /** What the kernel has; undefined if that is unknown. */
+  /** The current kernel state, or undefined if it is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
-  /** The last rules that were written. The kernel's UDP flows still follow them after a later change has failed. */
+  /** The last rules written successfully. UDP conntrack entries still reflect them after a later write has failed. */
   private written: ReadonlyMap<string, Rule> | undefined;
   private lastUpdated_ms: number;
-  /** Since when rules have been waiting without any write that succeeded, by the monotonic clock. */
+  /** Monotonic time since which rules have been pending without a successful write. */
   private waitingSince_ms: number | undefined;
   private running: Promise<void> | undefined;
   private retry: Timer | undefined;
 
-  constructor(ports: KernelForwarderPorts) {
-    this.ports = ports;
-    this.lastUpdated_ms = ports.clock.now();
+  constructor(deps: KernelForwarderDeps) {
+    this.ports = deps;
+    this.lastUpdated_ms = deps.clock.now();
   }
 
   listening(): string[] {
@@ -80,7 +79,7 @@ export class KernelForwarder {
         this.applied = { rules, ruleset };
         this.written = rules;
         this.lastUpdated_ms = clock.now();
-        // Each success counts, since a busy machine may always have newer rules waiting.
+        // Each success counts, since a busy node may always have newer rules pending.
         this.waitingSince_ms = this.wanted ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
         for (const [key, rule] of before ?? []) await this.forget(rule, rules.get(key));
@@ -94,12 +93,12 @@ export class KernelForwarder {
     }
   }
 
-  /** The kernel remembers the endpoint of each UDP client as long as it goes on sending. */
+  /** A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted. */
   private async forget(rule: Rule, next: Rule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
     const present = next ? mayHaveClients(next) : [];
-    const gone = mayHaveClients(rule).filter((backend) => !present.includes(backend));
-    if (gone.length > 0) await this.ports.forgetFlows(rule, gone);
+    const stale = mayHaveClients(rule).filter((backend) => !present.includes(backend));
+    if (stale.length > 0) await this.ports.forgetFlows(rule, stale);
   }
 }
 

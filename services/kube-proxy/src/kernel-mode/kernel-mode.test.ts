@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-/** Root needs no user namespace, which some machines forbid. */
+/** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
 const PROGRAM = fileURLToPath(new URL("../testing/kernel-mode.ts", import.meta.url));
 const can = (...command: string[]) => spawnSync("unshare", [...UNSHARE, ...command]).status === 0;

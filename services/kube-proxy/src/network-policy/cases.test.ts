@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compile, decides } from "./compile.ts";
-import type { PodFacts, PolicyInputs } from "./inputs.ts";
+import { compile, rulesAllow } from "./compile.ts";
+import type { PodInfo, PolicyInputs } from "./inputs.ts";
 import { PolicyModel } from "./model.ts";
 import { parsePolicy } from "./policy.ts";
 import { CASES, expected, type Step } from "./testing/cases.ts";
@@ -11,7 +11,7 @@ const NODES = ["n1", "n2"];
 const addressOf = (name: string) => `10.244.${1 + (NAMES.indexOf(name) % 2)}.${10 + NAMES.indexOf(name)}`;
 
 function worldOf({ policies, labels = {} }: Step): PolicyInputs {
-  const pods: PodFacts[] = NAMES.map((name, i) => {
+  const pods: PodInfo[] = NAMES.map((name, i) => {
     const [namespace, pod] = name.split("/") as [string, string];
     const ports = [80, 81].flatMap((port) =>
       (["TCP", "UDP"] as const).map((protocol) => ({ name: `serve-${port}-${protocol.toLowerCase()}`, protocol, port })),
@@ -41,7 +41,7 @@ for (const [name, steps] of Object.entries(CASES)) {
           const what = `step ${index}: ${from} > ${to}`;
           assert.equal(model.allows("egress", connection) && model.allows("ingress", connection), expected(step, from, to), what);
           const kernel =
-            decides(nodeOf(connection.client), "egress", connection) && decides(nodeOf(connection.server), "ingress", connection);
+            rulesAllow(nodeOf(connection.client), "egress", connection) && rulesAllow(nodeOf(connection.server), "ingress", connection);
           assert.equal(kernel, expected(step, from, to), `${what}, by the nodes' rules`);
         }
       }

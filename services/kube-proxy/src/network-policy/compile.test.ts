@@ -4,8 +4,8 @@ import { test } from "node:test";
 import type { NetworkPolicy } from "@flotilla/api";
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { change, replaceAll } from "../nft/script.ts";
-import { type Compiled, compile, decides } from "./compile.ts";
-import type { PodFacts, PolicyInputs } from "./inputs.ts";
+import { type Compiled, compile, rulesAllow } from "./compile.ts";
+import type { PodInfo, PolicyInputs } from "./inputs.ts";
 import { type Connection, PolicyModel } from "./model.ts";
 import { render } from "./nft.ts";
 import { parsePolicy } from "./policy.ts";
@@ -15,7 +15,7 @@ const PROTOCOLS = ["TCP", "UDP", "SCTP"] as const;
 const OUTSIDE = ["192.0.2.1", "192.0.2.200", "8.8.8.8"];
 const BRIDGES = ["10.244.1.0/24", "fd00:244:0:1::/64"].map((range) => ({ range, mac: "0a:58:00:00:00:01" }));
 
-/** Makes random policies, pods and Services from a few labels, ports and ranges, so that many of them meet. */
+/** Generates random policies, pods and Services from a few labels, ports and CIDRs, so that many of them overlap. */
 function randomInputs(random: Random): { inputs: PolicyInputs; services: ServiceAddress[] } {
   const pick = <T>(list: readonly T[]): T => list[randomInt(random, list.length)]!;
   const some = <T>(max: number, make: () => T): T[] => Array.from({ length: randomInt(random, max + 1) }, make);
@@ -41,7 +41,7 @@ function randomInputs(random: Random): { inputs: PolicyInputs; services: Service
     };
     return parsePolicy({ metadata: { namespace: pick(["x", "y"]), name: "p" }, spec } as unknown as NetworkPolicy);
   });
-  const pods: PodFacts[] = Array.from({ length: 8 }, (_, i) => ({
+  const pods: PodInfo[] = Array.from({ length: 8 }, (_, i) => ({
     namespace: pick(["x", "y"]),
     labels: { k: pick(["1", "2", "3"]) },
     node: `n${1 + (i % 2)}`,
@@ -58,7 +58,7 @@ function randomInputs(random: Random): { inputs: PolicyInputs; services: Service
   return { inputs: { policies, pods, namespaces }, services };
 }
 
-test("the nodes' rules decide as the model does, for random policies", () => {
+test("the compiled rules agree with the model for random policies", () => {
   for (let seed = 1; seed <= 100; seed++) {
     const { inputs, services } = randomInputs(seededRandom(seed));
     const model = new PolicyModel(inputs);
@@ -72,8 +72,8 @@ test("the nodes' rules decide as the model does, for random policies", () => {
             for (const port of [80, 81, 85]) {
               const into: Connection = { client: there, server: here, protocol, port };
               const out: Connection = { client: here, server: there, protocol, port };
-              assert.equal(decides(compiled, "ingress", into), model.allows("ingress", into), `seed ${seed}: ${JSON.stringify(into)}`);
-              assert.equal(decides(compiled, "egress", out), model.allows("egress", out), `seed ${seed}: ${JSON.stringify(out)}`);
+              assert.equal(rulesAllow(compiled, "ingress", into), model.allows("ingress", into), `seed ${seed}: ${JSON.stringify(into)}`);
+              assert.equal(rulesAllow(compiled, "egress", out), model.allows("egress", out), `seed ${seed}: ${JSON.stringify(out)}`);
             }
           }
         }
@@ -92,7 +92,7 @@ function admits({ services, grants, egress }: Compiled, client: string, { addres
   return !clients || clients.some((others) => grants.covers({ ...grant, others }, client, { ip: client, protocol, port }));
 }
 
-test("a client is kept from a Service if no endpoint may answer it, and only then", () => {
+test("a client is blocked from a Service if and only if all endpoints deny it", () => {
   let refused = 0;
   for (let seed = 1; seed <= 100; seed++) {
     const { inputs, services } = randomInputs(seededRandom(seed));
@@ -129,9 +129,9 @@ test("the kernel accepts the rules of random policies, and changes from one to t
   }
 });
 
-test("the IPv6 addresses of pods are isolated like their IPv4 addresses, unless the machine has none", () => {
+test("pods' IPv6 addresses are isolated like their IPv4 addresses, unless the node has no IPv6", () => {
   const policy = parsePolicy({ metadata: { namespace: "x", name: "p" }, spec: { podSelector: {}, policyTypes: ["Ingress"] } });
-  const pods: PodFacts[] = [{ namespace: "x", labels: {}, node: "n1", ips: ["10.244.1.2", "fd00::2"], ports: [] }];
+  const pods: PodInfo[] = [{ namespace: "x", labels: {}, node: "n1", ips: ["10.244.1.2", "fd00::2"], ports: [] }];
   const compiled = compile({ policies: [policy], pods, namespaces: new Map([["x", {}]]) }, { node: "n1", nodes: [], services: [] });
   const dual = render(compiled, BRIDGES, ["IPv4", "IPv6"]);
   assert.deepEqual(
@@ -144,7 +144,7 @@ test("the IPv6 addresses of pods are isolated like their IPv4 addresses, unless 
 test("a new pod changes only elements of sets", () => {
   const policy = { podSelector: {}, policyTypes: ["Ingress"], ingress: [{ from: [{ podSelector: {} }] }] };
   const parsed = [parsePolicy({ metadata: { namespace: "x", name: "p" }, spec: policy })];
-  const pod = (ip: string): PodFacts => ({ namespace: "x", labels: {}, node: "n1", ips: [ip], ports: [] });
+  const pod = (ip: string): PodInfo => ({ namespace: "x", labels: {}, node: "n1", ips: [ip], ports: [] });
   const rules = (...ips: string[]) =>
     render(
       compile({ policies: parsed, pods: ips.map(pod), namespaces: new Map([["x", {}]]) }, { node: "n1", nodes: [], services: [] }),

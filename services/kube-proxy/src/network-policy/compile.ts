@@ -13,11 +13,11 @@ export interface Compiled {
   ingress: Map<string, string>;
   egress: Map<string, string>;
   services: ServiceFilter;
-  /** The nodes' own addresses. Connections from there are allowed, since the node's kube-proxy has judged them already. */
+  /** The node IPs. Connections from them are allowed, since that node's kube-proxy has already checked them. */
   nodes: readonly string[];
 }
 
-export interface Here {
+export interface NodeContext {
   node: string;
   nodes: readonly string[];
   /** What kube-proxy serves on this node. */
@@ -25,11 +25,11 @@ export interface Here {
 }
 
 /** Computes what the kernel has to check on one node. This function is pure. */
-export function compile(inputs: PolicyInputs, here: Here): Compiled {
+export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
   const model = new PolicyModel(inputs);
   const grants = new Grants(model, inputs.pods);
   const chains = new Map<string, readonly Grant[]>();
-  const local = inputs.pods.filter((pod) => pod.node === here.node);
+  const local = inputs.pods.filter((pod) => pod.node === context.node);
   const chainsOf = (direction: Direction): Map<string, string> => {
     const found = new Map<string, string>();
     for (const pod of local) {
@@ -41,16 +41,17 @@ export function compile(inputs: PolicyInputs, here: Here): Compiled {
     }
     return found;
   };
-  const [ingress, egress] = [chainsOf("ingress"), chainsOf("egress")];
-  const services = compileServices(here.services, { model, grants, node: here.node, egress, chains });
-  return { grants, chains, ingress, egress, services, nodes: here.nodes };
+  const ingress = chainsOf("ingress");
+  const egress = chainsOf("egress");
+  const services = compileServices(context.services, { model, grants, node: context.node, egress, chains });
+  return { grants, chains, ingress, egress, services, nodes: context.nodes };
 }
 
 /** Whether the node's rules allow a connection between pods, as the kernel decides it from them. Tests compare this with the model. */
-export function decides(compiled: Compiled, direction: Direction, connection: Parameters<PolicyModel["allows"]>[1]): boolean {
-  const [own, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
-  const chain = compiled[direction].get(own);
-  if (chain === undefined || own === other) return true; // a pod's connections to itself never leave it
+export function rulesAllow(compiled: Compiled, direction: Direction, connection: Parameters<PolicyModel["allows"]>[1]): boolean {
+  const [subject, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
+  const chain = compiled[direction].get(subject);
+  if (chain === undefined || subject === other) return true; // a pod's connections to itself never leave it
   const server = { ip: connection.server, protocol: connection.protocol, port: connection.port };
-  return compiled.chains.get(chain)!.some((grant) => compiled.grants.covers(grant, other, server));
+  return compiled.chains.get(chain)?.some((grant) => compiled.grants.covers(grant, other, server)) === true;
 }

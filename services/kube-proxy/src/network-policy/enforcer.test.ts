@@ -10,29 +10,29 @@ import { Enforcer } from "./enforcer.ts";
 const DENY = { metadata: { namespace: "d", name: "deny" }, spec: { podSelector: {}, policyTypes: ["Ingress"] } };
 const RULE = { key: "", protocol: "TCP" as const, address: "10.96.0.7", port: 80, service: "d/web:80", backends: ["10.244.1.2:80"] };
 
-/** An enforcer on the node n1 with one pod, and an API server in memory. `scripts` is what nft was told. */
+/** Creates an enforcer on node n1 with one pod and an in-memory API server. `scripts` records the nft input. */
 async function setUp(t: TestContext) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const ports = { clock, random: seededRandom(1), log: silentLogger, client: api };
+  const deps = { clock, random: seededRandom(1), log: silentLogger, client: api };
   const scripts: string[] = [];
   const events: string[] = [];
   const broken = { message: "" };
   const stop = new AbortController();
   t.after(() => stop.abort());
-  const factory = createInformerFactory(ports);
-  let followed = 0;
+  const factory = createInformerFactory(deps);
+  let informerStarts = 0;
   const enforcer = new Enforcer(
     {
-      ...ports,
+      ...deps,
       events: {
         event: (object, type, reason, message) =>
           events.push(`${type} ${reason} ${"metadata" in object && (object.metadata as { name: string }).name}: ${message}`),
       },
       policies: factory.informer(NetworkPolicies),
       follow(signal) {
-        followed++;
-        const own = createInformerFactory(ports);
+        informerStarts++;
+        const own = createInformerFactory(deps);
         own.start(signal);
         return { pods: own.informer(Pods), namespaces: own.informer(Namespaces), nodes: own.informer(Nodes) };
       },
@@ -51,18 +51,18 @@ async function setUp(t: TestContext) {
   api.seed(Pods, { metadata: { namespace: "d", name: "web" }, spec: { nodeName: "n1", containers: [] }, status: { podIP: "10.244.1.2" } });
   factory.start(stop.signal);
   const pass = () => clock.advanceAsync(50);
-  return { api, clock, enforcer, scripts, events, broken, pass, followed: () => followed };
+  return { api, clock, enforcer, scripts, events, broken, pass, followed: () => informerStarts };
 }
 
-test("without policies nothing is followed, and rules of an earlier process are removed", async (t) => {
-  const { clock, enforcer, scripts, followed } = await setUp(t);
+test("without policies nothing is watched, and leftover rules are removed", async (t) => {
+  const { clock, enforcer, scripts, followed: informerStarts } = await setUp(t);
   await enforcer.start();
   await clock.advanceAsync(10_000);
-  assert.deepEqual([followed(), enforcer.gate.active, scripts.length], [0, false, 1]);
+  assert.deepEqual([informerStarts(), enforcer.gate.active, scripts.length], [0, false, 1]);
   assert.match(scripts[0]!, /delete table ip flotilla-policy/);
 });
 
-test("the first policy is applied at once, cuts open connections, and its deletion removes everything", async (t) => {
+test("the first policy applies immediately and aborts established connections, and its deletion removes all rules", async (t) => {
   const { api, enforcer, scripts, pass } = await setUp(t);
   await enforcer.start();
   enforcer.serve([RULE]);
@@ -84,7 +84,7 @@ test("the first policy is applied at once, cuts open connections, and its deleti
   assert.doesNotMatch(scripts.slice(before).join(""), /chain/);
 });
 
-test("a policy that the kernel can't enforce has an event, and is tried again", async (t) => {
+test("a policy that the kernel can't enforce gets an event and is retried", async (t) => {
   const { api, clock, enforcer, scripts, events, broken, pass } = await setUp(t);
   await api.create(NetworkPolicies, DENY);
   broken.message = "nft (nftables) is not installed";

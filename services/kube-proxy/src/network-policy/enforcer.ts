@@ -7,72 +7,74 @@ import type { Ruleset } from "../nft/ruleset.ts";
 import { change, removeAll } from "../nft/script.ts";
 import type { Bridge } from "../pod-bridges.ts";
 import { compile } from "./compile.ts";
-import { judgeBy, PolicyGate } from "./gate.ts";
-import { factsOf, namespaceLabels } from "./inputs.ts";
+import { createEvaluator, PolicyGate } from "./gate.ts";
+import { namespaceLabels, podInfoOf } from "./inputs.ts";
 import { PolicyModel } from "./model.ts";
 import { render, TABLE } from "./nft.ts";
 import { parsePolicy } from "./policy.ts";
 
-export interface EnforcerPorts {
+export interface EnforcerDeps {
   clock: Clock;
   log: Logger;
   events: Pick<EventRecorder, "event">;
   policies: Informer<NetworkPolicy>;
-  /** Starts to follow what the policies refer to. Called when there is a first policy, so that clusters without policies pay nothing. */
-  follow(signal: AbortSignal): Followed;
-  /** Runs nft with these commands. Rejects with its error message. */
+  /**
+   * Starts the informers for the objects that policies select. Called for the first policy, so that clusters without policies pay nothing.
+   */
+  follow(signal: AbortSignal): PolicyInformers;
+  /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
-  /** Returns the bridges of this machine that connect pods. */
+  /** Returns the node's pod bridges. */
   bridges(node: Node | undefined): Bridge[];
-  /** Returns the IP families that this machine has. */
+  /** Returns the node's IP families. */
   families(): IpFamily[];
 }
 
-export interface Followed {
+export interface PolicyInformers {
   pods: Informer<Pod>;
   namespaces: Informer<Namespace>;
   nodes: Informer<Node>;
 }
 
-/** Changes within this time are applied together. It is longer if the last computation took long, so that a node isn't busy with that. */
-const GATHER_MS = 10;
-const GATHER_MAX_MS = 500;
-/** All rules are written anew at this interval, in case somebody has removed them or the bridge has changed. */
-const REFRESH_MS = 60_000;
+/** Debounce delay. It grows with the duration of the last sync, to limit CPU usage. */
+const DEBOUNCE_MS = 10;
+const DEBOUNCE_MAX_MS = 500;
+/** Full resync interval, in case the rules were flushed or the bridge has changed. */
+const RESYNC_MS = 60_000;
 const RETRY_MS = 5_000;
 /**
- * An earlier process may have left rules behind whose policies have been deleted since. They are removed after this time, because
- * the start of a cluster has more urgent things to do.
+ * A previous process may have left rules for policies that have since been deleted. Removing them is delayed by this long, to stay off the
+ * critical path of cluster startup.
  */
 const CLEAN_UP_MS = 10_000;
 /** How often the events of policies are repeated while they can't be enforced. */
-const REMIND_MS = 600_000;
+const EVENT_INTERVAL_MS = 600_000;
 const REASON = "NotEnforced";
 
 /**
- * Keeps the kernel's rules and the proxy's gate level with the NetworkPolicies. Invariants:
- * 1. At most one nft runs at a time, and each replaces the rules in one step.
- * 2. The rules stay in force when this process ends. The next one replaces them when it knows all policies.
+ * Syncs NetworkPolicies to nftables and to the userspace proxy's gate. Invariants:
+ * 1. At most one nft runs at a time, and each run is one transaction.
+ * 2. The rules persist when this process exits. The next one replaces them once it has synced all policies.
  */
 export class Enforcer {
   readonly gate = new PolicyGate();
-  private readonly ports: EnforcerPorts;
+  private readonly ports: EnforcerDeps;
   private readonly node: string;
   private services: readonly Rule[] = [];
-  private following: { objects: Followed; stop: AbortController } | undefined;
+  private following: { objects: PolicyInformers; stop: AbortController } | undefined;
   private timer: Timer | undefined;
   private refresh: Timer | undefined;
   private cleanUp: Timer | undefined;
   private readonly mutex = new Mutex();
-  /** What the kernel has; undefined if that is unknown. */
+  /** The current kernel state, or undefined if it is unknown. */
   private applied: Ruleset | undefined;
   private reminded_ms = Number.NEGATIVE_INFINITY;
   private stopped = false;
   /** How long it took to compute the rules the last time. */
   private took_ms = 0;
 
-  constructor(ports: EnforcerPorts, node: string) {
-    this.ports = ports;
+  constructor(deps: EnforcerDeps, node: string) {
+    this.ports = deps;
     this.node = node;
   }
 
@@ -104,7 +106,7 @@ export class Enforcer {
     this.cleanUp?.cancel();
   }
 
-  /** Tells what kube-proxy serves on this node. */
+  /** Sets the Service rules that kube-proxy serves on this node. */
   serve(services: readonly Rule[]): void {
     this.services = services;
     this.soon();
@@ -119,9 +121,9 @@ export class Enforcer {
       this.refresh = this.ports.clock.setInterval(() => {
         this.applied = undefined;
         this.soon();
-      }, REFRESH_MS);
+      }, RESYNC_MS);
       void this.synced().then(() => {
-        this.watch(objects.pods, factsOf);
+        this.watch(objects.pods, podInfoOf);
         this.watch(objects.namespaces, ({ metadata }) => metadata.labels);
         this.watch(objects.nodes, ({ spec, status }) => [spec?.podCIDRs, status?.addresses]);
       });
@@ -137,18 +139,18 @@ export class Enforcer {
     this.soon();
   }
 
-  /** Follows an informer. Changes of an object that don't concern policies, such as those of its conditions, are ignored. */
-  private watch<T>(informer: Informer<T>, facts: (object: T) => unknown): void {
-    const soon = () => this.soon();
-    const update = (next: T, old: T) => JSON.stringify(facts(next)) !== JSON.stringify(facts(old)) && this.soon();
-    informer.subscribe({ add: soon, update, delete: soon });
+  /** Subscribes to an informer, ignoring updates that don't affect policies, such as condition changes. */
+  private watch<T>(informer: Informer<T>, relevantFields: (object: T) => unknown): void {
+    const scheduleSync = () => this.soon();
+    const update = (next: T, old: T) => JSON.stringify(relevantFields(next)) !== JSON.stringify(relevantFields(old)) && this.soon();
+    informer.subscribe({ add: scheduleSync, update, delete: scheduleSync });
   }
 
   private async synced(): Promise<void> {
     await Promise.all(Object.values(this.following?.objects ?? {}).map((informer) => informer.synced()));
   }
 
-  private soon(delay_ms = Math.min(GATHER_MAX_MS, GATHER_MS + 4 * this.took_ms)): void {
+  private soon(delay_ms = Math.min(DEBOUNCE_MAX_MS, DEBOUNCE_MS + 4 * this.took_ms)): void {
     if (this.following && !this.stopped) this.timer ??= this.ports.clock.setTimeout(() => this.sync(), delay_ms);
   }
 
@@ -156,20 +158,20 @@ export class Enforcer {
     this.timer = undefined;
     const objects = this.following?.objects;
     if (!objects || !Object.values(objects).every((informer) => informer.hasSynced())) return;
-    const { ports, node } = this;
-    const begun_ms = ports.clock.monotonic();
+    const { ports: deps, node } = this;
+    const start_ms = deps.clock.monotonic();
     const inputs = {
-      policies: ports.policies.lister.list().map(parsePolicy),
-      pods: objects.pods.lister.list().flatMap((pod) => factsOf(pod) ?? []),
+      policies: deps.policies.lister.list().map(parsePolicy),
+      pods: objects.pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? []),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
     const nodes = objects.nodes.lister
       .list()
       .flatMap((n) => (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])));
-    // A process of this machine that connects to a Service has the Service's own address as its source.
+    // A process on this node that connects to a Service has the Service IP as its source.
     const local = new Set([...nodes, ...this.services.map((rule) => rule.address)]);
     this.gate.use(
-      judgeBy(new PolicyModel(inputs), node, (address) => local.has(address) || address.startsWith("127.") || address === "::1"),
+      createEvaluator(new PolicyModel(inputs), node, (address) => local.has(address) || address.startsWith("127.") || address === "::1"),
     );
     const services = this.services.map((rule) => ({
       ...rule,
@@ -177,9 +179,9 @@ export class Enforcer {
         .map(splitHostPort)
         .map(({ host, port }) => ({ ip: host, port })),
     }));
-    const bridges = ports.bridges(objects.nodes.lister.get(node));
-    this.write(render(compile(inputs, { node, nodes, services }), bridges, ports.families()));
-    this.took_ms = ports.clock.monotonic() - begun_ms;
+    const bridges = deps.bridges(objects.nodes.lister.get(node));
+    this.write(render(compile(inputs, { node, nodes, services }), bridges, deps.families()));
+    this.took_ms = deps.clock.monotonic() - start_ms;
   }
 
   private write(next: Ruleset): void {
@@ -209,7 +211,7 @@ export class Enforcer {
   private failed(message: string): void {
     const { clock, log, events, policies } = this.ports;
     this.soon(RETRY_MS);
-    if (clock.monotonic() - this.reminded_ms < REMIND_MS) return;
+    if (clock.monotonic() - this.reminded_ms < EVENT_INTERVAL_MS) return;
     this.reminded_ms = clock.monotonic();
     log.error("network policies are not enforced", { error: message });
     const text = `node ${this.node} can't enforce this policy between pods, only for Services: ${message}`;

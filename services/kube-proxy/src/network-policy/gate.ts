@@ -3,10 +3,10 @@ import { splitHostPort } from "@flotilla/forwarding/dial.ts";
 import type { PolicyModel } from "./model.ts";
 
 type Protocol = "TCP" | "UDP";
-type Judge = (protocol: Protocol, client: string, backend: string) => boolean;
+type Evaluator = (protocol: Protocol, client: string, backend: string) => boolean;
 
-/** A Service may have thousands of endpoints, and each connection is judged for all of them. So the judgements are kept. */
-const REMEMBERED_MAX = 50_000;
+/** Size of the decision cache. A Service may have thousands of endpoints, and each connection is checked against all of them. */
+const CACHE_SIZE_MAX = 50_000;
 
 interface OpenConnection extends TrackedConnection {
   protocol: Protocol;
@@ -14,9 +14,9 @@ interface OpenConnection extends TrackedConnection {
   backend: string;
 }
 
-/** Applies the policies to connections that kube-proxy forwards, also to those that are open when the policies change. */
+/** Enforces policies on the connections that kube-proxy relays, including those that are established when the policies change. */
 export class PolicyGate implements Gate {
-  private judge: Judge | undefined;
+  private judge: Evaluator | undefined;
   private readonly connections = new Set<OpenConnection>();
 
   get active(): boolean {
@@ -34,33 +34,35 @@ export class PolicyGate implements Gate {
   }
 
   /** Applies new policies. Undefined allows everything. */
-  use(judge: Judge | undefined): void {
-    this.judge = judge;
-    if (!judge) return;
-    for (const connection of this.connections) if (!judge(connection.protocol, connection.client(), connection.backend)) connection.cut();
+  use(evaluate: Evaluator | undefined): void {
+    this.judge = evaluate;
+    if (!evaluate) return;
+    for (const connection of this.connections)
+      if (!evaluate(connection.protocol, connection.client(), connection.backend)) connection.cut();
   }
 }
 
 /**
- * Judges by the model. A client's egress rules are checked on its own node only. Connections from a node itself are always allowed.
+ * Evaluates connections against the model. A client's egress rules are checked only on its own node. Connections from a node are always
+ * allowed.
  * @param isNode whether an address belongs to this node or another one
  */
-export function judgeBy(model: PolicyModel, node: string, isNode: (address: string) => boolean): Judge {
-  const judge: Judge = (protocol, client, backend) => {
+export function createEvaluator(model: PolicyModel, node: string, isNode: (address: string) => boolean): Evaluator {
+  const evaluate: Evaluator = (protocol, client, backend) => {
     if (isNode(client)) return true;
     const { host, port } = splitHostPort(backend);
     const connection = { client, server: host, protocol, port };
-    const leaves = model.podAt(client)?.node === node;
-    return (!leaves || model.allows("egress", connection)) && model.allows("ingress", connection);
+    const isLocalClient = model.podAt(client)?.node === node;
+    return (!isLocalClient || model.allows("egress", connection)) && model.allows("ingress", connection);
   };
-  const known = new Map<string, boolean>();
+  const cache = new Map<string, boolean>();
   return (protocol, client, backend) => {
     const key = `${protocol} ${client} ${backend}`;
-    let allowed = known.get(key);
+    let allowed = cache.get(key);
     if (allowed === undefined) {
-      allowed = judge(protocol, client, backend);
-      if (known.size >= REMEMBERED_MAX) known.clear();
-      known.set(key, allowed);
+      allowed = evaluate(protocol, client, backend);
+      if (cache.size >= CACHE_SIZE_MAX) cache.clear();
+      cache.set(key, allowed);
     }
     return allowed;
   };

@@ -1,7 +1,7 @@
 import type { LabelMatcher } from "@flotilla/api";
 import { formatCidr } from "@flotilla/base";
 import { digest } from "../nft/ruleset.ts";
-import type { PodFacts } from "./inputs.ts";
+import type { PodInfo } from "./inputs.ts";
 import { contains, type PolicyModel } from "./model.ts";
 import type { Block, Direction, Peer, PodPeer, Port, Protocol } from "./policy.ts";
 
@@ -23,27 +23,27 @@ export interface Grant {
 export class Grants {
   /** Pods' addresses, by the name of the set. */
   readonly addresses = new Map<string, Set<string>>();
-  private readonly known = { ingress: new Map<PodFacts, Grant[] | undefined>(), egress: new Map<PodFacts, Grant[] | undefined>() };
+  private readonly known = { ingress: new Map<PodInfo, Grant[] | undefined>(), egress: new Map<PodInfo, Grant[] | undefined>() };
   private readonly model: PolicyModel;
-  private readonly pods: readonly PodFacts[];
+  private readonly pods: readonly PodInfo[];
 
-  constructor(model: PolicyModel, pods: readonly PodFacts[]) {
+  constructor(model: PolicyModel, pods: readonly PodInfo[]) {
     this.model = model;
     this.pods = pods;
   }
 
   /** Returns what a pod's policies allow in a direction, or undefined if no policy isolates the pod. */
-  of(pod: PodFacts, direction: Direction): Grant[] | undefined {
+  of(pod: PodInfo, direction: Direction): Grant[] | undefined {
     const known = this.known[direction];
     if (!known.has(pod)) known.set(pod, this.compute(pod, direction));
     return known.get(pod);
   }
 
-  private compute(pod: PodFacts, direction: Direction): Grant[] | undefined {
+  private compute(pod: PodInfo, direction: Direction): Grant[] | undefined {
     const policies = this.model.policiesOf(pod, direction);
     if (policies.length === 0) return undefined;
     const grants = policies.flatMap((policy) =>
-      policy[direction]!.flatMap(({ peers, ports }) =>
+      (policy[direction] ?? []).flatMap(({ peers, ports }) =>
         (peers ?? [undefined]).flatMap((peer) =>
           (ports ?? [undefined]).flatMap((port) => this.grant(peer, port, direction === "ingress" ? pod : undefined)),
         ),
@@ -63,11 +63,11 @@ export class Grants {
   }
 
   /** @param server the pod to which a port's name belongs. Undefined for egress, where each server may use another number. */
-  private grant(peer: Peer | undefined, port: Port | undefined, server: PodFacts | undefined): Grant[] {
+  private grant(peer: Peer | undefined, port: Port | undefined, server: PodInfo | undefined): Grant[] {
     const others = peer?.kind === "pods" ? { set: this.addressSet(peer) } : peer;
     const plain = { others, protocol: port?.protocol, ports: undefined, servers: undefined };
     if (typeof port?.port !== "string") return [{ ...plain, ports: port?.port }];
-    const named = (pod: PodFacts) => pod.ports.filter((p) => p.name === port.port && p.protocol === port.protocol).map((p) => p.port);
+    const named = (pod: PodInfo) => pod.ports.filter((p) => p.name === port.port && p.protocol === port.protocol).map((p) => p.port);
     if (server) return named(server).map((number) => ({ ...plain, ports: [number, number] as const }));
     const numbers = new Set(this.pods.flatMap(named));
     return [...numbers].map((number) => {
@@ -82,13 +82,13 @@ export class Grants {
     return this.set(`pods_${digest(`${where} ${selector(peer.pods)}`)}`, (pod) => this.model.selects(peer, pod));
   }
 
-  private set(name: string, includes: (pod: PodFacts) => boolean): string {
+  private set(name: string, includes: (pod: PodInfo) => boolean): string {
     if (!this.addresses.has(name)) this.addresses.set(name, new Set(this.pods.filter(includes).flatMap((pod) => pod.ips)));
     return name;
   }
 }
 
-/** A text that is equal for equal grants. */
+/** Returns a canonical string for a grant. */
 export function textOf({ others, protocol, ports, servers }: Grant): string {
   const where = !others ? "" : "set" in others ? others.set : [others.range, ...others.except].map(formatCidr).join("-");
   return [where, protocol, ports?.join("-"), servers].join(" ");

@@ -2,11 +2,11 @@ import { Namespaces, type NetworkPolicy, Nodes, Pods } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createEventRecorder, createInformerFactory, type Informer } from "@flotilla/client";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
-import { machineFamilies } from "../node-addresses.ts";
+import { nodeFamilies } from "../node-addresses.ts";
 import { podBridges } from "../pod-bridges.ts";
 import { Enforcer } from "./enforcer.ts";
 
-interface Ports {
+interface CreateEnforcerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -14,13 +14,13 @@ interface Ports {
   policies: Informer<NetworkPolicy>;
 }
 
-/** Creates the enforcer of NetworkPolicies for this machine. It needs the program nft. */
-export function createEnforcer(ports: Ports, node: string): Enforcer {
-  const events = createEventRecorder(ports, { component: "kube-proxy", host: node });
-  const follow = (signal: AbortSignal) => {
-    const factory = createInformerFactory(ports);
+/** Creates this node's NetworkPolicy enforcer, which requires the nft binary. */
+export function createEnforcer(deps: CreateEnforcerDeps, node: string): Enforcer {
+  const events = createEventRecorder(deps, { component: "kube-proxy", host: node });
+  const startInformers = (signal: AbortSignal) => {
+    const factory = createInformerFactory(deps);
     factory.start(signal);
     return { pods: factory.informer(Pods), namespaces: factory.informer(Namespaces), nodes: factory.informer(Nodes) };
   };
-  return new Enforcer({ ...ports, events, follow, nft: runNft, bridges: podBridges, families: machineFamilies }, node);
+  return new Enforcer({ ...deps, events, follow: startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies }, node);
 }

@@ -1,28 +1,28 @@
 import type { Namespace, Pod } from "@flotilla/api";
 import type { Policy, Protocol } from "./policy.ts";
 
-/** What is known of the cluster when connections are judged. */
+/** The cluster state against which connections are evaluated. */
 export interface PolicyInputs {
   policies: readonly Policy[];
-  pods: readonly PodFacts[];
+  pods: readonly PodInfo[];
   /** The labels of each namespace. */
   namespaces: ReadonlyMap<string, Record<string, string>>;
 }
 
-export interface PodFacts {
+export interface PodInfo {
   namespace: string;
   labels: Record<string, string>;
   node: string;
   ips: readonly string[];
-  /** The ports of its containers that have a name. */
+  /** Its named container ports. */
   ports: readonly { name: string; protocol: Protocol; port: number }[];
 }
 
 /**
- * Returns the facts about a pod. Policies don't apply to pods in their node's network, and a pod that has ended no longer owns its
- * address, so there are none for them.
+ * Extracts the fields that policies need. Returns undefined for hostNetwork pods, to which policies don't apply, and for terminated pods,
+ * which no longer own their IP.
  */
-export function factsOf(pod: Pod): PodFacts | undefined {
+export function podInfoOf(pod: Pod): PodInfo | undefined {
   const { spec, status, metadata } = pod;
   if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed") return undefined;
   const ips = status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);
@@ -36,5 +36,5 @@ export function factsOf(pod: Pod): PodFacts | undefined {
 }
 
 export function namespaceLabels(namespaces: readonly Namespace[]): Map<string, Record<string, string>> {
-  return new Map(namespaces.map(({ metadata }) => [metadata.name!, metadata.labels ?? {}]));
+  return new Map(namespaces.flatMap(({ metadata: { name, labels = {} } }) => (name === undefined ? [] : [[name, labels] as const])));
 }

@@ -1,8 +1,8 @@
 import { type IpRange, parseIp, rangeIncludes } from "@flotilla/base";
-import type { PodFacts, PolicyInputs } from "./inputs.ts";
+import type { PodInfo, PolicyInputs } from "./inputs.ts";
 import type { Direction, Peer, Policy, Port, Protocol, Rule } from "./policy.ts";
 
-/** A connection as its client and its server see it: no address in it is that of a Service. */
+/** A connection after DNAT: neither address is a Service IP. */
 export interface Connection {
   client: string;
   server: string;
@@ -12,29 +12,29 @@ export interface Connection {
 }
 
 /**
- * Decides which connections NetworkPolicies allow (networking.k8s.io/v1). kube-proxy asks it about connections to Services. The
- * kernel's rules for all other connections are computed from the same policies, and tests compare both.
+ * Decides which connections NetworkPolicies allow (networking.k8s.io/v1). kube-proxy queries it for Service connections. The nftables rules
+ * for all other connections are compiled from the same policies, and tests compare the two.
  */
 export class PolicyModel {
   private readonly inputs: PolicyInputs;
-  private readonly byAddress = new Map<string, PodFacts>();
-  private readonly isolating = new Map<PodFacts, { [direction in Direction]: Policy[] }>();
+  private readonly byAddress = new Map<string, PodInfo>();
+  private readonly isolating = new Map<PodInfo, { [direction in Direction]: Policy[] }>();
 
   constructor(inputs: PolicyInputs) {
     this.inputs = inputs;
     for (const pod of inputs.pods) for (const ip of pod.ips) this.byAddress.set(ip, pod);
   }
 
-  podAt(address: string): PodFacts | undefined {
+  podAt(address: string): PodInfo | undefined {
     return this.byAddress.get(address);
   }
 
   /** Returns the policies that isolate a pod in a direction. If there are none, all connections in that direction are allowed. */
-  policiesOf(pod: PodFacts, direction: Direction): readonly Policy[] {
+  policiesOf(pod: PodInfo, direction: Direction): readonly Policy[] {
     let known = this.isolating.get(pod);
     if (!known) {
-      const own = this.inputs.policies.filter((p) => p.namespace === pod.namespace && p.pods.matches(pod.labels));
-      known = { ingress: own.filter((p) => p.ingress), egress: own.filter((p) => p.egress) };
+      const selecting = this.inputs.policies.filter((p) => p.namespace === pod.namespace && p.pods.matches(pod.labels));
+      known = { ingress: selecting.filter((p) => p.ingress), egress: selecting.filter((p) => p.egress) };
       this.isolating.set(pod, known);
     }
     return known[direction];
@@ -43,8 +43,8 @@ export class PolicyModel {
   /** Whether the policies of one side allow the connection: those of the server for ingress, and those of the client for egress. */
   allows(direction: Direction, connection: Connection): boolean {
     if (connection.client === connection.server) return true; // a pod can't block access to itself
-    const [own, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
-    const pod = this.podAt(own);
+    const [subject, other] = direction === "ingress" ? [connection.server, connection.client] : [connection.client, connection.server];
+    const pod = this.podAt(subject);
     const policies = pod ? this.policiesOf(pod, direction) : [];
     if (policies.length === 0) return true;
     return policies.some((policy) => policy[direction]?.some((rule) => this.ruleAllows(rule, other, connection)));
@@ -57,7 +57,7 @@ export class PolicyModel {
     return pod !== undefined && this.selects(peer, pod);
   }
 
-  selects({ namespaces, pods }: Extract<Peer, { kind: "pods" }>, pod: PodFacts): boolean {
+  selects({ namespaces, pods }: Extract<Peer, { kind: "pods" }>, pod: PodInfo): boolean {
     const inNamespace =
       typeof namespaces === "string" ? namespaces === pod.namespace : namespaces.matches(this.inputs.namespaces.get(pod.namespace) ?? {});
     return inNamespace && pods.matches(pod.labels);

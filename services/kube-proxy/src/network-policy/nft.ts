@@ -1,6 +1,6 @@
 import { beforeFirst, familyOf, formatCidr, type IpFamily, type IpRange } from "@flotilla/base";
 import { chain, IPV6, type Layer, layersOf, type NftSet, type Ruleset, type TableFamily } from "../nft/ruleset.ts";
-import { type Bridge, detour } from "../pod-bridges.ts";
+import { type Bridge, redirectRule } from "../pod-bridges.ts";
 import { SERVICE_LINK } from "../service-network/namespace.ts";
 import type { Compiled } from "./compile.ts";
 import type { Grant } from "./grants.ts";
@@ -9,10 +9,10 @@ export const TABLE = "flotilla-policy";
 
 /** Set in the mark of connections whose first packet was seen from the server's side. */
 const REVERSED = "0x08000000";
-/** Clients use ports from here on (net.ipv4.ip_local_port_range), and servers usually don't. */
+/** Start of the ephemeral port range (net.ipv4.ip_local_port_range), which servers usually don't use. */
 const FIRST_CLIENT_PORT = 32_768;
 
-/** How nftables names the ends of a connection. Connection tracking knows them even behind address translation. */
+/** nftables expressions for the two ends of a connection. Conntrack knows them even behind NAT. */
 interface Ends {
   suffix: string;
   client: string;
@@ -33,15 +33,13 @@ const backwardOf = ({ table }: Layer): Ends => ({
 });
 
 /**
- * Writes the rules as nftables understands them.
+ * Renders the nftables rules.
  *
- * - `forward` checks each packet between pods, and between pods and other machines, in both directions. So a new policy also ends
- *   connections that are open. Connections whose beginning nobody saw are matched the other way around if their first packet
- *   came from the server.
- * - `services` refuses clients of Services that may not use any endpoint. Connections to service addresses are forwarded to
- *   kube-proxy's own network namespace, and those to node ports are input.
- * - The table of the family `bridge` sends packets between pods of the same node through the machine's IP layer, if these would
- *   otherwise only pass the bridge, unseen by the other rules.
+ * - `forward` checks every forwarded pod packet in both directions, so a new policy also blocks established connections.
+ *   Connections that conntrack picked up midstream are matched in reverse if the first packet seen came from the server.
+ * - `services` blocks clients that may not use any endpoint of a Service. Traffic to Service IPs is forwarded to
+ *   kube-proxy's network namespace, and NodePort traffic hits the input hook.
+ * - The `bridge` table redirects same-node pod traffic through the IP stack, if it would otherwise bypass the other rules.
  */
 export function render(compiled: Compiled, bridges: readonly Bridge[], families: readonly IpFamily[] = ["IPv4"]): Ruleset {
   const layers = layersOf(families);
@@ -84,8 +82,9 @@ function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family
 
 function ipChains({ chains, services }: Compiled, layer: Layer): string {
   const { table } = layer;
-  const [forward, backward] = [forwardOf(layer), backwardOf(layer)];
-  const judged = ({ suffix, client, server }: Ends) => [
+  const forward = forwardOf(layer);
+  const backward = backwardOf(layer);
+  const policyChecks = ({ suffix, client, server }: Ends) => [
     `${client} vmap @egress${suffix}`,
     `${client} @nodes accept`,
     `${server} vmap @ingress${suffix}`,
@@ -100,7 +99,7 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
       "ct state related accept",
       `ct state new tcp flags & syn == 0 tcp sport < ${FIRST_CLIENT_PORT} tcp dport >= ${FIRST_CLIENT_PORT} ct mark set ct mark or ${REVERSED}`,
       `ct mark and ${REVERSED} != 0 goto reversed`,
-      ...judged(forward),
+      ...policyChecks(forward),
     ]),
     chain("input", ["type filter hook input priority filter", 'iifname "lo" accept', "goto services"]),
     chain("services", [
@@ -109,9 +108,9 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
       `${table} saddr vmap @service_clients`,
       `${to} vmap @services`,
     ]),
-    // Packets that come from a pod and go to another one of the same bridge make the kernel tell the pod about the direct way.
+    // Routing between pods on the same bridge makes the kernel send ICMP redirects.
     chain("output", ["type filter hook output priority filter", `${layer.redirect} drop`]),
-    chain("reversed", judged(backward)),
+    chain("reversed", policyChecks(backward)),
     ...sorted(chains).flatMap(([name, grants]) =>
       [forward, backward].map((ends) =>
         chain(`${name}${ends.suffix}`, [
@@ -134,12 +133,12 @@ function bridgeChains(bridges: readonly Bridge[], layers: readonly Layer[]): str
   const redirect = layers.flatMap(({ family, table }) =>
     bridges
       .filter(({ range }) => familyOf(range) === family)
-      .flatMap((bridge) => ["saddr", "daddr"].map((end) => detour(bridge, `${table} ${end} @isolated_${table} `))),
+      .flatMap((bridge) => ["saddr", "daddr"].map((end) => redirectRule(bridge, `${table} ${end} @isolated_${table} `))),
   );
   return chain("same_node", [
     "type filter hook prerouting priority dstnat",
     "meta pkttype { broadcast, multicast } accept",
-    // IPv6 hosts find each other's hardware addresses by such packets, which routers don't forward (RFC 4861).
+    // Neighbor Discovery packets must not be routed (RFC 4861).
     ...(layers.includes(IPV6) ? ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept"] : []),
     ...redirect,
   ]);
@@ -155,14 +154,14 @@ function grantRule({ others, protocol, ports, servers }: Grant, other: string, {
   return (where ?? []).map((match) => [match, ...at, "return"].join(" ").trim());
 }
 
-/** Returns the condition for the address on the other side: one text, or undefined if no address of this protocol fulfils it. */
+/** Returns the match expression for the peer's address, or undefined if no address of this IP family can match. */
 function matchOthers(others: Grant["others"], address: string, { family }: Layer): [string] | undefined {
   if (!others) return [""];
   if ("set" in others) return [`${address} @${others.set}`];
-  const isOwn = ({ bits }: IpRange) => bits === (family === "IPv4" ? 32 : 128);
-  if (!isOwn(others.range)) return undefined;
+  const inFamily = ({ bits }: IpRange) => bits === (family === "IPv4" ? 32 : 128);
+  if (!inFamily(others.range)) return undefined;
   const included = others.range.prefix === 0 ? [] : [`${address} ${formatCidr(others.range)}`];
-  return [[...included, ...others.except.filter(isOwn).map((range) => `${address} != ${formatCidr(range)}`)].join(" ")];
+  return [[...included, ...others.except.filter(inFamily).map((range) => `${address} != ${formatCidr(range)}`)].join(" ")];
 }
 
 /** The order must not depend on which pod came first, or the text would differ although the rules are the same. */

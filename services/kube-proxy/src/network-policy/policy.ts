@@ -45,7 +45,7 @@ export interface Port {
 type Spec = NonNullable<NetworkPolicy["spec"]>;
 type SpecRule = { ports?: NonNullable<Spec["ingress"]>[number]["ports"]; peers?: NonNullable<Spec["ingress"]>[number]["from"] };
 
-/** Parses a policy. Ranges that aren't valid are left out, so that they allow nothing. The API server refuses them anyway. */
+/** Parses a policy. Invalid CIDRs are dropped, so they allow nothing. The API server rejects them anyway. */
 export function parsePolicy({ metadata, spec }: NetworkPolicy): Policy {
   const namespace = metadata.namespace!;
   // The API server fills in the types by the same rule.

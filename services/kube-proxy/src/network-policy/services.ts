@@ -16,7 +16,7 @@ export interface ServiceAddress {
  * rules a forbidden client would be connected and then disconnected. Keys are "address protocol port" of the Service.
  */
 export interface ServiceFilter {
-  /** The chain with the clients that may use a Service. Missing if everybody may. */
+  /** The chain of allowed clients for each Service. Absent if all clients are allowed. */
   ingress: Map<string, string>;
   clients: Map<string, readonly Grant["others"][]>;
   /** For each chain of egress rules, the Services with no endpoint that it allows. */
@@ -73,5 +73,5 @@ function clientsOf({ protocol, backends }: ServiceAddress, { model, grants }: Co
 }
 
 function reaches({ chains, grants }: Context, chain: string, { protocol, backends }: ServiceAddress): boolean {
-  return backends.some(({ ip, port }) => chains.get(chain)!.some((grant) => grants.covers(grant, ip, { ip, protocol, port })));
+  return backends.some(({ ip, port }) => chains.get(chain)?.some((grant) => grants.covers(grant, ip, { ip, protocol, port })));
 }

@@ -35,5 +35,5 @@ export const layersOf = (families: readonly IpFamily[]): Layer[] => [IPV4, IPV6]
 export const chain = (name: string, lines: readonly string[]): string =>
   [`chain ${name} {`, ...lines.map((line) => `  ${line}${line.startsWith("type ") ? ";" : ""}`), "}"].join("\n");
 
-/** Makes a short name for a text, since names in nftables have a maximum length. */
+/** Hashes a string to a short name, since nftables limits the length of names. */
 export const digest = (text: string): string => createHash("sha1").update(text).digest("hex").slice(0, 12);

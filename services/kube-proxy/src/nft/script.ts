@@ -1,6 +1,6 @@
 import type { NftSet, Ruleset, TableFamily } from "./ruleset.ts";
 
-/** Returns the commands for nft that replace all rules by new ones. nft applies them in one step. */
+/** Returns the nft script that atomically replaces all rules. */
 export function replaceAll(ruleset: Ruleset): string {
   const lines = [removeAll(ruleset.table, [...ruleset.chains.keys()])];
   for (const [family, chains] of ruleset.chains) {
@@ -33,15 +33,18 @@ export function change(old: Ruleset | undefined, next: Ruleset): string | undefi
     old.sets.size === next.sets.size &&
     [...next.sets.keys()].every((key) => old.sets.has(key));
   if (!sameShape) return replaceAll(next);
-  const lines = [...next.sets].flatMap(([key, set]) => elementChanges(next.table, key, old.sets.get(key)!, set));
+  const lines = [...next.sets].flatMap(([key, set]) => {
+    const previous = old.sets.get(key);
+    return previous ? elementChanges(next.table, key, previous, set) : [];
+  });
   return lines.length > 0 ? `${lines.join("\n")}\n` : undefined;
 }
 
 function elementChanges(table: string, key: string, old: NftSet, next: NftSet): string[] {
   const [family, name] = key.split(" ");
-  const gone = [...old.elements].filter((element) => !next.elements.has(element));
+  const removed = [...old.elements].filter((element) => !next.elements.has(element));
   const added = [...next.elements].filter((element) => !old.elements.has(element));
   const command = (verb: string, elements: string[]) =>
     elements.length > 0 ? [`${verb} element ${family} ${table} ${name} { ${elements.join(", ")} }`] : [];
-  return [...command("delete", gone), ...command("add", added)];
+  return [...command("delete", removed), ...command("add", added)];
 }

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { ExternalAddresses, type Routing } from "./external-addresses.ts";
 
-/** The rules and local routes of a machine. Removals are as slow as `slowly` says. */
-function machine(leftovers: string[] = []) {
+/** Fakes a node's routing rules and local routes. `slowly` controls how long removals take. */
+function fakeRouting(leftovers: string[] = []) {
   const rules = new Set(leftovers);
   const routes = new Set<string>();
   const seen = { slowly: Promise.resolve(), failing: false };
@@ -40,8 +40,8 @@ function socket() {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test("an address is led to the Services while a socket is open, and leaves nothing behind", async () => {
-  const { rules, routes, addresses } = machine();
+test("an address is routed to the Service namespace while a socket is open, and cleaned up afterward", async () => {
+  const { rules, routes, addresses } = fakeRouting();
   const web = await addresses.open("TCP", "192.0.2.7", 80, socket().listen);
   const dns = await addresses.open("UDP", "192.0.2.7", 53, socket().listen);
   assert.deepEqual([rules.size, [...routes]], [2, ["192.0.2.7"]]);
@@ -54,7 +54,7 @@ test("an address is led to the Services while a socket is open, and leaves nothi
 });
 
 test("a slow removal doesn't undo what was added again meanwhile", async () => {
-  const { rules, seen, addresses } = machine();
+  const { rules, seen, addresses } = fakeRouting();
   const first = await addresses.open("TCP", "192.0.2.7", 80, socket().listen);
   const slow = Promise.withResolvers<void>();
   seen.slowly = slow.promise;
@@ -68,20 +68,20 @@ test("a slow removal doesn't undo what was added again meanwhile", async () => {
 
 test("the rules of a kube-proxy that was killed are removed", async () => {
   const left = ["80", "443"].map((port) => `priority 9600 to 192.0.2.8 ipproto tcp dport ${port} lookup 9600`);
-  const { rules, addresses } = machine(left);
+  const { rules, addresses } = fakeRouting(left);
   await addresses.removeLeftovers();
   assert.equal(rules.size, 0);
 });
 
 test("rules of other programs with the same priority stay", async () => {
   const foreign = "priority 9600 from all lookup vpn";
-  const { rules, addresses } = machine([foreign]);
+  const { rules, addresses } = fakeRouting([foreign]);
   await addresses.removeLeftovers();
   assert.deepEqual([...rules], [foreign]);
 });
 
 test("if a rule can't be added, the socket is closed, so that the next attempt finds its port free", async () => {
-  const { seen, routes, addresses } = machine();
+  const { seen, routes, addresses } = fakeRouting();
   seen.failing = true;
   const { state, listen } = socket();
   await assert.rejects(addresses.open("TCP", "192.0.2.7", 80, listen));

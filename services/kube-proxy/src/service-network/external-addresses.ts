@@ -1,32 +1,32 @@
 import { errorMessage, type IpFamily, type Logger } from "@flotilla/base";
 import type { Listening, Rule } from "@flotilla/forwarding";
 
-/** Number of the routing table for external addresses, and priority of the rules that lead to it. */
+/** ID of the routing table for external addresses, and priority of the rules that look it up. */
 export const TABLE = "9600";
 /** An address of each family, for commands that aren't about a certain one. */
 const ANY: Record<IpFamily, string> = { IPv4: "0.0.0.0", IPv6: "::" };
 
 export interface Routing {
   log: Logger;
-  /** Runs commands of `ip` in the machine's own namespace, for the family of `address`. */
+  /** Runs `ip` commands in the node's root namespace, for the IP family of `address`. */
   outside(address: string, ...lines: string[]): Promise<void>;
   /** The same in the service namespace. */
   inside(address: string, ...lines: string[]): Promise<void>;
-  /** Lists the routing rules of the machine's own namespace, as `ip rule` prints them. */
+  /** Lists the routing rules of the node's root namespace, as `ip rule` prints them. */
   rules(family: IpFamily): Promise<string>;
 }
 
 interface Held {
   sockets: number;
-  /** The last change that was begun. */
+  /** The most recently queued change. */
   last: Promise<unknown>;
 }
 
 /**
- * Leads connections to external addresses (externalIPs, or those of load balancers) into the service namespace while their socket is
- * open. Only the port of the Service is affected, since the address may belong to another machine. Invariants:
- * 1. Changes of an address run one after another. A slow removal would otherwise undo what was added again meanwhile.
- * 2. `held` has only addresses with an open socket or a change that is being made.
+ * Routes connections to external addresses (externalIPs and load balancer IPs) into the service namespace while their socket is open. Only
+ * the Service's port is affected, since the address may belong to another host. Invariants:
+ * 1. Changes to an address are serialized. A slow removal would otherwise undo a later addition.
+ * 2. `held` only contains addresses with an open socket or a pending change.
  */
 export class ExternalAddresses {
   private readonly routing: Routing;
@@ -40,7 +40,7 @@ export class ExternalAddresses {
     return this.held.size;
   }
 
-  /** Removes the rules of a kube-proxy that was killed. Its Services may be gone, and nobody else knows the rules. */
+  /** Removes the rules left by a killed kube-proxy. Its Services may have been deleted, and nothing else would clean them up. */
   async removeLeftovers(): Promise<void> {
     for (const family of ["IPv4", "IPv6"] as const) {
       // A kernel without IPv6 has no rules for it.
@@ -54,7 +54,7 @@ export class ExternalAddresses {
     }
   }
 
-  /** Opens a socket with `listen`, and lets connections from this machine and its pods reach it until it is closed. */
+  /** Opens a socket with `listen`, and routes connections from this node and its pods to it until it is closed. */
   open(protocol: Rule["protocol"], address: string, port: number, listen: () => Promise<Listening>): Promise<Listening> {
     const { outside, inside, log } = this.routing;
     const rule = `priority ${TABLE} to ${address} ipproto ${protocol.toLowerCase()} dport ${port} lookup ${TABLE}`;
@@ -65,7 +65,7 @@ export class ExternalAddresses {
       try {
         socket = await listen();
         await outside(address, `rule add ${rule}`).catch((error: Error) => {
-          if (!error.message.includes("File exists")) throw error; // the same rule is there, so it does its work
+          if (!error.message.includes("File exists")) throw error; // an identical rule already exists
         });
       } catch (error) {
         socket?.close();

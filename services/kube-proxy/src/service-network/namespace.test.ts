@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-/** Root needs no user namespace, which some machines forbid. */
+/** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
 const MACHINE = `
 ip link set lo up
@@ -17,7 +17,7 @@ ip route add default dev eth0
 exec "$0" "$1"`;
 const cannot = spawnSync("unshare", [...UNSHARE, "ip", "link"]).status === 0 ? false : "may not create network namespaces";
 
-test("services answer in a namespace of their own, beside a pod that listens on all addresses at the same port", {
+test("Services are served in their own namespace, next to a pod that binds the wildcard address on the same port", {
   skip: cannot,
 }, async () => {
   const program = fileURLToPath(new URL("../testing/service-namespace.ts", import.meta.url));

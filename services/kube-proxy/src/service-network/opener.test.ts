@@ -6,7 +6,7 @@ import { systemClock } from "@flotilla/process";
 import { eventually, freePort } from "@flotilla/testing";
 import { SocketOpener, spawnOpener } from "./opener.ts";
 
-test("an address that is still in use is refused, and free afterwards", async (t) => {
+test("binding an address in use fails, and succeeds once it is free", async (t) => {
   let helper: ReturnType<typeof spawnOpener> | undefined;
   const opener = new SocketOpener(systemClock, () => {
     helper = spawnOpener([]);

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { getSystemErrorName } from "node:util";
 import type { Clock, Timer } from "@flotilla/base";
 
-/** The helper process ends after this time without requests, because it needs as much memory as a small component. */
+/** The helper process is stopped after this idle time, because it needs as much memory as a small component. */
 const IDLE_MS = 10_000;
 
 interface Waiting {
@@ -11,8 +11,8 @@ interface Waiting {
 }
 
 /**
- * Opens sockets in another network namespace. Node can't enter a namespace, so a helper process that runs there binds the sockets
- * and passes them on. A socket stays in its namespace whoever uses it.
+ * Opens sockets in another network namespace. Node.js can't enter a namespace, so a helper process in it binds the sockets and passes them
+ * over IPC. A socket stays in its namespace, whichever process uses it.
  */
 export class SocketOpener {
   private readonly clock: Clock;
@@ -34,7 +34,7 @@ export class SocketOpener {
     return new Promise((resolve, reject) => {
       this.waiting.set(id, { resolve, reject });
       this.child ??= this.begin();
-      this.child.send({ id, protocol, address, port }, () => {}); // if the helper has ended, `exit` rejects the request
+      this.child.send({ id, protocol, address, port }, () => {}); // if the helper has exited, the `close` handler rejects the request
       this.idle?.cancel();
     });
   }
@@ -42,7 +42,9 @@ export class SocketOpener {
   private begin(): ChildProcess {
     const child = this.start();
     child.on("message", ({ id, code }: { id: number; code: number }, handle) => {
-      const { resolve, reject } = this.waiting.get(id)!;
+      const request = this.waiting.get(id);
+      if (!request) return;
+      const { resolve, reject } = request;
       this.waiting.delete(id);
       if (handle) resolve(handle);
       else {
@@ -55,7 +57,7 @@ export class SocketOpener {
     child.on("close", () => {
       this.idle?.cancel();
       this.child = undefined;
-      for (const { reject } of this.waiting.values()) reject(new Error("the process that opens sockets has ended"));
+      for (const { reject } of this.waiting.values()) reject(new Error("the socket helper process exited"));
       this.waiting.clear();
     });
     return child;
@@ -73,8 +75,8 @@ export function spawnOpener(prefix: readonly string[], namespace?: number): Chil
 }
 
 /**
- * The helper's program. Its source text is passed on the command line, so it can't use anything from outside of this function. It
- * binds sockets but doesn't listen, since it would then take connections that are meant for kube-proxy.
+ * The helper's entry point. Its source is passed on the command line, so it can't reference anything outside this function. It binds
+ * sockets but doesn't listen, since it would then accept connections meant for kube-proxy.
  */
 function serveSockets(): void {
   // process.binding exists at runtime, but not in Node's types.
@@ -85,12 +87,12 @@ function serveSockets(): void {
     const { id, protocol, address, port } = request;
     const socket = protocol === "UDP" ? new UDP() : new TCP(constants.SERVER);
     let code = address.includes(":") ? socket.bind6(address, port, 0) : socket.bind(address, port, 0);
-    // If the address is in use, libuv only says so when this handle listens. kube-proxy's handle would listen at any free port.
+    // libuv defers EADDRINUSE until this handle listens, and kube-proxy's copy would listen on an arbitrary free port.
     const bound = { port: 0 };
     socket.getsockname(bound);
     if (code === 0 && bound.port === 0) code = UV_EADDRINUSE;
-    if (code === 0) process.send!({ id, code }, socket, undefined, () => socket.close());
-    else process.send!({ id, code });
+    if (code === 0) process.send?.({ id, code }, socket, undefined, () => socket.close());
+    else process.send?.({ id, code });
   });
   process.on("disconnect", () => process.exit());
 }

@@ -1,6 +1,6 @@
-// A test starts this program in a network namespace of its own. It adds a bridge with two pods (10.244.1.5 and 10.244.1.6) and another
-// machine (10.9.9.2). Then it connects to the second pod, to itself and to the machine for a client, and prints as JSON whose address
-// they see.
+// A test runs this script in its own network namespace. It creates a bridge with two pods (10.244.1.5 and 10.244.1.6) and another node
+// (10.9.9.2). It then connects to the second pod, itself and the other node on behalf of a client, and prints the source IPs they see as
+// JSON.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import net from "node:net";
@@ -9,13 +9,13 @@ import { ip, ipBatch } from "@flotilla/forwarding/kernel.ts";
 import { systemClock } from "@flotilla/process";
 import { ClientAddresses } from "../client-addresses.ts";
 
-/** Tells each client its address, until its standard input ends. */
+/** Responds with the client's address, until stdin is closed. */
 const SERVER = `
 net.createServer((socket) => socket.end(socket.remoteAddress)).listen(8080, "0.0.0.0", () => console.log("listening"));
 process.stdin.on("end", () => process.exit()).resume();`;
 
-/** Starts a neighbour in a network namespace of its own, which is connected by the network card `link`. */
-async function neighbour(address: string, gateway: string, link: string): Promise<void> {
+/** Starts a peer in its own network namespace, connected by the veth interface `link`. */
+async function startPeer(address: string, gateway: string, link: string): Promise<void> {
   const { pid, stdout } = spawn("unshare", ["--net", process.execPath, "-e", SERVER], { stdio: ["pipe", "pipe", "inherit"] });
   await once(stdout, "data");
   await ip(address, `link add ${link} type veth peer name eth0 netns ${pid}`);
@@ -24,9 +24,9 @@ async function neighbour(address: string, gateway: string, link: string): Promis
 }
 
 await ip("", "link set lo up", "link add cni0 type bridge", "address add 10.244.1.1/24 dev cni0", "link set cni0 up");
-await neighbour("10.244.1.5", "10.244.1.1", "client");
-await neighbour("10.244.1.6", "10.244.1.1", "pod");
-await neighbour("10.9.9.2", "10.9.9.1", "machines");
+await startPeer("10.244.1.5", "10.244.1.1", "client");
+await startPeer("10.244.1.6", "10.244.1.1", "pod");
+await startPeer("10.9.9.2", "10.9.9.1", "machines");
 await ip(
   "",
   "link set client master cni0 up",
@@ -47,11 +47,11 @@ async function seenBy(host: string, client: string): Promise<string> {
   return got;
 }
 
-const answers = {
+const results = {
   pod: await seenBy("10.244.1.6", "10.244.1.5"),
   podOfOutsider: await seenBy("10.244.1.6", "203.0.113.9"),
   machine: await seenBy("10.244.1.1", "10.244.1.5"),
   otherMachine: await seenBy("10.9.9.2", "10.244.1.5"),
 };
 server.close();
-process.stdout.write(JSON.stringify(answers), () => process.exit());
+process.stdout.write(JSON.stringify(results), () => process.exit());

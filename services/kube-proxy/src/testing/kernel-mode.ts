@@ -1,5 +1,6 @@
-// A test starts this program in a network namespace of its own. It adds a bridge with the pods 10.244.1.5 to 10.244.1.7, and another machine
-// (10.9.9.2). Then it lets the kernel forward connections from the first pod, the other machine and itself, and prints what the clients see.
+// A test runs this script in its own network namespace. It creates a bridge with the pods 10.244.1.5 to 10.244.1.7, and another node
+// (10.9.9.2). It then sends traffic through the nftables rules from the first pod, the other node and itself, and prints what the clients
+// see.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import net from "node:net";
@@ -12,7 +13,7 @@ import { systemClock } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { kernelMode } from "../kernel-mode/index.ts";
 
-/** Tells each client the name of the pod and the client's address, by TCP and UDP, until its standard input ends. */
+/** Responds with the pod's name and the client's address over TCP and UDP, until stdin is closed. */
 const SERVER = `
 net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAddress)).listen(8080, "0.0.0.0", () => {
   const udp = dgram.createSocket("udp4").bind(8080, () => console.log("listening"));
@@ -20,9 +21,8 @@ net.createServer((socket) => socket.end(process.argv[1] + " " + socket.remoteAdd
 });
 process.stdin.on("end", () => process.exit()).resume();`;
 /**
- * Connects to each address of the arguments, one after the other, and prints the answers. An argument is `host:port`, or
- * `host:port:milliseconds` if the client should give up after that time. Otherwise it waits for three minutes, since a busy machine may
- * answer late.
+ * Connects to each argument in sequence and prints the responses. An argument is `host:port` or `host:port:timeout_ms`. The default timeout
+ * is three minutes, since a busy host may be slow.
  */
 const CLIENT = `
 const ask = (target) => new Promise((done) => {
@@ -33,7 +33,7 @@ const ask = (target) => new Promise((done) => {
   socket.on("close", () => done(got));
 });
 (async () => { for (const target of process.argv.slice(1)) console.log(await ask(target)); })();`;
-/** Sends datagrams from one port, each after a line of standard input, and prints the answers. */
+/** Sends a datagram from a fixed port for each line on stdin, and prints the responses. */
 const UDP_CLIENT = `
 const udp = dgram.createSocket("udp4").bind(4000, () => console.log("ready"));
 udp.on("message", (data) => console.log(String(data)));
@@ -41,8 +41,8 @@ process.stdin.on("data", () => udp.send("?", 53, "10.96.0.10")).on("end", () => 
 
 const namespaces = new Map<string, string>();
 
-/** Starts a neighbour in a network namespace of its own, which is connected by the network card `link`. */
-async function neighbour(name: string, address: string, gateway: string, link: string): Promise<void> {
+/** Starts a peer in its own network namespace, connected by the veth interface `link`. */
+async function startPeer(name: string, address: string, gateway: string, link: string): Promise<void> {
   const { pid, stdout } = spawn("unshare", ["--net", process.execPath, "-e", SERVER, name], { stdio: ["pipe", "pipe", "inherit"] });
   await once(stdout, "data");
   await ip(address, `link add ${link} type veth peer name eth0 netns ${pid}`);
@@ -51,22 +51,22 @@ async function neighbour(name: string, address: string, gateway: string, link: s
   namespaces.set(name, `--net=/proc/${pid}/ns/net`);
 }
 
-/** Asks addresses from a neighbour, or from this machine. Resolves to the answers. */
-async function ask(from: string, ...targets: string[]): Promise<string[]> {
+/** Connects to the targets from a peer or from this node. Resolves to the responses. */
+async function request(from: string, ...targets: string[]): Promise<string[]> {
   const enter = namespaces.has(from) ? ["nsenter", namespaces.get(from)!] : ["env"];
   const [command = "", ...args] = [...enter, process.execPath, "-e", CLIENT, ...targets];
   return (await promisify(execFile)(command, args)).stdout.trim().split("\n");
 }
 
-const unique = (answers: string[]): string => [...new Set(answers)].sort().join(", ");
+const unique = (results: string[]): string => [...new Set(results)].sort().join(", ");
 const times = (count: number, target: string): string[] => Array<string>(count).fill(target);
 
 await ip("", "link set lo up", "link add cni0 type bridge", "address add 10.244.1.1/24 dev cni0", "link set cni0 up");
 for (const [name, last] of Object.entries({ client: 5, a: 6, b: 7 })) {
-  await neighbour(name, `10.244.1.${last}`, "10.244.1.1", `pod-${name}`);
+  await startPeer(name, `10.244.1.${last}`, "10.244.1.1", `pod-${name}`);
   await ip("", `link set pod-${name} master cni0 up`, `link set pod-${name} type bridge_slave hairpin on`);
 }
-await neighbour("machine", "10.9.9.2", "10.9.9.1", "machines");
+await startPeer("machine", "10.9.9.2", "10.9.9.1", "machines");
 await ip(
   "",
   "address add 10.9.9.1/24 dev machines",
@@ -76,11 +76,11 @@ await ip(
 );
 
 const problems: string[] = [];
-const tell = (message: string, fields: object = {}) => problems.push(`${message} ${JSON.stringify(fields)}`);
+const recordProblem = (message: string, fields: object = {}) => problems.push(`${message} ${JSON.stringify(fields)}`);
 const mode = kernelMode(
   {
     clock: systemClock,
-    log: { ...silentLogger, warn: tell, error: tell },
+    log: { ...silentLogger, warn: recordProblem, error: recordProblem },
     interfaces: os.networkInterfaces,
     serviceRanges: () => ["10.96.0.0/12"],
   },
@@ -103,7 +103,7 @@ async function serve(key: string, backends: string[], more: Partial<Rule> = {}):
 const server = net.createServer((socket) => socket.end(`this ${socket.remoteAddress}`)).listen(8081, "10.9.9.1");
 await once(server, "listening");
 const visible = ["10.244.0.0/16"];
-const everybody = ["0.0.0.0/0"];
+const allCidrs = ["0.0.0.0/0"];
 await serve("TCP 10.96.0.5 80", PODS, { visible });
 await serve("TCP 10.96.0.6 80", PODS, { visible, affinity_ms: 60_000 });
 await serve("TCP 10.96.0.7 80", [], { visible });
@@ -111,48 +111,50 @@ await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { visible });
 await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { visible });
 await serve("TCP 10.9.9.1 30080", ["10.244.1.6:8080"]);
 await serve("TCP 127.0.0.1 30080", ["10.244.1.6:8080"]);
-await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { visible: everybody });
+await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { visible: allCidrs });
 await serve("TCP 10.9.9.1 30082", ["10.244.1.6:8080"], { sources: ["10.244.0.0/16"] });
 await serve("TCP 9.9.9.9 80", ["10.244.1.6:8080"]);
 await serve("TCP 9.9.9.8 80", []);
-await serve("TCP 10.9.9.1 30083", [], { visible: everybody, inside: { clients: visible, backends: ["10.244.1.7:8080"] } });
+await serve("TCP 10.9.9.1 30083", [], { visible: allCidrs, inside: { clients: visible, backends: ["10.244.1.7:8080"] } });
 await serve("TCP 10.9.9.1 30084", PODS.slice(0, 1), {
-  visible: everybody,
+  visible: allCidrs,
   affinity_ms: 60_000,
   inside: { clients: visible, backends: PODS.slice(1) },
 });
 await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { visible });
 
-const answers: Record<string, string> = {
-  service: unique(await ask("client", ...times(20, "10.96.0.5:80"))),
-  ownService: unique(await ask("client", "10.96.0.8:80")),
-  closed: unique(await ask("client", "10.96.0.7:80", "10.96.0.99:80", "9.9.9.8:80")),
-  fromMachine: unique(await ask("", "10.96.0.5:80", "127.0.0.1:30080", "9.9.9.9:80").then((all) => all.map((text) => text.split(" ")[1]!))),
-  itself: unique(await ask("", "10.96.0.9:80")),
-  nodePort: unique(await ask("machine", "10.9.9.1:30080")),
-  nodePortLocal: unique(await ask("machine", "10.9.9.1:30081")),
-  restricted: unique(await ask("machine", "10.9.9.1:30082")),
-  localPolicyFromPod: unique(await ask("client", ...times(5, "10.9.9.1:30083"), ...times(5, "10.9.9.1:30084"))),
-  localPolicyFromHere: unique(await ask("", "10.9.9.1:30083", "10.9.9.1:30084")),
-  localPolicyFromOutside: unique(await ask("machine", "10.9.9.1:30083", "10.9.9.1:30084")),
-  allowed: unique(await ask("client", "10.9.9.1:30082")),
+const results: Record<string, string> = {
+  service: unique(await request("client", ...times(20, "10.96.0.5:80"))),
+  ownService: unique(await request("client", "10.96.0.8:80")),
+  closed: unique(await request("client", "10.96.0.7:80", "10.96.0.99:80", "9.9.9.8:80")),
+  fromMachine: unique(
+    await request("", "10.96.0.5:80", "127.0.0.1:30080", "9.9.9.9:80").then((all) => all.map((text) => text.split(" ")[1]!)),
+  ),
+  itself: unique(await request("", "10.96.0.9:80")),
+  nodePort: unique(await request("machine", "10.9.9.1:30080")),
+  nodePortLocal: unique(await request("machine", "10.9.9.1:30081")),
+  restricted: unique(await request("machine", "10.9.9.1:30082")),
+  localPolicyFromPod: unique(await request("client", ...times(5, "10.9.9.1:30083"), ...times(5, "10.9.9.1:30084"))),
+  localPolicyFromHere: unique(await request("", "10.9.9.1:30083", "10.9.9.1:30084")),
+  localPolicyFromOutside: unique(await request("machine", "10.9.9.1:30083", "10.9.9.1:30084")),
+  allowed: unique(await request("client", "10.9.9.1:30082")),
 };
 
-// A neighbour that sends packets for 127.0.0.1 to this machine must not reach what only listens there.
+// A peer that sends packets for 127.0.0.1 to this node must not reach ports bound to loopback.
 const secret = net.createServer((socket) => socket.end("secret")).listen(8082, "127.0.0.1");
 await once(secret, "listening");
 const route = "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip address flush dev lo; ip route add 127.0.0.1 via 10.9.9.1";
 await promisify(execFile)("nsenter", [namespaces.get("machine")!, "sh", "-euc", route]);
-answers.localhost = unique(await ask("machine", "127.0.0.1:8082:10000"));
+results.localhost = unique(await request("machine", "127.0.0.1:8082:10000"));
 
-const [first = ""] = await ask("client", "10.96.0.6:80");
-const stays = new Set(await ask("client", ...times(10, "10.96.0.6:80")));
+const [first = ""] = await request("client", "10.96.0.6:80");
+const stays = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 const other = PODS.filter((pod) => (pod === PODS[0]) !== first.startsWith("a"));
 await serve("TCP 10.96.0.6 80", other, { visible, affinity_ms: 60_000 });
-const next = await ask("client", "10.96.0.6:80");
+const next = await request("client", "10.96.0.6:80");
 await serve("TCP 10.96.0.6 80", PODS, { visible, affinity_ms: 60_000 });
-const after = new Set(await ask("client", ...times(10, "10.96.0.6:80")));
-answers.affinity = [
+const after = new Set(await request("client", ...times(10, "10.96.0.6:80")));
+results.affinity = [
   stays.size === 1 && stays.has(first),
   next[0] !== first && next[0] !== "",
   after.size === 1 && after.has(next[0]!),
@@ -168,5 +170,5 @@ const send = () => {
 const before = await send();
 await serve("UDP 10.96.0.10 53", ["10.244.1.7:8080"], { visible });
 await eventually("the client gets the other endpoint", async () => (await send()) !== before);
-answers.udp = `${before}, ${await send()}`;
-process.stdout.write(JSON.stringify({ ...answers, problems }), () => process.exit());
+results.udp = `${before}, ${await send()}`;
+process.stdout.write(JSON.stringify({ ...results, problems }), () => process.exit());

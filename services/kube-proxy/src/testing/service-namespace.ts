@@ -1,5 +1,5 @@
-// A test starts this program in a network namespace of its own, whose only network card has the addresses 10.9.9.1 and fd00:9::1. It listens for
-// services, connects to them, and prints the answers as JSON.
+// A test runs this script in its own network namespace, whose only interface has the addresses 10.9.9.1 and fd00:9::1. It serves Services,
+// connects to them, and prints the responses as JSON.
 import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
@@ -10,15 +10,15 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { ServiceNamespace } from "../service-network/namespace.ts";
 
-const MACHINE = "10.9.9.1";
-const MACHINE_IPV6 = "fd00:9::1";
+const NODE_IP = "10.9.9.1";
+const NODE_IPV6 = "fd00:9::1";
 const ownAddresses = () => Object.values(os.networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
 const namespace = await ServiceNamespace.create({
   clock: systemClock,
   log: silentLogger,
   isService: (address) => address.startsWith("10.96.") || address.startsWith("fd00:96:"),
   ownAddresses,
-  mainAddresses: { IPv4: MACHINE, IPv6: MACHINE_IPV6 },
+  mainAddresses: { IPv4: NODE_IP, IPv6: NODE_IPV6 },
 });
 await namespace.add("10.96.0.0/12");
 await namespace.add("fd00:96::/112");
@@ -26,8 +26,8 @@ const plain = createSockets(systemClock, newCounts(), undefined, namespace.bind)
 const sockets = namespace.withExternalAddresses(plain);
 const listeners = new Listeners(sockets, { clock: systemClock, random: systemRandom, log: silentLogger });
 
-const tcp = net.createServer((socket) => socket.end(`endpoint, client ${socket.remoteAddress}`)).listen(8080, MACHINE);
-const udp = dgram.createSocket("udp4").bind(8080, MACHINE);
+const tcp = net.createServer((socket) => socket.end(`endpoint, client ${socket.remoteAddress}`)).listen(8080, NODE_IP);
+const udp = dgram.createSocket("udp4").bind(8080, NODE_IP);
 udp.on("message", (data, from) => udp.send(`endpoint: ${data}`, from.port, from.address));
 await Promise.all([once(tcp, "listening"), once(udp, "listening")]);
 
@@ -41,14 +41,14 @@ const addresses = [
 ];
 const rules = addresses.map((key): [string, Rule] => {
   const [protocol, address, port] = key.split(" ") as ["TCP" | "UDP", string, string];
-  return [key, { key, protocol, address, port: Number(port), service: "d/a:80", backends: [`${MACHINE}:8080`] }];
+  return [key, { key, protocol, address, port: Number(port), service: "d/a:80", backends: [`${NODE_IP}:8080`] }];
 });
 listeners.sync(new Map(rules));
 await eventually("all listen", async () => (listeners.listening().length === rules.length ? true : undefined));
 const wildcard = net.createServer((socket) => socket.end("pod")).listen(80, "0.0.0.0");
 await once(wildcard, "listening");
 
-async function ask(host: string, port: number): Promise<string> {
+async function request(host: string, port: number): Promise<string> {
   const socket = net.connect(port, host);
   let got = "";
   try {
@@ -62,15 +62,15 @@ async function ask(host: string, port: number): Promise<string> {
 const client = dgram.createSocket("udp4");
 const reply = once(client, "message");
 client.send("hello", 53, "10.96.0.10");
-const answers: Record<string, string> = {
-  service: await ask("10.96.0.5", 80),
-  nodePort: await ask(MACHINE, 30080),
-  externalIP: await ask("9.9.9.9", 80),
-  serviceIPv6: await ask("fd00:96::5", 80),
-  externalIPv6: await ask("fd00:99::9", 80),
-  hostNetworkPod: await ask(MACHINE, 80),
+const results: Record<string, string> = {
+  service: await request("10.96.0.5", 80),
+  nodePort: await request(NODE_IP, 30080),
+  externalIP: await request("9.9.9.9", 80),
+  serviceIPv6: await request("fd00:96::5", 80),
+  externalIPv6: await request("fd00:99::9", 80),
+  hostNetworkPod: await request(NODE_IP, 80),
   udp: String((await reply)[0]),
 };
 listeners.sync(new Map());
-answers.removed = await ask("10.96.0.5", 80);
-process.stdout.write(JSON.stringify(answers), () => process.exit());
+results.removed = await request("10.96.0.5", 80);
+process.stdout.write(JSON.stringify(results), () => process.exit());

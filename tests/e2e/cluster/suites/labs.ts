@@ -52,7 +52,7 @@ export function labsSuite(cluster: TestCluster): void {
 
   test("a learner plays by commands: start, answer, hint, check, results, stop", async () => {
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
-    const begun = await lab("start", "who-leads");
+    const begun = await lab("start", "leader-election");
     assert.equal(begun.code, 0, begun.stdout + begun.stderr);
     assert.match(begun.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
@@ -64,7 +64,7 @@ export function labsSuite(cluster: TestCluster): void {
     const file = join(cluster.home, "ana.json");
     assert.equal((await lab("results", "--file", file)).code, 0);
     const verified = await lab("verify", file);
-    assert.match(verified.stdout, /^ana +who-leads +1\/4 +0\/2 +1 .*correcto$/m);
+    assert.match(verified.stdout, /^ana +leader-election +1\/4 +0\/2 +1 .*correcto$/m);
     writeFileSync(file, readFileSync(file, "utf8").replace("cp9", "cp8"));
     assert.match((await lab("verify", file)).stdout, /MODIFICADO/);
     assert.match((await lab("stop")).stdout, /como antes/);
@@ -74,12 +74,12 @@ export function labsSuite(cluster: TestCluster): void {
     const namespace = () => cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
     const before = await namespace();
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args], { env });
-    const begun = await Promise.all([lab("start", "who-leads"), lab("start", "two-bosses")]);
+    const begun = await Promise.all([lab("start", "leader-election"), lab("start", "two-leaders")]);
     assert.deepEqual(
       begun.map(({ code }) => code),
       [0, 0],
     );
-    assert.match(await namespace(), /^lab-(who-leads|two-bosses)$/);
+    assert.match(await namespace(), /^lab-(leader-election|two-leaders)$/);
     await lab("stop");
     assert.equal(await namespace(), before);
   });

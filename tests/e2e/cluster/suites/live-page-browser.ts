@@ -96,7 +96,7 @@ export function labOnThePage(cluster: Visited): void {
       assert.match(shown!, new RegExp(`The leader was ${leader}, and now it is cp\\d`));
 
       const state = JSON.parse((await cluster.tryFlotilla(["lab", "check", "-o", "json"])).stdout);
-      assert.deepEqual([state.lab, state.step], ["who-leads", "return"]);
+      assert.deepEqual([state.lab, state.step], ["leader-election", "return"]);
       assert.match(await cluster.flotilla(["lab", "answer", "now=follower", "--language", "en"]), /noted/);
       await shows(page, ".lab", /You completed this lab/);
       await cluster.flotilla(["lab", "stop"]);

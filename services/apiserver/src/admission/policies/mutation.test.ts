@@ -153,5 +153,5 @@ test("a policy with IfNeeded runs once more if the object was patched", async ()
   };
   assert.deepEqual(await run(rig([once, again])), { once: "1", again: "2" }, "its own patch counts, too");
   assert.deepEqual(await run(rig([again, once])), { once: "1", again: "2" }, "another policy changed the object");
-  assert.deepEqual(await run(rig([once, again]), later), { once: "1", again: "2", later: "yes" }, "a plug-in did");
+  assert.deepEqual(await run(rig([once, again]), later), { once: "1", again: "2", later: "yes" }, "a plugin did");
 });

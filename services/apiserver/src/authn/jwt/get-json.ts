@@ -15,7 +15,7 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
     const chunks: Uint8Array[] = [];
     let size = 0;
     for await (const chunk of body) {
-      if ((size += chunk.length) > BYTES_MAX) throw new Error(`the answer is longer than ${BYTES_MAX} bytes`);
+      if ((size += chunk.length) > BYTES_MAX) throw new Error(`the response is longer than ${BYTES_MAX} bytes`);
       chunks.push(chunk);
     }
     if (status !== 200) throw new Error(`status ${status}`);

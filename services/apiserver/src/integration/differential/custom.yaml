@@ -1,9 +1,9 @@
 # Custom resources that use what schemas offer: defaults, formats, unions, lists with keys, unknown fields and CEL rules.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
-metadata: {name: voyages.referee.example.com}
+metadata: {name: voyages.apidiff.example.com}
 spec:
-  group: referee.example.com
+  group: apidiff.example.com
   scope: Namespaced
   names: {plural: voyages, singular: voyage, kind: Voyage, listKind: VoyageList}
   versions:
@@ -61,12 +61,12 @@ spec:
               type: object
               properties: {ships: {type: integer}, selector: {type: string}, phase: {type: string}}
 ---
-apiVersion: referee.example.com/v1
+apiVersion: apidiff.example.com/v1
 kind: Voyage
 metadata: {name: small, labels: {sea: north}}
 spec: {port: Hamburg}
 ---
-apiVersion: referee.example.com/v1
+apiVersion: apidiff.example.com/v1
 kind: Voyage
 metadata: {name: complete, labels: {sea: south}, annotations: {a: b}}
 spec:
@@ -85,7 +85,7 @@ spec:
   notes: {free: {text: [1, {a: b}]}}
   position: {north: 40.7, east: -74}
 ---
-apiVersion: referee.example.com/v1
+apiVersion: apidiff.example.com/v1
 kind: Voyage
 metadata: {name: odd}
 spec: {port: Kiel, call: sos, unknown: 1, crew: [], cargo: {}, notes: null, admiral: null}

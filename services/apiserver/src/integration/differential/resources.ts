@@ -2,14 +2,14 @@
 import type { Client } from "./client.ts";
 
 /** The namespace of most objects with which the servers are compared. */
-export const NAMESPACE = "referee";
+export const NAMESPACE = "apidiff";
 /** Limits have a namespace of their own, since they would change the pods of other cases. */
-const LIMITS = "referee-limits";
-const LIMITED = "referee-limited";
+const LIMITS = "apidiff-limits";
+const LIMITED = "apidiff-limited";
 const namespaceOf = (kind: string): string => (kind === "LimitRange" || kind === "ResourceQuota" ? LIMITS : NAMESPACE);
 
 export interface Resource {
-  /** The URL of the collection, such as `/api/v1/namespaces/referee/pods`. */
+  /** The URL of the collection, such as `/api/v1/namespaces/apidiff/pods`. */
   path: string;
 }
 

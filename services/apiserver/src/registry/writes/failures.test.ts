@@ -72,7 +72,7 @@ const RIVAL = { ...service("three", { clusterIP: "None", type: "ClusterIP" }) };
 
 const FAILURES: [what: string, method: string, uri: string, body: object, type: string, arrange: (w: World) => void, error: RegExp][] = [
   ["create: it is invalid", "POST", SERVICES, service("three", { ports: [{}] }), "", nothing, /^Invalid/],
-  ["create: a plug-in refuses it after it was charged", "POST", SERVICES, THREE, "", lateRefusal, /^Forbidden/],
+  ["create: a plugin rejects it after it was charged", "POST", SERVICES, THREE, "", lateRefusal, /^Forbidden/],
   ["create: its port belongs to another Service", "POST", SERVICES, TAKEN, "", nothing, /already allocated/],
   ["create: the name is taken", "POST", SERVICES, service("one"), "", nothing, /^AlreadyExists/],
   [
@@ -87,7 +87,7 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
   ["create: etcd fails", "POST", SERVICES, THREE, "", notWritten, /etcd is unavailable/],
   ["create: etcd fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /etcd is unavailable/],
   ["create: others are faster until the server gives up", "POST", SERVICES, THREE, "", alwaysSlower, /^ServerTimeout/],
-  ["update: a plug-in refuses it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRefusal, /^Forbidden/],
+  ["update: a plugin rejects it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRefusal, /^Forbidden/],
   ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, GREEDY, "", nothing, /already allocated/],
   ["update: etcd fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /etcd is unavailable/],
   ["update: others are faster until the server gives up", "PUT", `${SERVICES}/two`, GROWN, "", alwaysSlower, /^ServerTimeout/],
@@ -95,7 +95,7 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
   ["patch: etcd fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /etcd is unavailable/],
   ["apply: its port belongs to another Service", "PATCH", `${SERVICES}/three?fieldManager=m`, TAKEN, APPLY, nothing, /already allocated/],
   ["apply: etcd fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /etcd is unavailable/],
-  ["delete: a plug-in refuses it", "DELETE", `${SERVICES}/two`, {}, "", lateRefusal, /^Forbidden/],
+  ["delete: a plugin rejects it", "DELETE", `${SERVICES}/two`, {}, "", lateRefusal, /^Forbidden/],
   ["delete: etcd fails", "DELETE", `${SERVICES}/two`, {}, "", notWritten, /etcd is unavailable/],
 ];
 

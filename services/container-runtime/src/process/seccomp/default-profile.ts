@@ -32,13 +32,13 @@ const ENOSYS = 38;
 const ALL_BITS = 0xffffffffffffffffn;
 /** The flags of clone(2) that create namespaces. */
 const NEW_NAMESPACES = 0x7e020000n;
-/** Values of personality(2) that only change what a program sees: none, 32-bit uname, and the old layout of addresses. */
+/** Harmless values of personality(2): none, 32-bit uname, and the legacy address space layout. */
 const PERSONALITIES = [0x0n, 0x8n, 0x20000n, 0x20008n, 0xffffffffn];
 const AF_VSOCK = 40n;
 
 /** Returns the profile RuntimeDefault for a container with these capabilities, named as in setpriv(1). */
-export function defaultProfile(machine: "x64" | "arm64", capabilities: readonly string[]): FilterPlan {
-  const numbers = systemCalls(machine);
+export function defaultProfile(arch: "x64" | "arm64", capabilities: readonly string[]): FilterPlan {
+  const numbers = systemCalls(arch);
   const allowed = new Set(capabilities.flatMap((name) => NEEDS[name]?.split(" ") ?? []));
   const denied = new Set([...Object.values(NEEDS).flatMap((names) => names.split(" ")), ...NEVER.split(" ")]);
   const rule = (name: string, action: number, ...conditions: Condition[]): Rule[] => {

@@ -37,35 +37,37 @@ const ACTIONS: Record<string, (number: number) => number> = {
 };
 
 /**
- * Translates the text of a profile file. System calls that this processor doesn't have are ignored, as libseccomp does.
- * @throws CriError if the profile can't be applied as it is written
+ * Parses a profile file. System calls that this architecture lacks are ignored, as in libseccomp.
+ * @throws CriError if the profile can't be applied as written
  */
 export function fileProfile(machine: "x64" | "arm64", path: string, text: string, capabilities: readonly string[]): FilterPlan {
-  const refuse = (why: string) => criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
+  const invalid = (why: string) => criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
   let profile: Profile;
   try {
     profile = JSON.parse(text);
   } catch (error) {
-    throw refuse((error as Error).message);
+    throw invalid((error as Error).message);
   }
   const action = (name: string, number = EPERM) => {
     const known = ACTIONS[name];
-    if (!known) throw refuse(`the action ${name} is not supported`);
+    if (!known) throw invalid(`the action ${name} is not supported`);
     return known(number);
   };
   const condition = ({ index, value, valueTwo = 0, op }: { index: number; value: number; valueTwo?: number; op: string }): Condition => {
     const comparison = op.replace("SCMP_CMP_", "");
     // With MASKED_EQ, `value` is the mask and `valueTwo` what the masked argument is compared with.
     if (comparison === "MASKED_EQ") return { index, comparison: "EQ", value: BigInt(valueTwo), mask: BigInt(value) };
-    if (!/^(EQ|NE|LT|LE|GT|GE)$/.test(comparison)) throw refuse(`the comparison ${op} is not supported`);
+    if (!/^(EQ|NE|LT|LE|GT|GE)$/.test(comparison)) throw invalid(`the comparison ${op} is not supported`);
     return { index, comparison: comparison as Comparison, value: BigInt(value), mask: ALL_BITS };
   };
   const has = (name: string) => capabilities.includes(name.toLowerCase().replace(/^cap_/, ""));
-  const here = (arch: string) => (ARCHES[machine] as readonly string[]).includes(arch);
+  const isCurrent = (arch: string) => (ARCHES[machine] as readonly string[]).includes(arch);
   const numbers = systemCalls(machine);
   const rules = (profile.syscalls ?? [])
-    .filter(({ includes }) => !includes || ((includes.caps ?? []).every(has) && (!includes.arches?.length || includes.arches.some(here))))
-    .filter(({ excludes }) => !(excludes?.caps ?? []).some(has) && !(excludes?.arches ?? []).some(here))
+    .filter(
+      ({ includes }) => !includes || ((includes.caps ?? []).every(has) && (!includes.arches?.length || includes.arches.some(isCurrent))),
+    )
+    .filter(({ excludes }) => !(excludes?.caps ?? []).some(has) && !(excludes?.arches ?? []).some(isCurrent))
     .flatMap((entry) =>
       [...(entry.names ?? []), ...(entry.name ? [entry.name] : [])].flatMap((name) => {
         const number = numbers.get(name);

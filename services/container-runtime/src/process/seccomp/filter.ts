@@ -12,7 +12,7 @@ export interface Condition {
   mask: bigint;
 }
 
-/** The first rule that fits a system call decides. All of its conditions have to be true. */
+/** The first matching rule wins. All of its conditions must hold. */
 export interface Rule {
   number: number;
   action: number;
@@ -21,7 +21,7 @@ export interface Rule {
 
 export interface FilterPlan {
   rules: readonly Rule[];
-  /** For system calls that no rule fits. */
+  /** The default action, if no rule matches. */
   otherwise: number;
   /** System calls with a higher number are newer than this code. They fail with ENOSYS, so that programs use older ones. */
   highest: number;
@@ -39,18 +39,18 @@ const IF_EQUAL = 0x15;
 const IF_GREATER = 0x25;
 const IF_GREATER_OR_EQUAL = 0x35;
 
-/** A label that a jump leads to, or an instruction. Without a label, a jump goes on with the next instruction. */
+/** A jump label or an instruction. A branch without a label falls through. */
 type Item = { label: string } | { code: number; k: number; yes?: string; no?: string };
 
 const lowOf = (value: bigint) => Number(value & 0xffffffffn);
 const highOf = (value: bigint) => Number((value >> 32n) & 0xffffffffn);
 
 /** Compiles a filter for seccomp(2): an array of struct sock_filter. */
-export function compileFilter(machine: "x64" | "arm64", plan: FilterPlan): Buffer {
+export function compileFilter(arch: "x64" | "arm64", plan: FilterPlan): Buffer {
   const items: Item[] = [
     { code: LOAD, k: 4 }, // seccomp_data.arch
-    { code: IF_EQUAL, k: ARCHITECTURE[machine], yes: "known" },
-    { code: RETURN, k: errno(ENOSYS) }, // programs for 32-bit processors number the calls differently
+    { code: IF_EQUAL, k: ARCHITECTURE[arch], yes: "known" },
+    { code: RETURN, k: errno(ENOSYS) }, // 32-bit ABIs number the calls differently
     { label: "known" },
     { code: LOAD, k: 0 }, // seccomp_data.nr
     { code: IF_GREATER, k: plan.highest, no: "old" },
@@ -70,8 +70,8 @@ export function compileFilter(machine: "x64" | "arm64", plan: FilterPlan): Buffe
 }
 
 /**
- * Compares a 64-bit argument. The filter only has 32-bit registers, so the upper half comes first. For "less", the result of
- * "greater or equal" is turned around.
+ * Compares a 64-bit argument. The filter only has 32-bit registers, so the upper half comes first. "Less" is the negation of "greater or
+ * equal".
  */
 function test({ index, comparison, value, mask }: Condition, done: string, failed: string): Item[] {
   const negated = comparison === "NE" || comparison === "LT" || comparison === "LE";
@@ -109,12 +109,12 @@ function encode(items: readonly Item[]): Buffer {
   at = 0;
   for (const item of items) {
     if ("label" in item) continue;
-    const here = at++;
-    const distance = (label: string | undefined) => (label === undefined ? 0 : labels.get(label)! - here - 1);
-    code.writeUInt16LE(item.code, here * 8);
-    code.writeUInt8(distance(item.yes), here * 8 + 2);
-    code.writeUInt8(distance(item.no), here * 8 + 3);
-    code.writeUInt32LE(item.k, here * 8 + 4);
+    const isCurrent = at++;
+    const distance = (label: string | undefined) => (label === undefined ? 0 : labels.get(label)! - isCurrent - 1);
+    code.writeUInt16LE(item.code, isCurrent * 8);
+    code.writeUInt8(distance(item.yes), isCurrent * 8 + 2);
+    code.writeUInt8(distance(item.no), isCurrent * 8 + 3);
+    code.writeUInt32LE(item.k, isCurrent * 8 + 4);
   }
   return code;
 }

@@ -8,7 +8,7 @@ import { ALLOW, compileFilter, errno, type FilterPlan } from "./filter.ts";
 const EPERM = errno(1);
 const ENOSYS = errno(38);
 
-/** Runs a filter as the kernel does. Returns what it decides for a system call of this processor. */
+/** Evaluates a filter as the kernel does. Returns its action for a system call of this architecture. */
 function decide(plan: FilterPlan, call: string | number, ...args: bigint[]): number {
   const data = Buffer.alloc(64);
   data.writeUInt32LE(typeof call === "number" ? call : systemCalls("x64").get(call)!, 0);
@@ -25,7 +25,7 @@ function decide(plan: FilterPlan, call: string | number, ...args: bigint[]): num
   }
 }
 
-test("the default profile allows ordinary programs, and refuses what reaches the machine's kernel", () => {
+test("the default profile allows ordinary calls and denies those that affect the node's kernel", () => {
   const plain = defaultProfile("x64", ["chown"]);
   for (const [call, args, action] of [
     ["read", [], ALLOW],
@@ -48,7 +48,7 @@ test("the default profile allows ordinary programs, and refuses what reaches the
   assert.equal(decide(admin, "keyctl"), EPERM);
 });
 
-test("a profile file applies conditions on arguments, and the limits to capabilities and processors", () => {
+test("a profile file applies argument conditions and its capability and architecture filters", () => {
   const all = (op: string, value: number, valueTwo = 0) => [{ index: 1, value, valueTwo, op: `SCMP_CMP_${op}` }];
   const profile = {
     defaultAction: "SCMP_ACT_ERRNO",

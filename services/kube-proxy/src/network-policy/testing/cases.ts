@@ -7,11 +7,11 @@ type Spec = NonNullable<NetworkPolicy["spec"]>;
 export interface Step {
   /** Policies by "namespace/name". They replace those of the step before. */
   policies: Record<string, Spec>;
-  /** Labels that are added, by "namespace/pod" or "namespace". */
+  /** Labels to add, by "namespace/pod" or "namespace". */
   labels?: Record<string, Record<string, string>>;
   port: number;
   protocol?: Protocol;
-  /** Exceptions from "everybody may connect to everybody", such as "x/* > y/a no". Later ones win. */
+  /** Exceptions from allow-all, such as "x/* > y/a no". Later ones win. */
   expect: string[];
 }
 

@@ -1,0 +1,47 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: components}
+spec:
+  minutes: 10
+  images: [web]
+  setUp: |
+    kubectl create deployment site --image=lab/web:v1
+    kubectl expose deployment site --port=80 --type=NodePort
+    kubectl rollout status deployment/site --timeout=120s
+  steps:
+    - name: look
+      record:
+        - {name: machines, value: machines.size()}
+        - {name: servers, value: "components.filter(c, c.component == 'kube-apiserver').size()"}
+        - {name: scheduler, value: schedulerLeader, when: schedulerLeader != ''}
+      ask:
+        - {name: count, is: seen.machines}
+        - {name: leader, is: seen.scheduler}
+      solution: |
+        answer count="$(kubectl get nodes --no-headers | wc -l)"
+        answer leader="$(flotilla status | sed -n 's/^kube-scheduler@\([a-z0-9]*\) .*leader$/\1/p')"
+
+    - name: predict
+      predict:
+        - {name: kubectl, is: seen.apiAnswers}
+        - {name: site, is: seen.siteAnswers}
+      solution: answer kubectl=no site=yes
+
+    - name: freeze
+      probes: [{name: site, every_ms: 100, http: {service: site}}]
+      record:
+        # The address of the site is found out while the API servers still work.
+        - {name: reached, value: "true", when: probe.site.ok > 0}
+        - {name: frozen, value: seen.servers, when: "components.filter(c, c.component == 'kube-apiserver').all(c, c.state == 'paused')"}
+        - {name: pages, value: probe.site.ok}
+        - {name: siteAnswers, value: probe.site.ok > seen.pages, when: now > at.frozen + 1.5}
+        - {name: apiAnswers, value: output == 'yes'}
+      command: kubectl get --raw=/readyz --request-timeout=1s >/dev/null 2>&1 && echo yes || echo no
+      solution: |
+        sleep 1
+        for server in $(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p'); do flotilla pause $server; done
+
+    - name: thaw
+      done: components.all(c, c.state == 'running')
+      solution: |
+        for server in $(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p'); do flotilla resume $server; done

@@ -1,0 +1,81 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: self-healing}
+spec:
+  minutes: 15
+  needs: {controlPlanes: 1, workers: 2}
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    replicas: [3, 4]
+  observe: [pods, nodes]
+  setUp: |
+    kubectl apply -f - <<EOF
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $app}
+    spec:
+      replicas: $replicas
+      selector: {matchLabels: {app: $app}}
+      template:
+        metadata: {labels: {app: $app}}
+        spec:
+          containers: [{name: web, image: "lab/web:v1"}]
+          # Pods wait for a lost node for five minutes by default. That would be too long for a lab.
+          tolerations:
+          - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 2}
+          - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 2}
+          topologySpreadConstraints:
+          - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: $app}}}
+    EOF
+    kubectl rollout status deployment/$app --timeout=120s
+  steps:
+    - name: predict
+      predict:
+        - {name: podSeconds, is: seen.podGap, within: 2}
+        - {name: containerSeconds, is: seen.containerGap, within: 2}
+        - {name: workerSeconds, is: seen.workerGap, within: 10}
+      solution: answer podSeconds=2 containerSeconds=1 workerSeconds=10
+
+    - name: pod
+      record:
+        - {name: uids, value: "pods.alive().map(p, p.metadata.uid)", when: pods.ready() == my.replicas}
+        - {name: podGone, value: pods.ready(), when: "pods.ready() < my.replicas && seen.uids.size() > 0"}
+        - name: podBack
+          value: "pods.alive().filter(p, !(p.metadata.uid in seen.uids))[0].metadata.name"
+          when: pods.ready() == my.replicas
+        - {name: podGap, value: at.podBack - at.podGone}
+      solution: |
+        kubectl delete "$(kubectl get pods -o name | head -1)" --wait=false
+
+    - name: container
+      record:
+        - name: container
+          value: "pods.alive().filter(p, p.status.containerStatuses[0].restartCount > 0 && p.is('Ready'))[0].metadata.name"
+        - name: containerGap
+          value: >-
+            pods.named(seen.container).status.containerStatuses.map(c,
+            (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
+      solution: |
+        kubectl exec deployment/$app -- kill 1
+
+    - name: worker
+      record:
+        - name: lost
+          value: machines.filter(m, m.state != 'running')[0].name
+          when: "pods.exists(p, p.spec.nodeName == machines.filter(m, m.state != 'running')[0].name)"
+        - {name: noticed, value: "!nodes.named(seen.lost).is('Ready')", when: "!nodes.named(seen.lost).is('Ready')"}
+        - {name: noticedAfter, value: at.noticed - at.lost}
+        - {name: replaced, value: "true", when: "pods.filter(p, p.spec.nodeName != seen.lost).ready() == my.replicas"}
+        - {name: workerGap, value: at.replaced - at.lost}
+      solution: |
+        flotilla kill "$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
+
+    - name: return
+      predict:
+        - {name: back, is: seen.movedBack}
+      record:
+        - {name: movedBack, value: "pods.alive().exists(p, p.spec.nodeName == seen.lost)", when: "nodes.named(seen.lost).is('Ready')"}
+      solution: |
+        answer back=no
+        flotilla start "$(kubectl get nodes --no-headers | sed -n 's/ .*NotReady.*//p' | head -1)"

@@ -1,0 +1,63 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: rolling-updates}
+spec:
+  minutes: 15
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    bad: [v7, v8, v9]
+  observe: [pods]
+  setUp: |
+    kubectl apply -f - <<EOF
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $app}
+    spec:
+      replicas: 3
+      selector: {matchLabels: {app: $app}}
+      template:
+        metadata: {labels: {app: $app}}
+        spec:
+          containers:
+          - name: web
+            image: lab/web:v1
+            # A pod that has to end answers for one more second, until no node sends it requests any more.
+            env: [{name: DRAIN, value: "1"}]
+            readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 1}
+    EOF
+    kubectl expose deployment $app --port=80 --type=NodePort
+    kubectl rollout status deployment/$app --timeout=120s
+  steps:
+    - name: predict
+      predict:
+        - {name: lost, is: seen.lost}
+        - {name: down, is: seen.outage}
+      solution: answer lost=0 down=no
+
+    - name: update
+      probes: [{name: site, every_ms: 25, http: {service: "$app"}}]
+      record:
+        - name: updated
+          value: pods.ready()
+          when: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
+        - {name: served, value: probe.site.ok}
+        - {name: lost, value: probe.site.failed}
+      solution: kubectl set image deployment/$app web=lab/web:v2
+
+    - name: break
+      probes: [{name: site, every_ms: 25, http: {service: "$app"}}]
+      record:
+        - name: reason
+          value: >-
+            pods.filter(p, p.spec.containers[0].image == 'lab/web:' + my.bad)[0].status.containerStatuses[0].state.waiting.reason
+          when: >-
+            pods.filter(p, p.spec.containers[0].image == 'lab/web:' + my.bad)[0].status.containerStatuses[0].state.waiting.reason
+            in ['ErrImagePull', 'ImagePullBackOff']
+        - {name: working, value: pods.ready()}
+        - {name: outage, value: probe.site.gap > 2.0, when: now > at.reason + 1.0}
+      solution: kubectl set image deployment/$app web=lab/web:$bad
+
+    - name: undo
+      done: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
+      solution: kubectl rollout undo deployment/$app

@@ -1,0 +1,58 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: services}
+spec:
+  minutes: 15
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    replicas: [2, 4, 5]
+  observe: [pods, services]
+  setUp: |
+    kubectl create deployment $app --image=lab/web:v1 --replicas=$replicas
+    kubectl create deployment visitor --image=lab/web:v1
+    kubectl rollout status deployment/$app --timeout=120s
+    kubectl rollout status deployment/visitor --timeout=120s
+  steps:
+    - name: expose
+      record:
+        - {name: address, value: services.named(my.app).spec.clusterIP, when: "services.named(my.app).spec.type == 'NodePort'"}
+      ask:
+        - {name: address, is: seen.address}
+      solution: |
+        kubectl expose deployment $app --port=80 --type=NodePort
+        answer address="$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')"
+
+    - name: predict
+      predict:
+        - {name: share, is: seen.share, within: 10}
+      solution: answer share=$((100 / replicas))
+
+    - name: ask
+      probes: [{name: site, every_ms: 20, http: {service: "$app"}}]
+      record:
+        - {name: requests, value: probe.site.ok, when: probe.site.ok >= 60 && probe.site.answers.size() > 1}
+        - name: share
+          value: 100.0 * double(probe.site.answers[probe.site.answers.map(text, text)[0]]) / double(probe.site.ok)
+      ask:
+        - {name: pods, is: my.replicas}
+      solution: answer pods=$replicas
+
+    - name: name
+      command: kubectl exec deployment/visitor -- timeout 2 wget -qO- http://$app/
+      record:
+        - {name: fullName, value: "my.app + '.lab-services.svc.cluster.local'", when: "output.startsWith('v1 ' + my.app)"}
+      ask:
+        - {name: name, is: seen.fullName}
+      solution: answer name="$(kubectl exec deployment/visitor -- nslookup $app.lab-services.svc.cluster.local | sed -n 's/^Name:[[:space:]]*//p' | head -1)"
+
+    - name: headless
+      predict:
+        - {name: addresses, is: seen.addresses}
+      command: |
+        kubectl exec deployment/visitor -- nslookup $app-pods.lab-services.svc.cluster.local | sed '1,/^$/d' | grep -c ^Address
+      record:
+        - {name: addresses, value: int(output), when: "services.named(my.app + '-pods').spec.clusterIP == 'None' && int(output) > 0"}
+      solution: |
+        answer addresses=$replicas
+        kubectl expose deployment $app --name=$app-pods --port=80 --cluster-ip=None

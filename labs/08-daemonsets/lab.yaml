@@ -1,0 +1,73 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: daemonsets}
+spec:
+  minutes: 15
+  needs: {controlPlanes: 1, workers: 2}
+  images: [web]
+  values:
+    app: [collector, scanner, watcher, cleaner]
+  observe: [pods, nodes, daemonsets]
+  cleanUp: |
+    kubectl uncordon -l '!node-role.kubernetes.io/control-plane' >/dev/null
+  steps:
+    - name: predict
+      predict:
+        - {name: pods, is: seen.first}
+      solution: answer pods="$(kubectl get nodes --no-headers -l '!node-role.kubernetes.io/control-plane' | wc -l)"
+
+    - name: create
+      record:
+        - name: first
+          value: pods.ready()
+          when: >-
+            daemonsets.named(my.app).status.desiredNumberScheduled > 0 &&
+            daemonsets.named(my.app).status.desiredNumberScheduled == pods.ready()
+        - {name: nodes, value: nodes.size()}
+      solution: |
+        kubectl apply -f - <<EOF
+        apiVersion: apps/v1
+        kind: DaemonSet
+        metadata: {name: $app}
+        spec:
+          selector: {matchLabels: {app: $app}}
+          template:
+            metadata: {labels: {app: $app}}
+            spec:
+              containers: [{name: main, image: "lab/web:v1"}]
+        EOF
+
+    - name: taint
+      record:
+        - {name: taint, value: "nodes.filter(n, n.spec.?taints.orValue([]).size() > 0)[0].spec.taints[0].key"}
+      ask:
+        - {name: taint, is: seen.taint}
+      solution: |
+        answer taint="$(kubectl get nodes -o jsonpath='{.items[*].spec.taints[0].key}' | cut -d' ' -f1)"
+
+    - name: tolerate
+      record:
+        # The new version must have replaced all old pods, because the next step looks for pods that disappear.
+        - name: all
+          value: pods.ready()
+          when: >-
+            pods.ready() == nodes.size() && pods.size() == nodes.size() && pods.all(p,
+            p.metadata.labels['controller-revision-hash'] == pods[0].metadata.labels['controller-revision-hash'])
+      solution: |
+        kubectl patch daemonset $app -p '{"spec":{"template":{"spec":{"tolerations":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]}}}}'
+
+    - name: cordon
+      predict:
+        - {name: returns, is: seen.returned}
+      record:
+        - name: cordoned
+          value: nodes.filter(n, n.spec.?unschedulable.orValue(false))[0].metadata.name
+        - name: uid
+          value: "pods.filter(p, p.spec.nodeName == seen.cordoned)[0].metadata.uid"
+        - {name: gone, value: "true", when: "!pods.alive().exists(p, p.metadata.uid == seen.uid)"}
+        - {name: returned, value: "pods.exists(p, p.spec.nodeName == seen.cordoned && p.metadata.uid != seen.uid)", when: now > at.gone + 1.5}
+      solution: |
+        answer returns=yes
+        kubectl cordon worker1
+        sleep 1
+        kubectl delete "$(kubectl get pods --field-selector spec.nodeName=worker1 -o name | head -1)"

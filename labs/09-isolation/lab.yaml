@@ -1,0 +1,63 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: isolation}
+spec:
+  minutes: 20
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    who: [ana, luis, marta, pablo, irene]
+    limit: [2, 3, 4]
+  observe: [pods, replicasets, serviceaccounts, resourcequotas, networkpolicies]
+  setUp: |
+    kubectl create deployment $app --image=lab/web:v1
+    kubectl expose deployment $app --port=80
+    kubectl rollout status deployment/$app --timeout=120s
+  steps:
+    - name: quota
+      predict:
+        - {name: pods, is: seen.pods}
+      record:
+        - {name: hard, value: "int(resourcequotas[0].status.hard.pods)", when: "resourcequotas[0].status.hard.pods == string(my.limit)"}
+        - {name: pods, value: pods.ready(), when: "pods.ready() == my.limit && replicasets.exists(r, r.is('ReplicaFailure'))"}
+      solution: |
+        answer pods=$limit
+        kubectl create quota small --hard=pods=$limit
+        kubectl scale deployment $app --replicas=8
+
+    - name: nobody
+      predict:
+        - {name: may, is: seen.may}
+      record:
+        - {name: account, value: my.who, when: "serviceaccounts.exists(a, a.metadata.name == my.who)"}
+        - {name: may, value: output == 'yes', when: "output in ['yes', 'no'] && now > at.account + 0.8"}
+      command: kubectl auth can-i list pods --as=system:serviceaccount:$namespace:$who || true
+      solution: |
+        answer may=no
+        kubectl create serviceaccount $who
+
+    - name: allow
+      predict:
+        - {name: secrets, is: seen.secrets}
+      command: |
+        kubectl auth can-i list pods --as=system:serviceaccount:$namespace:$who || true
+        kubectl auth can-i list secrets --as=system:serviceaccount:$namespace:$who || true
+      record:
+        - {name: secrets, value: "output.endsWith('yes')", when: "output.startsWith('yes')"}
+      solution: |
+        answer secrets=no
+        kubectl create rolebinding reader --clusterrole=view --serviceaccount=$namespace:$who
+
+    - name: network
+      command: |
+        kubectl exec deployment/$app -- timeout 3 wget -qO- http://$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')/ >/dev/null 2>&1 && echo open || echo closed
+      record:
+        - {name: closed, value: output, when: networkpolicies.size() > 0 && output == 'closed'}
+      solution: |
+        for i in 1 2 3; do kubectl exec deployment/$app -- wget -qO- http://$app/; done
+        kubectl apply -f - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: closed}
+        spec: {podSelector: {}, policyTypes: [Ingress]}
+        EOF

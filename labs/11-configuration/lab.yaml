@@ -1,0 +1,63 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: configuration}
+spec:
+  minutes: 15
+  images: [web]
+  values:
+    password: [tortuga-71, volcan-28, guitarra-54, mercado-93, lechuza-36]
+    language: [en, fr, pt, it]
+  observe: [pods]
+  setUp: |
+    kubectl create secret generic door --from-literal=password=$password
+    kubectl create configmap settings --from-literal=LANGUAGE=es
+    kubectl apply -f - <<EOF
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: shop}
+    spec:
+      selector: {matchLabels: {app: shop}}
+      template:
+        metadata: {labels: {app: shop}}
+        spec:
+          containers: [{name: web, image: "lab/web:v1", envFrom: [{configMapRef: {name: settings}}]}]
+    EOF
+    kubectl rollout status deployment/shop --timeout=120s
+  steps:
+    - name: predict
+      predict:
+        - {name: changes, is: seen.changed}
+      solution: answer changes=no
+
+    - name: change
+      command: |
+        kubectl get configmap settings -o jsonpath='{.data.LANGUAGE}'
+        kubectl exec deployment/shop -- sh -c 'echo " $LANGUAGE"'
+      record:
+        - {name: written, value: my.language, when: "output.startsWith(my.language + ' ')"}
+        - {name: changed, value: output.endsWith(my.language), when: now > at.written + 1.5}
+      solution: |
+        kubectl patch configmap settings -p "{\"data\":{\"LANGUAGE\":\"$language\"}}"
+
+    - name: restart
+      command: kubectl exec deployment/shop -- sh -c 'echo "$LANGUAGE"'
+      done: output == my.language
+      solution: kubectl rollout restart deployment/shop
+
+    - name: secret
+      ask:
+        - {name: password, is: my.password}
+      solution: |
+        answer password="$(kubectl get secret door -o jsonpath='{.data.password}' | base64 -d)"
+
+    - name: disk
+      predict:
+        - {name: readable, is: seen.found > 0}
+      command: flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l"
+      record:
+        - {name: found, value: int(output)}
+      ask:
+        - {name: files, is: seen.found}
+      solution: |
+        answer readable=yes
+        answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l")"

@@ -1,0 +1,51 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: deployment-to-pod}
+spec:
+  minutes: 15
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    replicas: [2, 3]
+  observe: [pods, deployments, replicasets]
+  setUp: |
+    for part in $(flotilla status | sed -n 's/^\(kube-\(scheduler\|controller-manager\)@[a-z0-9]*\) .*/\1/p'); do
+      flotilla pause $part >/dev/null &
+    done
+    wait
+  steps:
+    - name: store
+      predict:
+        - {name: deployments, is: seen.deployments}
+        - {name: pods, is: seen.podsAtFirst}
+      record:
+        - {name: deployments, value: deployments.size(), when: deployments.size() > 0}
+        - {name: podsAtFirst, value: pods.size(), when: now > at.deployments + 1.0}
+      solution: |
+        answer deployments=1 pods=0
+        kubectl create deployment $app --image=lab/web:v1 --replicas=$replicas
+
+    - name: controllers
+      predict:
+        - {name: created, is: seen.created}
+        - {name: running, is: seen.running}
+      record:
+        - {name: created, value: pods.size(), when: pods.size() == my.replicas}
+        - {name: sets, value: replicasets.size()}
+        - {name: running, value: pods.ready(), when: now > at.created + 1.0}
+      solution: |
+        answer created=$replicas running=0
+        for part in $(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .*/\1/p'); do flotilla resume $part; done
+
+    - name: scheduler
+      record:
+        - {name: placed, value: "pods.map(p, p.spec.nodeName).join(', ')", when: "pods.all(p, p.spec.nodeName != '')"}
+        - {name: ready, value: pods.ready(), when: pods.ready() == my.replicas}
+      solution: |
+        for part in $(flotilla status | sed -n 's/^\(kube-scheduler@[a-z0-9]*\) .*/\1/p'); do flotilla resume $part; done
+
+    - name: order
+      ask:
+        - {name: first, is: "['kube-apiserver', 'apiserver', 'api server']"}
+        - {name: last, is: "['kubelet', 'the kubelet', 'el kubelet']"}
+      solution: answer first=kube-apiserver last=kubelet

@@ -1,0 +1,50 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: quorum-loss}
+spec:
+  minutes: 15
+  needs: {controlPlanes: 3, workers: 1}
+  images: [web]
+  setUp: |
+    kubectl create deployment site --image=lab/web:v1
+    kubectl expose deployment site --port=80 --type=NodePort
+    kubectl rollout status deployment/site --timeout=120s
+  steps:
+    - name: predict
+      predict:
+        - {name: one, is: seen.oneWrites}
+        - {name: two, is: seen.twoWrites}
+        - {name: site, is: seen.siteAnswers}
+      solution: answer one=yes two=no site=yes
+
+    - name: one
+      probes: [{name: writes, every_ms: 50, write: true}]
+      record:
+        - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].machine"}
+        - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5}
+      solution: flotilla pause etcd@cp1
+
+    - name: two
+      probes:
+        - {name: writes, every_ms: 50, write: true}
+        - {name: site, every_ms: 50, http: {service: site}}
+      record:
+        - {name: reached, value: "true", when: probe.site.ok > 0}
+        - {name: count, value: "2", when: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size() == 2"}
+        - {name: pages, value: probe.site.ok}
+        - {name: twoWrites, value: probe.writes.silence < 1.5, when: now > at.count + 3.0}
+        - {name: siteAnswers, value: probe.site.ok > seen.pages}
+      solution: |
+        sleep 1
+        flotilla pause etcd@cp2
+
+    - name: back
+      probes: [{name: writes, every_ms: 50, write: true}]
+      record:
+        - {name: woken, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size()", when: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size() < 2"}
+        - {name: again, value: probe.writes.ok, when: probe.writes.ok > 0 && probe.writes.silence < 1.0}
+      ask:
+        - {name: five, is: "2"}
+      solution: |
+        flotilla resume etcd@cp2
+        answer five=2

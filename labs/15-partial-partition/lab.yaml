@@ -1,0 +1,60 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: partial-partition}
+spec:
+  minutes: 15
+  needs: {controlPlanes: 3, workers: 0}
+  steps:
+    - name: find
+      record:
+        - {name: leader, value: etcdLeader, when: etcdLeader != ''}
+        - {name: near, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[0].machine"}
+        - {name: far, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[1].machine"}
+      ask:
+        - {name: leader, is: seen.leader}
+      solution: |
+        answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+
+    - name: predict
+      predict:
+        - {name: elections, is: seen.elections}
+        - {name: writes, is: seen.writes}
+      solution: answer elections=0 writes=yes
+
+    - name: cut
+      probes: [{name: writes, every_ms: 50, write: true}]
+      record:
+        - {name: term, value: term, when: probe.writes.ok > 0}
+        - {name: cut, value: "true", when: "cuts.exists(c, c.from == seen.leader && c.to == seen.near)"}
+        - {name: elections, value: term - seen.term, when: now > at.cut + 10.0}
+        - {name: writes, value: probe.writes.silence < 2.0}
+      solution: |
+        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+        near="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"
+        flotilla chaos inject cut "$leader" "$near" --for 2m
+
+    - name: both
+      probes: [{name: writes, every_ms: 50, write: true}]
+      predict:
+        - {name: next, is: seen.next}
+      record:
+        - {name: alone, value: "true", when: "cuts.exists(c, c.from == seen.leader && c.to == seen.far)"}
+        - {name: next, value: etcdLeader, when: etcdLeader != '' && etcdLeader != seen.leader}
+        - {name: gap, value: probe.writes.gap, when: now > at.next + 1.0 && probe.writes.silence < 0.5}
+      solution: |
+        answer next=cp2
+        leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+        for other in $(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader"); do
+          flotilla chaos inject cut "$leader" "$other" --for 2m
+        done
+
+    - name: repair
+      record:
+        - {name: whole, value: "true", when: cuts.size() == 0}
+        - {name: last, value: etcdLeader, when: etcdLeader != '' && now > at.whole + 1.0}
+      ask:
+        - {name: last, is: seen.last}
+      solution: |
+        flotilla chaos stop --all
+        sleep 2
+        answer last="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"

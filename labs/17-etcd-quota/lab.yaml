@@ -1,0 +1,85 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: etcd-quota}
+spec:
+  minutes: 20
+  needs: {realMachines: true}
+  images: [web]
+  values:
+    app: [library, museum, theatre, cinema, harbour]
+    kilobytes: [700, 800, 900, 1000]
+  observe: [configmaps]
+  # The store gets a limit of 20 MB more than it has, so that it is full within a minute.
+  setUp: |
+    kubectl create deployment $app --image=lab/web:v1
+    kubectl expose deployment $app --port=80 --type=NodePort
+    size="$(flotilla etcdctl endpoint status -w json | sed 's/.*"dbSize":\([0-9]*\).*/\1/')"
+    flotilla up --etcd-flag quota-backend-bytes=$((size + 20000000)) >/dev/null 2>&1
+    head -c ${kilobytes}000 /dev/zero | tr '\0' x > text
+    kubectl create configmap $app --from-file=text
+    rm text
+    kubectl rollout status deployment $app --timeout=120s
+  cleanUp: |
+    revision="$(flotilla etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
+    flotilla etcdctl compaction "$revision"
+    flotilla etcdctl defrag
+    flotilla etcdctl alarm disarm
+  steps:
+    - name: look
+      command: &size flotilla etcdctl endpoint status -w json | sed 's/.*"dbSize":\([0-9]*\).*/\1/'
+      record:
+        - {name: size, value: double(output) / 1000000.0}
+      ask:
+        - {name: size, is: seen.size, within: 1}
+      solution: answer size="$(flotilla etcdctl endpoint status | head -1 | cut -d, -f4)"
+
+    - name: predict
+      predict:
+        - {name: writes, is: seen.writes, within: 4}
+        - {name: site, is: seen.site}
+      solution: answer writes=20 site=yes
+
+    - name: fill
+      probes: [{name: site, every_ms: 200, http: {service: $app}}]
+      # The last write that was accepted, as soon as there is an alarm.
+      command: |
+        if flotilla etcdctl alarm list | grep -q NOSPACE; then
+          kubectl get configmap $app -o jsonpath='{.metadata.annotations.try}'
+        fi
+      record:
+        - {name: writes, value: int(output)}
+        - {name: site, value: probe.site.silence < 3.0, when: now > at.writes + 5.0}
+      solution: |
+        for i in $(seq 60); do kubectl annotate configmap $app try=$i --overwrite || break; done
+
+    - name: delete
+      probes: [{name: writes, every_ms: 200, write: true}]
+      predict:
+        - {name: helps, is: seen.helps}
+      record:
+        - {name: deleted, value: "true", when: "!configmaps.exists(c, c.metadata.name == my.app)"}
+        - {name: helps, value: probe.writes.ok > 0, when: now > at.deleted + 3.0}
+      solution: |
+        answer helps=yes
+        kubectl delete configmap $app
+
+    - name: compact
+      command: *size
+      record:
+        - {name: full, value: double(output) / 1000000.0}
+        - {name: compacted, value: double(output) / 1000000.0, when: double(output) / 1000000.0 < seen.full - 10.0}
+      ask:
+        - {name: alarm, is: "'NOSPACE'"}
+      solution: |
+        sleep 2
+        revision="$(flotilla etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
+        flotilla etcdctl compaction "$revision"
+        flotilla etcdctl defrag
+        answer alarm="$(flotilla etcdctl alarm list | sed 's/.*alarm:\([A-Z]*\).*/\1/')"
+
+    - name: disarm
+      probes: [{name: writes, every_ms: 200, write: true}]
+      record:
+        - {name: works, value: "true", when: probe.writes.ok > 0}
+        - {name: outage, value: at.works - at.writes}
+      solution: flotilla etcdctl alarm disarm

@@ -1,0 +1,119 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: fencing}
+spec:
+  minutes: 15
+  needs: {controlPlanes: 1, workers: 1}
+  images: [store]
+  values:
+    first: [ana, eva, iris, nora]
+    second: [ben, hugo, leo, omar]
+    seats: [400, 500, 600, 700, 800]
+  observe: [pods]
+  # The store and the second seller are on a control plane, so that a paused worker only stops the first one. Both tolerate a machine
+  # that is away, because an eviction would end the experiment.
+  setUp: |
+    plane="$(kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[0].metadata.name}')"
+    worker="$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o jsonpath='{.items[0].metadata.name}')"
+    kubectl apply -f - <<EOF
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: store}
+    spec:
+      runtimeClassName: process
+      nodeName: $plane
+      containers:
+      - name: etcd
+        image: lab/store:v1
+        command: [etcd]
+        args: [--data-dir=/data/etcd, --listen-client-urls=http://0.0.0.0:2379, --advertise-client-urls=http://localhost:2379]
+        readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 5}
+        volumeMounts: [{name: data, mountPath: /data}]
+      volumes: [{name: data, emptyDir: {}}]
+    EOF
+    kubectl wait pod/store --for=condition=Ready --timeout=120s
+    kubectl exec store -- etcdctl put office/fence no
+    kubectl exec store -- etcdctl put office/left $seats
+    store="$(kubectl get pod store -o jsonpath='{.status.podIP}')"
+    seller() {
+      kubectl apply -f - <<EOF
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: $1, labels: {app: seller}}
+    spec:
+      runtimeClassName: process
+      nodeName: $2
+      terminationGracePeriodSeconds: 0
+      tolerations: [{operator: Exists}]
+      containers:
+      - name: seller
+        image: lab/store:v1
+        env: [{name: ETCDCTL_ENDPOINTS, value: "http://$store:2379"}, {name: NAME, value: $1}]
+        command: [etcdctl, lock, key, --, sh, -c]
+        args:
+        - |
+          echo "I have the key."
+          while :; do
+            set -- \$(etcdctl get office/ --prefix --print-value-only)
+            left=\$((\$2 - 1))
+            sleep 1
+            answer="\$({
+              test \$1 = no || echo "version(\"\$ETCD_LOCK_KEY\") > \"0\""
+              printf '\nput office/left %s\nput sale/%s/%s sold\n\nput refused/%s %s\n\n' \$left \$NAME \$left \$NAME \$left
+            } | etcdctl txn | head -n 1)"
+            test "\$answer" = SUCCESS || { echo "Seat \$left: refused."; exit 1; }
+            echo "Seat \$left: sold."
+          done
+    EOF
+    }
+    seller $first $worker
+    until kubectl exec store -- etcdctl get sale/$first/ --prefix --keys-only | grep -q sale; do sleep 0.5; done
+    seller $second $plane
+    kubectl wait pod -l app=seller --for=condition=Ready --timeout=60s
+  steps:
+    - name: find
+      record:
+        - {name: machine, value: pods.named(my.first).spec.nodeName}
+      ask:
+        - {name: holder, is: my.first}
+        - {name: machine, is: seen.machine}
+      solution: |
+        for seller in $first $second; do
+          if kubectl logs $seller | grep -q sold; then answer holder=$seller; fi
+        done
+        answer machine="$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+
+    - name: pause
+      predict:
+        - {name: seconds, is: seen.takeover, within: 4}
+      command: kubectl exec store -- etcdctl get sale/$second/ --prefix --keys-only --limit=1
+      record:
+        - {name: paused, value: "true", when: "machines.exists(m, m.name == seen.machine && m.state == 'paused')"}
+        - {name: took, value: "true", when: output != ''}
+        - {name: takeover, value: at.took - at.paused}
+      solution: |
+        answer seconds=10
+        flotilla pause "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+
+    - name: resume
+      predict:
+        - {name: both, is: seen.twice > 0}
+      # How many seats were sold by both.
+      command: kubectl exec store -- etcdctl get sale/ --prefix --keys-only | sed -n 's/^sale.*\///p' | sort | uniq -d | wc -l
+      record:
+        - {name: resumed, value: "true", when: "machines.exists(m, m.name == seen.machine && m.state == 'running')"}
+        - {name: twice, value: int(output), when: now > at.resumed + 15.0}
+      solution: |
+        answer both=no
+        flotilla resume "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+
+    - name: fence
+      command: kubectl exec store -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p' | head -n 1
+      record:
+        - {name: refused, value: output, when: output != ''}
+      ask:
+        - {name: refused, is: seen.refused}
+      solution: |
+        kubectl exec store -- etcdctl put office/fence yes
+        until kubectl exec store -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
+        answer refused="$(kubectl exec store -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p')"

@@ -1,0 +1,131 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: member-add}
+spec:
+  minutes: 20
+  needs: {realMachines: true}
+  images: [store]
+  values:
+    member: [lima, quito, bogota, madrid, sevilla]
+    stock: [17, 23, 38, 46, 59, 64, 72, 85]
+  observe: [pods, deployments]
+  # A small store of its own, in pods: the cluster's data can't be harmed, whatever the learner does.
+  setUp: |
+    kubectl apply -f - <<EOF
+    apiVersion: v1
+    kind: Service
+    metadata: {name: store}
+    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: store}, ports: [{port: 2380}]}
+    ---
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: store, labels: {app: store}}
+    spec:
+      runtimeClassName: process
+      containers:
+      - name: etcd
+        image: lab/store:v1
+        command: [etcd]
+        args:
+        - --name=store
+        - --data-dir=/data/etcd
+        - --listen-client-urls=http://0.0.0.0:2379
+        - --advertise-client-urls=http://store:2379
+        - --listen-peer-urls=http://0.0.0.0:2380
+        - --initial-advertise-peer-urls=http://store:2380
+        - --initial-cluster=store=http://store:2380
+        readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 2}
+        volumeMounts: [{name: data, mountPath: /data}]
+      volumes: [{name: data, emptyDir: {}}]
+    ---
+    apiVersion: v1
+    kind: Service
+    metadata: {name: $member}
+    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: $member}, ports: [{port: 2380}]}
+    ---
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: $member}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}
+    ---
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $member}
+    spec:
+      replicas: 0
+      strategy: {type: Recreate}
+      selector: {matchLabels: {app: $member}}
+      template:
+        metadata: {labels: {app: $member}}
+        spec:
+          runtimeClassName: process
+          containers:
+          - name: etcd
+            image: lab/store:v1
+            command: [etcd]
+            env: [{name: PORT, value: "2380"}]
+            args:
+            - --name=$member
+            - --data-dir=/data/etcd
+            - --listen-client-urls=http://0.0.0.0:2379
+            - --advertise-client-urls=http://$member:2379
+            - --listen-peer-urls=http://0.0.0.0:\$(PORT)
+            - --initial-advertise-peer-urls=http://$member:\$(PORT)
+            - --initial-cluster=store=http://store:2380,$member=http://$member:\$(PORT)
+            - --initial-cluster-state=existing
+            volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: $member}}]
+    EOF
+    kubectl wait pod/store --for=condition=Ready --timeout=120s
+    kubectl exec store -- etcdctl put stock $stock
+  steps:
+    - name: predict
+      predict:
+        - {name: works, is: seen.worked}
+      solution: answer works=yes
+
+    - name: typo
+      # The port of the member that has never run.
+      command: &port |
+        kubectl exec store -- wget -qO- --post-data='{}' http://127.0.0.1:2379/v3/cluster/member/list |
+          tr '{' '\n' | grep -v '"name"' | sed -n 's/.*"peerURLs":\["http:[^:]*:\([0-9]*\)".*/\1/p'
+      record:
+        - {name: port, value: output, when: output != ''}
+        - {name: worked, value: "pods.named('store').is('Ready')", when: now > at.port + 8.0}
+      solution: kubectl exec store -- etcdctl member add $member --peer-urls=http://$member:2830
+
+    - name: undo
+      ask:
+        - {name: majority, is: "2"}
+      solution: answer majority=2
+
+    - name: join
+      record:
+        - {name: joined, value: "true", when: "pods.named('store').is('Ready') && pods.filter(p, p.metadata.name != 'store').ready() == 1"}
+        - {name: outage, value: at.joined - at.port}
+      solution: |
+        kubectl set env deployment/$member PORT=2830
+        kubectl scale deployment/$member --replicas=1
+
+    - name: remove
+      command: kubectl exec store -- etcdctl member list
+      done: "!output.contains(my.member) && output.contains('store') && pods.named('store').is('Ready') && pods.alive().size() == 1"
+      solution: |
+        kubectl exec store -- etcdctl member remove "$(kubectl exec store -- etcdctl member list | sed -n "s/, started, $member.*//p")"
+        kubectl scale deployment/$member --replicas=0
+
+    - name: learner
+      predict:
+        - {name: again, is: seen.workedAgain}
+      command: *port
+      record:
+        - {name: learnerPort, value: output, when: output != ''}
+        - {name: workedAgain, value: "pods.named('store').is('Ready')", when: now > at.learnerPort + 8.0}
+      solution: |
+        answer again=yes
+        kubectl exec store -- etcdctl member add $member --learner --peer-urls=http://$member:2830
+
+    - name: data
+      ask:
+        - {name: stock, is: my.stock}
+      solution: answer stock="$(kubectl exec store -- etcdctl get stock --print-value-only)"

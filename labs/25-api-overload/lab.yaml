@@ -1,0 +1,160 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: api-overload}
+spec:
+  minutes: 20
+  needs: {realMachines: true}
+  images: [web]
+  values:
+    shop: [books, flowers, bikes, shoes, toys]
+    agents: [10, 11, 12]
+  observe: [pods, deployments]
+  setUp: |
+    kubectl="$(readlink -f "$(command -v kubectl)")"
+    kubectl apply -f - <<EOF
+    # The whole team has three requests at a time, as if the API servers had no power left for more.
+    apiVersion: flowcontrol.apiserver.k8s.io/v1
+    kind: PriorityLevelConfiguration
+    metadata: {name: lab-team}
+    spec:
+      type: Limited
+      limited:
+        nominalConcurrencyShares: 1
+        borrowingLimitPercent: 0
+        limitResponse: {type: Queue, queuing: {queues: 1, handSize: 1, queueLengthLimit: 5}}
+    ---
+    apiVersion: flowcontrol.apiserver.k8s.io/v1
+    kind: FlowSchema
+    metadata: {name: lab-team}
+    spec:
+      priorityLevelConfiguration: {name: lab-team}
+      matchingPrecedence: 1000
+      rules:
+      - subjects: [{kind: User, user: {name: ops}}, {kind: Group, group: {name: "system:serviceaccounts:$namespace"}}]
+        resourceRules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"]}]
+    ---
+    apiVersion: flowcontrol.apiserver.k8s.io/v1
+    kind: FlowSchema
+    metadata: {name: lab-emergency}
+    spec:
+      priorityLevelConfiguration: {name: workload-high}
+      matchingPrecedence: 2000
+      rules:
+      - subjects: [{kind: User, user: {name: ops}}]
+        resourceRules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"]}]
+    ---
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: RoleBinding
+    metadata: {name: team}
+    roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: admin}
+    subjects: [{kind: User, name: ops}, {kind: ServiceAccount, name: default}]
+    ---
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: {name: scripts}
+    data:
+      # The server waits for this version until its patience is over. So a request takes as long as one that is expensive, and costs
+      # this machine nothing.
+      telemetry: |
+        ask() { while true; do kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=999999999999" >/dev/null 2>&1; done; }
+        for list in 1 2 3 4; do ask & done
+        wait
+      shop: |
+        httpd -p 80 -h /www
+        while true; do
+          if found="\$(timeout 3 kubectl get service stock -o jsonpath='{.spec.clusterIP}')"; then
+            address="\$found"
+            forget="\$((\$(date +%s) + 30))"
+          fi
+          if [ "\$(date +%s)" -lt "\${forget:-0}" ]; then wget -q -O /www/index.html "http://\$address"; else rm -f /www/index.html; fi
+          sleep 2
+        done
+    ---
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $shop}
+    spec:
+      selector: {matchLabels: {app: $shop}}
+      template:
+        metadata: {labels: {app: $shop}}
+        spec:
+          terminationGracePeriodSeconds: 0
+          containers:
+          - name: main
+            image: lab/web:v1
+            command: [sh, /scripts/shop]
+            readinessProbe: {httpGet: {port: 80, path: /}, periodSeconds: 1, failureThreshold: 1}
+            volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
+          volumes:
+          - {name: kubectl, hostPath: {path: "$kubectl"}}
+          - {name: scripts, configMap: {name: scripts}}
+    ---
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: telemetry}
+    spec:
+      replicas: 0
+      selector: {matchLabels: {app: telemetry}}
+      template:
+        metadata: {labels: {app: telemetry}}
+        spec:
+          terminationGracePeriodSeconds: 0
+          containers:
+          - name: main
+            image: lab/web:v1
+            command: [sh, /scripts/telemetry]
+            volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
+          volumes:
+          - {name: kubectl, hostPath: {path: "$kubectl"}}
+          - {name: scripts, configMap: {name: scripts}}
+    EOF
+    kubectl create deployment stock --image=lab/web:v1
+    kubectl expose deployment stock --port=80
+    kubectl expose deployment $shop --port=80 --type=NodePort
+    kubectl rollout status deployment/stock --timeout=120s
+    kubectl rollout status deployment/$shop --timeout=120s
+  cleanUp: |
+    kubectl delete flowschema/lab-team flowschema/lab-emergency prioritylevelconfiguration/lab-team --ignore-not-found
+  steps:
+    - name: predict
+      predict:
+        - {name: team, is: seen.lockedAfter, within: 10}
+        - {name: site, is: seen.darkAfter, within: 15}
+      solution: answer team=5 site=5
+
+    - name: rollout
+      probes: [{name: site, every_ms: 200, http: {service: $shop}}]
+      # Whether the team gets an answer from the API.
+      command: &team |
+        if kubectl --as=ops get deployments --request-timeout=5s >/dev/null 2>&1; then echo yes; else echo no; fi
+      record:
+        - {name: open, value: output, when: "output == 'yes' && probe.site.ok > 0"}
+        - {name: agents, value: "deployments.named('telemetry').spec.replicas", when: "deployments.named('telemetry').spec.replicas > 0"}
+        - {name: locked, value: output, when: output == 'no'}
+        - {name: lockedAfter, value: at.locked - at.agents}
+        - {name: silence, value: probe.site.silence, when: probe.site.silence > 2.0}
+        - {name: darkAfter, value: at.silence - seen.silence - at.agents}
+      solution: kubectl --as=ops scale deployment/telemetry --replicas=$agents
+
+    - name: queue
+      ask:
+        - {name: level, is: "'lab-team'"}
+      solution: |
+        answer level="$(kubectl get flowschema lab-team -o jsonpath='{.spec.priorityLevelConfiguration.name}')"
+
+    - name: door
+      command: *team
+      record:
+        - {name: stillLocked, value: output, when: output == 'no'}
+        - {name: entered, value: "deployments.named('telemetry').status.readyReplicas", when: output == 'yes'}
+        - {name: lockedFor, value: at.entered - at.locked}
+      solution: |
+        sleep 4
+        kubectl patch flowschema lab-emergency --type=merge -p '{"spec":{"matchingPrecedence":500}}'
+
+    - name: end
+      probes: [{name: site, every_ms: 200, http: {service: $shop}}]
+      record:
+        - {name: again, value: "true", when: "deployments.named('telemetry').spec.replicas == 0 && probe.site.ok > 0"}
+        - {name: outage, value: at.again - at.silence + seen.silence}
+      solution: kubectl --as=ops scale deployment/telemetry --replicas=0

@@ -1,0 +1,98 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: all-not-ready}
+spec:
+  minutes: 20
+  needs: {controlPlanes: 1, workers: 2}
+  images: [web]
+  values:
+    app: [shop, news, mail, wiki, forum]
+    replicas: [4, 5, 6]
+  observe: [pods, nodes, endpointslices]
+  setUp: |
+    kubectl apply -f - <<EOF
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: $app}
+    spec:
+      replicas: $replicas
+      selector: {matchLabels: {app: $app}}
+      template:
+        metadata: {labels: {app: $app}}
+        spec:
+          containers: [{name: web, image: "lab/web:v1"}]
+          # Five minutes by default, which would be too long for a lab. Kubelets send heartbeats up to ten seconds apart. With less
+          # than that, the first silent node would lose its pods before the last one is missed.
+          tolerations:
+          - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
+          - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
+          topologySpreadConstraints:
+          - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: $app}}}
+    EOF
+    kubectl expose deployment $app --port=80 --type=NodePort
+    kubectl rollout status deployment/$app --timeout=120s
+  steps:
+    - name: predict
+      predict:
+        - {name: seconds, is: seen.replacedAfter, within: 10}
+      record:
+        - {name: worker, value: "pods[0].spec.nodeName"}
+      solution: answer seconds=30
+
+    - name: one
+      record:
+        - name: silent
+          value: "components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].machine"
+          when: "pods.exists(p, p.spec.nodeName == components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].machine)"
+        - {name: before, value: "pods.filter(p, p.spec.nodeName == seen.silent).size()"}
+        - name: removed
+          value: "pods.filter(p, p.spec.nodeName == seen.silent && has(p.metadata.deletionTimestamp)).size()"
+          when: "pods.filter(p, p.spec.nodeName == seen.silent && has(p.metadata.deletionTimestamp)).size() == seen.before"
+        - {name: replacedAfter, value: at.removed - at.silent, when: pods.ready() == my.replicas}
+      solution: |
+        flotilla pause kubelet@"$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
+
+    - name: wake
+      record:
+        - name: machines
+          value: "components.filter(c, c.component == 'kubelet').map(c, c.machine).join(' ')"
+          when: "components.all(c, c.component != 'kubelet' || c.state == 'running')"
+      done: "pods.size() == my.replicas && pods.ready() == my.replicas && nodes.all(n, n.is('Ready'))"
+      solution: flotilla resume "$(flotilla status | sed -n 's/^\(kubelet@[a-z0-9]*\) .* paused .*/\1/p')"
+
+    - name: all
+      probes: [{name: site, every_ms: 100, http: {service: $app}}]
+      predict:
+        - {name: evicted, is: seen.evicted}
+        - {name: site, is: seen.siteAnswers}
+      record:
+        - {name: answered, value: probe.site.ok, when: probe.site.ok > 0}
+        - {name: allSilent, value: "true", when: "components.all(c, c.component != 'kubelet' || c.state == 'paused')"}
+        - {name: unready, value: nodes.size(), when: "nodes.all(n, !n.is('Ready'))"}
+        - {name: noticedAfter, value: at.unready - at.allSilent}
+        # Longer than the pods' tolerations: whatever is evicted at all is evicted by then.
+        - {name: evicted, value: "pods.filter(p, has(p.metadata.deletionTimestamp)).size()", when: now > at.unready + 25.0}
+        - {name: endpoints, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()"}
+        - {name: siteAnswers, value: probe.site.silence < 3.0}
+        - {name: dark, value: probe.site.silence}
+        - {name: pods, value: "pods.map(p, p.metadata.name)"}
+        - {name: address, value: "pods.filter(p, has(p.status.podIP))[0].status.podIP"}
+      solution: |
+        answer evicted=$replicas site=yes
+        for machine in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla pause kubelet@$machine; done
+
+    - name: ask
+      ask:
+        - {name: pod, is: seen.pods}
+      solution: |
+        address=$(kubectl get pods -o jsonpath='{.items[0].status.podIP}')
+        answer pod="$(flotilla ssh cp1 curl -s $address | cut -d ' ' -f 2)"
+
+    - name: back
+      probes: [{name: site, every_ms: 100, http: {service: $app}}]
+      record:
+        - {name: again, value: "true", when: "probe.site.ok > 0 && nodes.all(n, n.is('Ready'))"}
+        - {name: outage, value: at.again - at.dark + seen.dark}
+        - {name: survived, value: "pods.filter(p, p.is('Ready') && p.status.containerStatuses[0].restartCount == 0).size()", when: pods.ready() == my.replicas}
+      solution: |
+        for machine in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla resume kubelet@$machine; done

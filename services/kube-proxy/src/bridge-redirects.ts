@@ -1,0 +1,65 @@
+import type { Node } from "@flotilla/api";
+import type { Logger } from "@flotilla/base";
+import { runNft } from "@flotilla/forwarding/kernel.ts";
+import { type Bridge, podBridges, redirectRule } from "./pod-bridges.ts";
+
+const TABLE = "flotilla-detour";
+
+/**
+ * Redirects bridged pod-to-pod traffic through the node's IP stack, as a substitute for br_netfilter. Otherwise a pod reached through a
+ * Service would respond directly over the bridge, and the kernel couldn't reverse the NAT.
+ */
+export class BridgeRedirects {
+  private readonly log: Logger;
+  private bridges: readonly Bridge[] = [];
+  /** Whether the kernel accepted the redirect rules. */
+  private accepted = true;
+
+  constructor(log: Logger) {
+    this.log = log;
+  }
+
+  /** The bridges whose traffic still bypasses the IP stack, because the kernel rejected the rules. */
+  get missing(): readonly Bridge[] {
+    return this.accepted ? [] : this.bridges;
+  }
+
+  /**
+   * Must be called periodically, because a node has no bridge before its first pod.
+   * @returns whether `missing` may have changed
+   */
+  async sync(node: Node | undefined): Promise<boolean> {
+    const bridges = podBridges(node);
+    if (JSON.stringify(bridges) === JSON.stringify(this.bridges)) return false;
+    this.bridges = bridges;
+    const before = this.accepted;
+    try {
+      await runNft(redirectTable(bridges));
+      this.accepted = true;
+    } catch (error) {
+      this.log.warn("cannot preserve client IPs for same-node traffic", { error: (error as Error).message });
+      this.accepted = false;
+    }
+    return !before || !this.accepted;
+  }
+}
+
+/** Returns the nft script that redirects bridged pod-to-pod traffic through the node's IP stack. */
+const redirectTable = (bridges: readonly Bridge[]): string => `table bridge ${TABLE} {
+}
+delete table bridge ${TABLE}
+table bridge ${TABLE} {
+  chain prerouting {
+    type filter hook prerouting priority dstnat;
+    meta pkttype { broadcast, multicast } accept
+    icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
+    ${bridges.map((bridge) => redirectRule(bridge)).join("\n    ")}
+  }
+  # ICMP redirects would make pods bypass the IP stack again.
+  chain output {
+    type filter hook output priority filter;
+    icmp type redirect drop
+    icmpv6 type nd-redirect drop
+  }
+}
+`;
