@@ -9,7 +9,7 @@ spec:
     language: [en, fr, pt, it]
   observe: [pods]
   setUp: |
-    kubectl create secret generic door --from-literal=password=$password
+    kubectl create secret generic database --from-literal=password=$password
     kubectl create configmap settings --from-literal=LANGUAGE=es
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
@@ -48,7 +48,7 @@ spec:
       ask:
         - {name: password, is: my.password}
       solution: |
-        answer password="$(kubectl get secret door -o jsonpath='{.data.password}' | base64 -d)"
+        answer password="$(kubectl get secret database -o jsonpath='{.data.password}' | base64 -d)"
 
     - name: disk
       predict:

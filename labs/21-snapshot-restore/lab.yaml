@@ -8,8 +8,8 @@ spec:
   values:
     address: [10.20.30.41, 10.20.30.52, 10.20.30.63, 10.20.30.74, 10.20.30.85]
   observe: [pods]
-  # A store with one member, and a client that does what every informer does: it reads once, watches from there, and reads anew only if
-  # the store says that the past is gone.
+  # A single-member etcd, and a client that does what every informer does: it lists once, watches from there, and relists only if
+  # etcd reports that the revision was compacted.
   setUp: |
     kubectl apply -f - <<EOF
     apiVersion: v1

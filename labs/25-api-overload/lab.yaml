@@ -53,8 +53,8 @@ spec:
     kind: ConfigMap
     metadata: {name: scripts}
     data:
-      # The server waits for this version until its patience is over. So a request takes as long as one that is expensive, and costs
-      # this machine nothing.
+      # The server waits for this version until it times out. So a request takes as long as one that is expensive, and costs
+      # the host nothing.
       telemetry: |
         ask() { while true; do kubectl get --raw "/api/v1/namespaces/$namespace/pods?resourceVersion=999999999999" >/dev/null 2>&1; done; }
         for list in 1 2 3 4; do ask & done
@@ -142,7 +142,7 @@ spec:
       solution: |
         answer level="$(kubectl get flowschema lab-team -o jsonpath='{.spec.priorityLevelConfiguration.name}')"
 
-    - name: door
+    - name: exempt
       command: *team
       record:
         - {name: stillLocked, value: output, when: output == 'no'}

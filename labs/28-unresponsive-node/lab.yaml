@@ -1,6 +1,6 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Lab
-metadata: {name: silent-machine}
+metadata: {name: unresponsive-node}
 spec:
   minutes: 15
   needs: {controlPlanes: 1, workers: 2}

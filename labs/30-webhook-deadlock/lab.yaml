@@ -1,11 +1,11 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Lab
-metadata: {name: locked-out}
+metadata: {name: webhook-deadlock}
 spec:
   minutes: 15
   images: [web]
   values:
-    guard: [inspector, guardian, checker, keeper]
+    guard: [inspector, guardian, checker, validator]
   observe: [pods, replicasets, namespaces]
   setUp: |
     kubectl apply -f - <<EOF
@@ -48,7 +48,7 @@ spec:
 
     - name: open
       record:
-        - {name: open, value: "true", when: "'unguarded' in namespaces.named('lab-locked-out').metadata.labels"}
+        - {name: open, value: "true", when: "'unguarded' in namespaces.named('lab-webhook-deadlock').metadata.labels"}
         - {name: ready, value: pods.ready(), when: pods.ready() > 0}
       solution: |
         kubectl label namespace $namespace unguarded=for-now

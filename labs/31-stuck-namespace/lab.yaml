@@ -1,6 +1,6 @@
 apiVersion: flotilla.dev/v1alpha1
 kind: Lab
-metadata: {name: namespace-stays}
+metadata: {name: stuck-namespace}
 spec:
   minutes: 10
   values:
@@ -10,7 +10,7 @@ spec:
     kubectl create -f - <<EOF
     apiVersion: v1
     kind: Namespace
-    metadata: {name: lab-old-project, labels: {lab.example/created-by: namespace-stays}}
+    metadata: {name: lab-old-project, labels: {lab.example/created-by: stuck-namespace}}
     EOF
     kubectl create configmap notes -n lab-old-project
     kubectl apply -f - <<EOF
@@ -27,7 +27,7 @@ spec:
     EOF
   cleanUp: |
     kubectl delete apiservice v1.$group.lab.example --ignore-not-found
-    kubectl delete namespace -l lab.example/created-by=namespace-stays --ignore-not-found --wait=false
+    kubectl delete namespace -l lab.example/created-by=stuck-namespace --ignore-not-found --wait=false
   steps:
     - name: delete
       predict:

@@ -37,7 +37,7 @@ const PROGRAMS = {
 
   chaos: "chaos/runner/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
-  tutor: "learn/lab-runner/src/main.ts",
+  "lab-runner": "learn/lab-runner/src/main.ts",
 
   cloud: "extras/cloud/provider/src/main.ts",
   "cloud-controller-manager": "extras/cloud/controller-manager/src/main.ts",

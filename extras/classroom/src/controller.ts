@@ -67,8 +67,8 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
     },
   });
   controller.watch(classrooms, ownKey);
-  controller.watch(sets, controllerKey(Classrooms), { settle_ms: DEBOUNCE_MS });
-  controller.watch(results, controllerKey(Classrooms), { settle_ms: DEBOUNCE_MS });
+  controller.watch(sets, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
+  controller.watch(results, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
   return controller;
 }
 

@@ -9,7 +9,7 @@ const environment = Object.fromEntries(
 const here = dirname(fileURLToPath(import.meta.url));
 
 await runMain(
-  "flotilla-tutor",
+  "flotilla-lab-runner",
   "Runs labs: sets up the cluster, tracks the learner's progress, and stores the results.",
   {
     command: { type: "string", default: "ls", help: "ls, start, check, answer, hint, reset, stop, follow, results, verify or test" },

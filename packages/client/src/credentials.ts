@@ -6,7 +6,7 @@ export interface TokenSource {
   /** Returns undefined if the client has no token, for example because it has a certificate. */
   current(): string | undefined | Promise<string>;
   /** Called when the server has rejected the token, so that the next call can use a new one. */
-  refused(): void;
+  invalidate(): void;
 }
 
 /**

@@ -20,7 +20,7 @@ export interface ReflectOptions extends Filter {
    * Whether the initial list must be a consistent read, as with upstream's feature gate WatchListClient. Otherwise the server may respond
    * from a watch cache that lags behind etcd.
    */
-  newest?: boolean;
+  consistentRead?: boolean;
 }
 
 /** Receives the objects that a reflector reads. */
@@ -45,14 +45,14 @@ const BACKOFF = { initial_ms: 50, max_ms: 1_500, jitter: 0.5 };
 export async function reflect<T>(
   deps: ReflectorDeps,
   type: ResourceType<T>,
-  { newest = false, ...filter }: ReflectOptions,
+  { consistentRead: consistentRead = false, ...filter }: ReflectOptions,
   sink: Sink<T>,
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, log } = deps;
   const backoff = new Backoff(BACKOFF, deps.random);
   // With version "0" the server may respond from its watch cache. After Expired we relist with a consistent read.
-  let from = newest ? "" : "0";
+  let from = consistentRead ? "" : "0";
   let version: string | undefined;
   while (!signal.aborted) {
     const opened_ms = clock.monotonic();

@@ -74,7 +74,7 @@ test("the initial list may be stale, unless a consistent read is requested", asy
     versions.push(options?.resourceVersion);
     return list(type, options);
   };
-  factory.informer(Pods, { fieldSelector: "spec.nodeName=n1", newest: true });
+  factory.informer(Pods, { fieldSelector: "spec.nodeName=n1", consistentRead: true });
   factory.start(stop.signal);
   await factory.synced();
   assert.deepEqual(versions, ["0", ""]);

@@ -15,13 +15,13 @@ export class SharedInformer<T> implements Informer<T> {
   readonly type: ResourceType<T>;
   private readonly store = new Indexer<T>();
   private readonly handlers = new Set<EventHandler<T>>();
-  private readonly ports: ReflectorDeps;
+  private readonly deps: ReflectorDeps;
   private readonly options: InformerOptions<T>;
   private readonly firstList = deferred<void>();
   private state: "new" | "started" | "synced" = "new";
 
   constructor(deps: ReflectorDeps, type: ResourceType<T>, options: InformerOptions<T> = {}) {
-    this.ports = deps;
+    this.deps = deps;
     this.type = type;
     this.options = options;
     this.addIndexers(options.indexers ?? {});
@@ -46,8 +46,8 @@ export class SharedInformer<T> implements Informer<T> {
     this.state = "started";
     const { indexers: _, ...options } = this.options;
     const sink = { replace: (items: Stored<T>[]) => this.replace(items), apply: this.apply };
-    reflect(this.ports, this.type, options, sink, signal).catch((error) =>
-      this.ports.log.error("reflector stopped", { resource: this.type.resource, error }),
+    reflect(this.deps, this.type, options, sink, signal).catch((error) =>
+      this.deps.log.error("reflector stopped", { resource: this.type.resource, error }),
     );
   }
 
@@ -96,7 +96,7 @@ export class SharedInformer<T> implements Informer<T> {
     try {
       fn();
     } catch (error) {
-      this.ports.log.error("event handler failed", { resource: this.type.resource, error });
+      this.deps.log.error("event handler failed", { resource: this.type.resource, error });
     }
   }
 }

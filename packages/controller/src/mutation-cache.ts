@@ -17,7 +17,7 @@ export class MutationCache<T> {
   }
 
   /** Remembers an object that the server returned for a write. */
-  wrote(object: Stored<T>): void {
+  mutation(object: Stored<T>): void {
     const { name, namespace, uid } = object.metadata;
     const cached = this.informer.lister.get(name, namespace);
     if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object)) this.newer.set(uid, object);

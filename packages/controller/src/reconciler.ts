@@ -54,7 +54,7 @@ export interface ReconcilerOptions {
  */
 export class Reconciler {
   readonly queue: WorkQueue;
-  private readonly ports: ReconcilerDeps;
+  private readonly deps: ReconcilerDeps;
   private readonly options: ReconcilerOptions;
   private readonly cacheSync: CacheSyncWaiter;
   private finished: Promise<void> = Promise.resolve();
@@ -62,7 +62,7 @@ export class Reconciler {
   private readonly startedAt_ms = new Map<string, number>();
 
   constructor(deps: ReconcilerDeps, options: ReconcilerOptions) {
-    this.ports = deps;
+    this.deps = deps;
     this.options = options;
     this.cacheSync = new CacheSyncWaiter(deps, options.reads ?? []);
     this.queue = new WorkQueue(deps, { slowed: (key, times) => this.slowed(key, times), ...options.queue });
@@ -70,7 +70,7 @@ export class Reconciler {
 
   /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
   watch<T>(source: EventSource<T>, keysOf: KeysOf<T>, options: WatchOptions<T> = {}): () => void {
-    return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.settle_ms ?? 0), options);
+    return keyEvents(source, keysOf, (key) => this.queue.addAfter(key, options.debounce_ms ?? 0), options);
   }
 
   /** Health check: returns an error message, or undefined if every worker makes progress or is idle. */
@@ -78,7 +78,7 @@ export class Reconciler {
     const syncError = this.cacheSync.fault();
     if (syncError) return `${this.options.name}: ${syncError}`;
     for (const [key, startedAt_ms] of this.startedAt_ms) {
-      const took_ms = this.ports.clock.monotonic() - startedAt_ms;
+      const took_ms = this.deps.clock.monotonic() - startedAt_ms;
       if (took_ms > STUCK_MS) return `${this.options.name} has been working on ${key} for ${Math.round(took_ms / 1000)} s`;
     }
     return undefined;
@@ -103,7 +103,7 @@ export class Reconciler {
 
   private async work(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
-      this.startedAt_ms.set(key, this.ports.clock.monotonic());
+      this.startedAt_ms.set(key, this.deps.clock.monotonic());
       await this.processKey(key, signal);
       this.startedAt_ms.delete(key);
       this.queue.done(key);
@@ -112,9 +112,9 @@ export class Reconciler {
 
   private slowed(key: string, times: number): void {
     const { name } = this.options;
-    this.ports.metrics?.slowed(name);
+    this.deps.metrics?.slowed(name);
     if (times < REQUEUES_BEFORE_WARNING || !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))) return;
-    this.ports.log.warn(
+    this.deps.log.warn(
       "hot loop: the key keeps being requeued, because another actor reverts this controller's changes or it triggers itself",
       {
         controller: name,
@@ -125,7 +125,7 @@ export class Reconciler {
   }
 
   private async processKey(key: string, signal: AbortSignal): Promise<void> {
-    const { log, metrics, clock } = this.ports;
+    const { log, metrics, clock } = this.deps;
     const { name } = this.options;
     const started_ms = clock.monotonic();
     const finish = (outcome: "success" | "error" | "requeue" | "terminal") => {

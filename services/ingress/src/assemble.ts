@@ -120,7 +120,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
     },
   });
   const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.tell(problems) });
-  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { settle_ms: DEBOUNCE_MS });
+  const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { debounce_ms: DEBOUNCE_MS });
   rebuildOn(ingresses);
   rebuildOn(classes);
   rebuildOn(services);

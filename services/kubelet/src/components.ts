@@ -35,7 +35,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const node = new LocalNode(host, config);
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
-  const known = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), newest: config.newestPods }));
+  const known = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), consistentRead: config.newestPods }));
   const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
   const recorder =
     deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));

@@ -4,7 +4,7 @@ import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, re
 
 export type Decision =
   | { kind: "node"; node: NodeInfo; evaluated: number; feasible: readonly NodeInfo[]; reserve(): ReservedBy[] }
-  | { kind: "none"; rejections: Map<string, Rejection>; plugins: Set<string>; refusal?: string; postFilter?(): Promise<string>[] }
+  | { kind: "none"; rejections: Map<string, Rejection>; plugins: Set<string>; preFilterMessage?: string; postFilter?(): Promise<string>[] }
   | { kind: "failed"; why: string };
 
 export type ReservedBy = Reservation & { plugin: string };
@@ -94,10 +94,10 @@ function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[
 /** Returns a decision without a node if a plugin rejects the pod in PreFilter, which applies to every node. */
 function preFilterResult(running: Running[], { nodes }: Cycle): Decision | undefined {
   const found = running.find(({ instance }) => instance.preFilterRejection !== undefined);
-  const refusal = found?.instance.preFilterRejection;
-  if (!found || refusal === undefined) return undefined;
-  const rejections = new Map(nodes.map(({ name }) => [name, { reasons: [refusal], unresolvable: true }]));
-  return { kind: "none", rejections, plugins: new Set([found.plugin.name]), refusal };
+  const preFilterMessage = found?.instance.preFilterRejection;
+  if (!found || preFilterMessage === undefined) return undefined;
+  const rejections = new Map(nodes.map(({ name }) => [name, { reasons: [preFilterMessage], unresolvable: true }]));
+  return { kind: "none", rejections, plugins: new Set([found.plugin.name]), preFilterMessage };
 }
 
 /** The first rejection of a node, or why a filter failed, or undefined if the pod fits there. */

@@ -23,7 +23,7 @@ export interface EventHandlerDeps {
 export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps): void {
   const { cache, queue, nominations } = deps;
   const notify = (event: ClusterEvent) => {
-    queue.moved(event);
+    queue.onClusterEvent(event);
     deps.poke();
   };
   sources.nodes.subscribe({
@@ -55,7 +55,8 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     else if (old?.status?.nominatedNodeName) nominations.remove(pod);
     queue.set(pod, old !== undefined && podChanged(pod, old));
     // The capacity that was reserved for the pod is free for others now.
-    if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName) queue.moved("pod-removed");
+    if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName)
+      queue.onClusterEvent("pod-removed");
     deps.poke();
   };
   /** A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that an event reports that it is skipped. */
@@ -63,7 +64,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     if (cache.isAssumed(pod) || isGated(pod) || awaitsClaims(pod)) return onPodDelete(pod);
     nominations.remove(pod);
     queue.set(pod, false);
-    if (old?.status?.nominatedNodeName) queue.moved("pod-removed");
+    if (old?.status?.nominatedNodeName) queue.onClusterEvent("pod-removed");
     deps.poke();
   };
   const onPodDelete = (pod: Pod) => {

@@ -20,7 +20,7 @@ export class PodNominator {
    * Removes and returns the nominations of pods with lower priority to a node on which `pod` will be placed. They may fit
    * elsewhere by now.
    */
-  outrank(pod: Pod, nodeName: string): Pod[] {
+  removeLowerPriority(pod: Pod, nodeName: string): Pod[] {
     const lower = [...this.byPod.values()].filter((n) => n.nodeName === nodeName && (n.pod.spec.priority ?? 0) < (pod.spec.priority ?? 0));
     for (const { pod: outranked } of lower) this.remove(outranked);
     return lower.map((n) => n.pod);

@@ -154,7 +154,7 @@ export class Scheduler {
     this.components.nominations.remove(pod);
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
-    if (nominated && nominated !== decision.node.name) this.components.queue.moved("pod-removed");
+    if (nominated && nominated !== decision.node.name) this.components.queue.onClusterEvent("pod-removed");
     if (reservations.length === 0) void this.bind(pod, decision.node.name, begun_ms);
     else void this.commit(pod, decision.node.name, reservations, begun_ms);
   }
@@ -185,7 +185,7 @@ export class Scheduler {
   private unschedulable(
     cycle: Cycle,
     profile: RunningProfile,
-    { rejections, plugins, refusal, postFilter }: Extract<Decision, { kind: "none" }>,
+    { rejections, plugins, preFilterMessage: preFilterMessage, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
     const { queue, metrics } = this.components;
     const { framework, preempts, deps } = profile;
@@ -204,7 +204,12 @@ export class Scheduler {
     if (result?.kind === "found") this.startPreemption(cycle, deps, result.candidates);
     const withdrawn = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
     const report = async (done: string[]) => {
-      const message = fitError(count, rejections, postFilterMessages(cycle, framework, result, rejections, done, refusal), refusal);
+      const message = fitError(
+        count,
+        rejections,
+        postFilterMessages(cycle, framework, result, rejections, done, preFilterMessage),
+        preFilterMessage,
+      );
       // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not use up that budget.
       if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) return;
       await reportUnscheduled(deps, pod, "Unschedulable", message);
@@ -244,7 +249,7 @@ export class Scheduler {
 
   private preempt(pod: Pod, deps: OutcomeDeps, { node, victims }: Preemption): void {
     const { nominations } = this.components;
-    const outranked = nominations.outrank(pod, node.name);
+    const outranked = nominations.removeLowerPriority(pod, node.name);
     nominations.set(pod, node.name);
     const bound: Pod[] = [];
     for (const victim of victims) {
@@ -259,7 +264,7 @@ export class Scheduler {
     await nominate(deps, preemptor, nodeName);
     if (await evict(deps, preemptor, nodeName, victims)) return;
     // The victim stays, so there will be no event that requeues the preemptor.
-    this.components.queue.tryAgain(preemptor);
+    this.components.queue.activate(preemptor);
     this.poke();
   }
 
@@ -304,7 +309,7 @@ export class Scheduler {
   /** Forgets an assumed pod that could not be bound. Other pods may have been rejected because of it. */
   private forget(pod: Pod): void {
     this.components.cache.forget(pod);
-    this.components.queue.moved("pod-removed");
+    this.components.queue.onClusterEvent("pod-removed");
   }
 
   /** Requeues the pod with backoff after an error that is unrelated to the nodes. */

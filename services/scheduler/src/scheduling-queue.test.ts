@@ -32,13 +32,13 @@ test("an unschedulable pod waits for an event that its plugins are registered fo
   queue.set(pod("a"), false);
   pop();
   queue.failed(pod("a"), fit);
-  queue.moved("node-changed");
+  queue.onClusterEvent("node-changed");
   clock.advance(60_000);
   assert.equal(pop(), undefined);
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.failed(pod("a"), fit);
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 2_000]);
   clock.advance(2_000);
   assert.equal(pop(), "a");
@@ -78,7 +78,7 @@ test("an updated pod is retried, and a removed pod never returns", () => {
   assert.equal(pop(), "a");
   queue.remove(pod("a"));
   queue.failed(pod("a"), fit);
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   clock.advance(600_000);
   assert.deepEqual([pop(), queue.sizes()], [undefined, { active: 0, backoff: 0, unschedulable: 0 }]);
 });
@@ -98,7 +98,7 @@ function withRefused(...pods: Pod[]) {
 test("requeued pods skip their backoff when no other pod is ready", () => {
   const { queue, pop } = withRefused(pod("a", 1), pod("b", 5));
   assert.equal(pop(), undefined, "nothing has changed yet");
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   assert.equal(queue.nextWake_ms(), 0);
   queue.set(pod("new"), false);
   assert.deepEqual([pop(), pop(), pop(), pop()], ["new", "b", "a", undefined]);
@@ -106,7 +106,7 @@ test("requeued pods skip their backoff when no other pod is ready", () => {
 
 test("after a pod has skipped its backoff and failed again, the next one waits briefly", () => {
   const { clock, queue, fit, pop } = withRefused(pod("a"), pod("b"));
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.failed(pod("a"), fit);
   assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 100]);
@@ -116,11 +116,11 @@ test("after a pod has skipped its backoff and failed again, the next one waits b
 
 test("a pod never skips the backoff after an error", () => {
   const { clock, queue, pop } = withRefused(pod("a"));
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.retry(pod("a"));
   queue.allowEarly(pod("a"));
-  queue.moved("pod-removed");
+  queue.onClusterEvent("pod-removed");
   clock.advance(500);
   assert.deepEqual([pop(), queue.nextWake_ms()], [undefined, 1_500]);
 });

@@ -37,7 +37,7 @@ interface Entry {
   /** Whether the pod may be popped before its backoff expires. This only holds until it is popped. */
   early: boolean;
   /** Whether the last attempt failed with an error. */
-  erred: boolean;
+  errored: boolean;
   /** Whether the pod has changed since it was last popped. */
   changed: boolean;
 }
@@ -75,7 +75,15 @@ export class SchedulingQueue {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (!entry) {
-      const fresh: Entry = { pod, order: this.order++, state: { at: "inFlight" }, until_ms: 0, early: false, erred: false, changed: false };
+      const fresh: Entry = {
+        pod,
+        order: this.order++,
+        state: { at: "inFlight" },
+        until_ms: 0,
+        early: false,
+        errored: false,
+        changed: false,
+      };
       this.entries.set(key, fresh);
       this.move(fresh, { at: "active" });
       return;
@@ -85,11 +93,11 @@ export class SchedulingQueue {
     entry.pod = pod;
     this.move(entry, state);
     entry.changed ||= changed;
-    if (changed) this.tryAgain(pod);
+    if (changed) this.activate(pod);
   }
 
   /** Requeues an unschedulable pod without an event, after the rest of its backoff. */
-  tryAgain(pod: Pod): void {
+  activate(pod: Pod): void {
     const entry = this.entries.get(podKey(pod));
     if (entry?.state.at === "unschedulable") this.requeue(entry);
   }
@@ -139,7 +147,7 @@ export class SchedulingQueue {
   allowEarly(pod: Pod): boolean {
     const entry = this.entries.get(podKey(pod));
     if (!entry || entry.state.at === "inFlight" || entry.state.at === "active") return false;
-    entry.early = !entry.erred;
+    entry.early = !entry.errored;
     return entry.state.at === "backoff";
   }
 
@@ -153,7 +161,7 @@ export class SchedulingQueue {
    * Reports a cluster event (upstream's MoveAllToActiveOrBackoffQueue). Pods that may fit now are retried, at the latest after the rest of
    * their backoff.
    */
-  moved(event: ClusterEvent): void {
+  onClusterEvent(event: ClusterEvent): void {
     this.recent.add(event);
     for (const entry of [...this.waiting.unschedulable]) {
       if (entry.state.at === "unschedulable" && this.mayHelp(event, entry.state.plugins)) this.requeue(entry);
@@ -186,7 +194,7 @@ export class SchedulingQueue {
     return plugins.size === 0 || [...plugins].some((plugin) => this.interested(plugin, event));
   }
 
-  private recordFailure(pod: Pod, erred: boolean): Entry | undefined {
+  private recordFailure(pod: Pod, errored: boolean): Entry | undefined {
     const key = podKey(pod);
     const entry = this.entries.get(key);
     if (entry?.state.at !== "inFlight") return undefined; // deleted or bound meanwhile
@@ -194,7 +202,7 @@ export class SchedulingQueue {
     if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_PAUSE_MS;
     entry.order = this.order++;
     entry.until_ms = now + this.backoff.next(key);
-    entry.erred = erred;
+    entry.errored = errored;
     return entry;
   }
 

@@ -29,7 +29,7 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
   labOnThePage(visited(() => cluster));
 
   // They ask Services, make images, look into machines, kill leaders and run a store in pods.
-  for (const lab of ["parts", "dockercoins", "settings", "leader-election", "missed-event"]) {
+  for (const lab of ["components", "dockercoins", "configuration", "leader-election", "missed-event"]) {
     test(`the lab ${lab} can be solved`, async () => {
       assert.match(await cluster.flotilla("lab", "test", lab, "--timeout", "300"), new RegExp(`✓ ${lab}`));
     });

@@ -282,7 +282,7 @@ export class FaultController {
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace };
     const written = await this.deps.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
-    if (written) this.ownWrites.wrote(written);
+    if (written) this.ownWrites.mutation(written);
   }
 }
 

@@ -83,7 +83,7 @@ function spawnLabRunner({ hostEnv }: Context, command: string, args: readonly st
   };
   const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   return new Promise((done, reject) => {
-    const child = spawn(process.execPath, [join(hostEnv.dist, "tutor.mjs"), ...words], {
+    const child = spawn(process.execPath, [join(hostEnv.dist, "lab-runner.mjs"), ...words], {
       stdio: "inherit",
     });
     // The terminal sends Ctrl-C to both processes. The lab runner then prints how to continue.

@@ -29,7 +29,7 @@ interface Options {
 
 /** @param token the admin's bearer token, if the connection has no client certificate */
 export function apiServerOver(http: HttpTransport, token?: string): ApiServer {
-  const deps: RestDeps = { http, userAgent: CLIENT, tokens: { current: () => token, refused() {} } };
+  const deps: RestDeps = { http, userAgent: CLIENT, tokens: { current: () => token, invalidate() {} } };
   const call = <R>(request: RestCall) => callRest<R>(deps, request);
   // Uses kubectl's field manager names, so that users can continue with kubectl without conflicts.
   const strict = (fieldManager: string) => query({ fieldManager, fieldValidation: "Strict" });

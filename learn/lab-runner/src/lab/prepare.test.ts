@@ -19,7 +19,7 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
     ongoing: () => undefined,
     alone: (work: () => Promise<unknown>) => work(),
   } as unknown as Desk;
-  const found = { lab: { name: "parts", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
+  const found = { lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
   await assert.rejects(begin(desk, found, desk.archive, assert.fail), /the namespace lab-components was not created by a lab/);
   assert.deepEqual(api.writes(), []);
 });

@@ -55,7 +55,7 @@ export class EventCorrelator {
   }
 
   /** Remembers an event that the server has stored. */
-  wrote(key: string, event: KnownEvent): void {
+  record(key: string, event: KnownEvent): void {
     this.known.set(key, event);
   }
 

@@ -96,7 +96,7 @@ export function createEventRecorder(
         const known = found.kind === "again" ? found.known : undefined;
         const written = known ? await incrementCount(known, pending) : undefined;
         const message = found.kind === "new" ? found.message : pending.message;
-        correlator.wrote(found.key, knownEvent(written ?? (await client.create(Events, newEvent({ ...pending, message })))));
+        correlator.record(found.key, knownEvent(written ?? (await client.create(Events, newEvent({ ...pending, message })))));
         return;
       } catch (error) {
         // Another process has chosen the same name in the same millisecond. The next one is different.

@@ -119,7 +119,7 @@ export class FakeApiClient implements ApiClient {
     // Keys of the objects that this watch has reported. If one stops matching the filter, the watch reports it as DELETED.
     const shown = new Set(this.select(type, options).map((o) => objectKey(o.metadata)));
     const matches = matcherOf(type, options);
-    const events = this.collection(type).hub.follow(from, options.signal);
+    const events = this.collection(type).hub.watch(from, options.signal);
     if (fresh) for (const object of this.select(type, options)) yield { type: "ADDED", object: object as Stored<T> };
     for await (const event of events) {
       if (event.type === "BOOKMARK") continue;

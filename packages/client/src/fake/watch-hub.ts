@@ -43,7 +43,7 @@ export class WatchHub {
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
-  async *follow(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
+  async *watch(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
     if (from < this.compacted) throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
     const epoch = this.epoch;
     let position = this.history.findIndex((e) => e.version > from);

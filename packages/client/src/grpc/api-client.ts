@@ -30,7 +30,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
     servers,
     backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
-    tokens: deps.tokens ?? { current: bearerToken(config.credentials, deps), refused() {} },
+    tokens: deps.tokens ?? { current: bearerToken(config.credentials, deps), invalidate() {} },
   };
   const one = async <T>(reply: Promise<ObjectReply>) => decode<T>((await reply).object);
 

@@ -61,6 +61,6 @@ export async function callerOf({ tokens, userAgent }: CallDeps): Promise<{ userA
 /** Converts the error of a rejected call, and invalidates the token if it was Unauthorized. */
 export function rejection({ tokens }: CallDeps, error: RpcError): ApiError {
   const refused = fromRpcError(error);
-  if (refused.reason === "Unauthorized") tokens.refused();
+  if (refused.reason === "Unauthorized") tokens.invalidate();
   return refused;
 }

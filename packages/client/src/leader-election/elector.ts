@@ -44,7 +44,7 @@ const EXPIRED_MS_MAX = 20_000;
  * 2. renewDeadline < leaseDuration, so we stop before another process may start.
  */
 export class LeaderElector {
-  private readonly ports: ElectionDeps;
+  private readonly deps: ElectionDeps;
   private readonly config: ElectionConfig;
   private lease: Lease | undefined;
   private seen: Observation | undefined;
@@ -59,7 +59,7 @@ export class LeaderElector {
     if (config.renewDeadline_ms <= config.retryPeriod_ms * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
-    this.ports = deps;
+    this.deps = deps;
     this.config = config;
   }
 
@@ -69,7 +69,7 @@ export class LeaderElector {
 
   /** Health check: returns an error message if we still lead with an expired lease, otherwise undefined. */
   fault(): string | undefined {
-    const expired_ms = this.ports.clock.monotonic() - this.renewed_ms - this.config.leaseDuration_ms;
+    const expired_ms = this.deps.clock.monotonic() - this.renewed_ms - this.config.leaseDuration_ms;
     return this.leading && expired_ms > EXPIRED_MS_MAX ? `failed election to renew leadership on lease ${this.config.name}` : undefined;
   }
 
@@ -84,7 +84,7 @@ export class LeaderElector {
    * @returns "lost" if another process may now lead, so that the caller must stop its work; "stopped" if `signal` aborted
    */
   async run(signal: AbortSignal, lead: (signal: AbortSignal) => Promise<void> | void): Promise<"lost" | "stopped"> {
-    const { log, clock, random } = this.ports;
+    const { log, clock, random } = this.deps;
     const { retryPeriod_ms, renewDeadline_ms, leaseDuration_ms } = this.config;
     while (!(await this.tryAcquireOrRenew(renewDeadline_ms, signal))) {
       await sleep(clock, jitter(random, retryPeriod_ms, RETRY_JITTER), signal);
@@ -113,7 +113,7 @@ export class LeaderElector {
 
   /** Renews the lease until the signal aborts or no renewal has succeeded for the renew deadline. */
   private async renewLoop(signal: AbortSignal): Promise<void> {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     const left_ms = () => this.renewed_ms + this.config.renewDeadline_ms - clock.monotonic();
     while (!signal.aborted && left_ms() > 0) {
       await sleep(clock, Math.min(this.config.retryPeriod_ms, left_ms()), signal);
@@ -129,7 +129,7 @@ export class LeaderElector {
     const stop = () => attempt.abort();
     signal.addEventListener("abort", stop, { once: true });
     if (signal.aborted) stop();
-    const held = await Promise.race([this.write(attempt.signal), sleep(this.ports.clock, limit_ms, attempt.signal).then(() => false)]);
+    const held = await Promise.race([this.write(attempt.signal), sleep(this.deps.clock, limit_ms, attempt.signal).then(() => false)]);
     signal.removeEventListener("abort", stop);
     stop();
     // The server may still apply the write, so the next attempt has to read the lease.
@@ -138,7 +138,7 @@ export class LeaderElector {
   }
 
   private async write(signal: AbortSignal): Promise<boolean> {
-    const { client, clock, log } = this.ports;
+    const { client, clock, log } = this.deps;
     const { namespace, name, identity, leaseDuration_ms } = this.config;
     try {
       let before = this.lease;
@@ -173,14 +173,14 @@ export class LeaderElector {
   private failed(error: unknown): false {
     this.lease = undefined; // forces a read before the next write
     const expected = isConflict(error) || isAlreadyExists(error);
-    if (expected) this.ports.log.debug("lease was updated by another candidate");
-    else this.ports.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
+    if (expected) this.deps.log.debug("lease was updated by another candidate");
+    else this.deps.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
     return false;
   }
 
   /** Releases the lease if we hold it, so that the next leader needn't wait until it expires. */
   private async release(): Promise<"stopped"> {
-    const { client, clock, log } = this.ports;
+    const { client, clock, log } = this.deps;
     const { namespace, name, identity } = this.config;
     const write = async () => {
       const lease = this.writeInDoubt ? await client.get(Leases, name, { namespace }) : this.lease;

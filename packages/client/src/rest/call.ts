@@ -16,7 +16,7 @@ export function restDeps(
   deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource },
   { credentials, userAgent = "flotilla" }: ClientConfig,
 ): RestDeps {
-  const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), refused() {} };
+  const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
   return { http: deps.http, tokens, userAgent };
 }
 
@@ -55,7 +55,7 @@ export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): 
     throw apiError("ServiceUnavailable", (error as Error).message);
   }
   if (response.status >= 200 && response.status < 300) return response;
-  if (response.status === 401) deps.tokens.refused();
+  if (response.status === 401) deps.tokens.invalidate();
   // If the connection breaks during the body, the status code still tells what went wrong.
   throw failure(response.status, await readAll(response).catch(() => Buffer.alloc(0)));
 }

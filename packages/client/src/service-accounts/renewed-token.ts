@@ -40,7 +40,7 @@ export class RenewedToken implements TokenSource {
     return this.renewal;
   }
 
-  refused(): void {
+  invalidate(): void {
     this.token = undefined;
   }
 

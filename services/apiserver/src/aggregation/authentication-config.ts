@@ -52,7 +52,7 @@ export async function startAuthenticationConfig(
     },
   });
   const changes = cachedChanges(store, "configmaps", { namespace: NAMESPACE, name: NAME });
-  controller.watch(changes, () => KEY, { settle_ms: DEBOUNCE_MS });
+  controller.watch(changes, () => KEY, { debounce_ms: DEBOUNCE_MS });
   certificates.onRenewed(() => controller.queue.add(KEY));
   controller.queue.add(KEY);
   controller.start(signal);

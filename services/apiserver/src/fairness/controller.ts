@@ -38,12 +38,12 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
       if (schema && next(schema)) await modifyStored(kernel, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
-  controller.watch(cachedEvents(store, SCHEMAS), ownKey, { settle_ms: DEBOUNCE_MS });
+  controller.watch(cachedEvents(store, SCHEMAS), ownKey, { debounce_ms: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
   controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {
     on: ["add", "delete"],
-    settle_ms: DEBOUNCE_MS,
+    debounce_ms: DEBOUNCE_MS,
   });
   controller.start(signal);
   repeat(kernel, signal, { name: "flow-control-objects", period_ms: ENSURE_MS, work: () => ensureFlowControl(kernel) });

@@ -28,8 +28,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const recorder = context.recorder("attachdetach-controller");
   const sources = new AttachmentSources(context);
   const overdue = new OverdueAttachments(context.clock);
-  const recordOnPods = ({ pods }: VolumeToAttach, note: PendingEvent) => {
-    for (const pod of pods) record(recorder, pod, [note]);
+  const recordOnPods = ({ pods }: VolumeToAttach, event: PendingEvent) => {
+    for (const pod of pods) record(recorder, pod, [event]);
   };
 
   const controller = startReconciler(context, sources.informers, {
@@ -72,9 +72,9 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   for (const source of sources.informers) controller.watch(source, () => ALL);
   sources.attachments.subscribe({
     update(attachment, old) {
-      const note = changeOf(attachment, old);
-      const wanted = note && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
-      if (wanted) recordOnPods(wanted, note(wanted.volume));
+      const event = changeOf(attachment, old);
+      const wanted = event && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
+      if (wanted) recordOnPods(wanted, event(wanted.volume));
     },
   });
 }

@@ -57,7 +57,7 @@ export class CronJobActions {
   async write(cronJob: Stored<CronJob>, status: CronJobStatus): Promise<Stored<CronJob>> {
     if (semanticEqual(status, cronJob.status)) return cronJob;
     const written = await this.client.updateStatus(CronJobs, { ...cronJob, status });
-    this.mutationCache.wrote(written);
+    this.mutationCache.mutation(written);
     return written;
   }
 

@@ -29,17 +29,17 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
       if (!cached) return undefined;
       let cronJob = mutationCache.latest(cached);
       const children = sources.jobsOf(cronJob);
-      const { status, notes } = reviewJobs(cronJob, children, await sources.missingOf(cronJob, children));
+      const { status, events } = reviewJobs(cronJob, children, await sources.missingOf(cronJob, children));
       cronJob = await actions.write(cronJob, status);
-      record(recorder, cronJob, notes);
+      record(recorder, cronJob, events);
       if (cronJob.metadata.deletionTimestamp) return undefined;
       await actions.cleanUp(cronJob, planCleanup(cronJob, children));
       if (cronJob.spec.suspend) return undefined;
       const parsed = scheduleOf(cronJob);
-      record(recorder, cronJob, parsed.notes);
+      record(recorder, cronJob, parsed.events);
       if (!parsed.schedule) return undefined;
       const plan = planStart(cronJob, status, parsed.schedule, sources.changedAt_ms(cronJob), clock.now());
-      record(recorder, cronJob, plan.notes);
+      record(recorder, cronJob, plan.events);
       if (plan.due_ms !== undefined) {
         await actions.start(cronJob, jobOf(cronJob, parsed.schedule, plan.due_ms), plan.due_ms, plan.replace);
       }

@@ -19,8 +19,8 @@ export function reviewJobs(
   cronJob: CronJob,
   jobs: Stored<Job>[],
   missing: ReadonlySet<string | undefined>,
-): { status: CronJobStatus; notes: PendingEvent[] } {
-  const notes: PendingEvent[] = [];
+): { status: CronJobStatus; events: PendingEvent[] } {
+  const events: PendingEvent[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
   const finished = new Map<string | undefined, "Complete" | "Failed">();
@@ -29,13 +29,13 @@ export function reviewJobs(
     const condition = finishedCondition(job);
     if (condition) finished.set(uid, condition);
     if (condition && listed.has(uid))
-      notes.push({ type: "Normal", reason: "SawCompletedJob", message: `Saw completed job: ${name}, condition: ${condition}` });
+      events.push({ type: "Normal", reason: "SawCompletedJob", message: `Saw completed job: ${name}, condition: ${condition}` });
     if (!condition && !listed.has(uid)) {
-      notes.push({ type: "Warning", reason: "UnexpectedJob", message: `Saw a job that the controller did not create or forgot: ${name}` });
+      events.push({ type: "Warning", reason: "UnexpectedJob", message: `Saw a job that the controller did not create or forgot: ${name}` });
     }
   }
   const active = (before.active ?? []).filter(({ uid, name }) => {
-    if (missing.has(uid)) notes.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
+    if (missing.has(uid)) events.push({ type: "Normal", reason: "MissingJob", message: `Active job went missing: ${name}` });
     return !missing.has(uid) && !finished.has(uid);
   });
   const successes = jobs.filter((job) => finished.get(job.metadata.uid) === "Complete").map(({ status }) => status?.completionTime);
@@ -44,7 +44,7 @@ export function reviewJobs(
     .sort()
     .at(-1);
   const { active: _, ...rest } = before;
-  return { notes, status: { ...rest, ...(active.length > 0 ? { active } : {}), ...(lastSuccessfulTime ? { lastSuccessfulTime } : {}) } };
+  return { events, status: { ...rest, ...(active.length > 0 ? { active } : {}), ...(lastSuccessfulTime ? { lastSuccessfulTime } : {}) } };
 }
 
 export interface StartPlan {
@@ -52,7 +52,7 @@ export interface StartPlan {
   due_ms?: number;
   /** Whether running Jobs must be deleted first (concurrency policy Replace). */
   replace: boolean;
-  notes: PendingEvent[];
+  events: PendingEvent[];
   next_ms?: number;
 }
 

@@ -19,8 +19,8 @@ export function startDeviceTaintEviction(context: Needs<"client" | "informers" |
     texts: {
       component: "device-taint-eviction-controller",
       event: "DeviceTaintManagerEviction",
-      leaving: () => "Marking for deletion",
-      staying: () => "Cancelling deletion",
+      evicting: () => "Marking for deletion",
+      canceling: () => "Cancelling deletion",
       reason: "DeletionByDeviceTaintManager",
       message: "Device Taint manager: deleting due to NoExecute taint",
     },

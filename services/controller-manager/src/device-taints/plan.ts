@@ -38,5 +38,5 @@ export function planDeviceEviction(
     return toleratedUntil(taints, (tolerations ?? []) as Toleration[], ({ timeAdded }) => (timeAdded ? Date.parse(timeAdded) : now_ms));
   });
   const at_ms = Math.min(Number.POSITIVE_INFINITY, ...deadlines);
-  return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "leave", at_ms: Math.max(at_ms, now_ms) };
+  return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "evict", at_ms: Math.max(at_ms, now_ms) };
 }

@@ -68,7 +68,7 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
 
   async function write(budget: PodDisruptionBudget, status: BudgetStatus): Promise<void> {
     if (budget.status?.conditions && semanticEqual(status, budget.status)) return;
-    mutationCache.wrote(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
+    mutationCache.mutation(await client.updateStatus(PodDisruptionBudgets, { ...budget, status }));
   }
 
   const podsOf = ({ metadata: { namespace }, spec }: PodDisruptionBudget): Stored<Pod>[] =>

@@ -38,9 +38,9 @@ export function startAutoscalerController(
       let plan = planAutoscaler({ autoscaler, ...read, history: histories.get(key), downWindow_ms, now_ms });
       if (plan.resize) plan = planResized(plan, plan.resize, await resize(plan.resize), now_ms);
       if (plan.history) histories.set(key, plan.history);
-      record(recorder, autoscaler, plan.notes);
+      record(recorder, autoscaler, plan.events);
       if (!semanticEqual(plan.status, autoscaler.status)) {
-        mutationCache.wrote(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
+        mutationCache.mutation(await client.updateStatus(HorizontalPodAutoscalers, { ...autoscaler, status: plan.status }));
       }
       return { requeueAfter_ms: syncPeriod_ms };
     },

@@ -79,13 +79,13 @@ const cases: [name: string, view: AutoscalerView, resize: string | undefined, co
   ],
 ];
 
-for (const [name, given, resize, conditions, notes] of cases) {
+for (const [name, given, resize, conditions, events] of cases) {
   test(name, () => {
     const plan = planAutoscaler(given);
     assert.equal(plan.resize && `${plan.resize.replicas}: ${plan.resize.reason}`, resize);
     const shown = (plan.status.conditions ?? []).map((one) => `${one.type}=${one.status} ${one.reason}`);
     assert.equal(shown.join(", "), conditions);
-    assert.equal(plan.notes.map(({ reason }) => reason).join(" "), notes);
+    assert.equal(plan.events.map(({ reason }) => reason).join(" "), events);
   });
 }
 
@@ -95,8 +95,8 @@ test("the result of a resize is in the status and in the history", () => {
   const { currentReplicas, desiredReplicas, currentMetrics, lastScaleTime } = done.status;
   assert.deepEqual([currentReplicas, desiredReplicas, currentMetrics, lastScaleTime], [3, 5, [status], "2026-01-01T00:00:00Z"]);
   assert.deepEqual(done.history!.added, [{ at_ms: NOW_MS, replicas: 2 }]);
-  assert.deepEqual(done.notes, [{ type: "Normal", reason: "SuccessfulRescale", message: "New size: 5; reason: cpu above target" }]);
+  assert.deepEqual(done.events, [{ type: "Normal", reason: "SuccessfulRescale", message: "New size: 5; reason: cpu above target" }]);
   const failed = planResized(plan, plan.resize!, "forbidden", NOW_MS);
   assert.deepEqual([failed.status.desiredReplicas, failed.status.lastScaleTime, failed.history!.added], [undefined, undefined, []]);
-  assert.equal(failed.notes[0]!.message, "New size: 5; reason: cpu above target; error: forbidden");
+  assert.equal(failed.events[0]!.message, "New size: 5; reason: cpu above target; error: forbidden");
 });

@@ -33,7 +33,7 @@ export interface Resize {
 
 export interface AutoscalerPlan {
   status: Status;
-  notes: PendingEvent[];
+  events: PendingEvent[];
   /** Undefined as long as the target has never been read. */
   history: History | undefined;
   /** The change of the target's size, if one is needed. `planResized` adds its result to the plan. */
@@ -94,16 +94,16 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   return planOf(draft, next);
 }
 
-const planOf = ({ status, notes }: StatusBuilder, history: History | undefined, resize?: Resize): AutoscalerPlan => ({
+const planOf = ({ status, events }: StatusBuilder, history: History | undefined, resize?: Resize): AutoscalerPlan => ({
   status,
-  notes,
+  events,
   history,
   ...(resize ? { resize } : {}),
 });
 
 /** Adds the result of a rescale to the plan that requested it. @param failure undefined if the rescale succeeded */
 export function planResized(
-  { status, notes, history }: AutoscalerPlan,
+  { status, events, history }: AutoscalerPlan,
   resize: Resize,
   failure: string | undefined,
   now_ms: number,
@@ -116,7 +116,7 @@ export function planResized(
     draft.warn("FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${failure}`);
     draft.setCondition("AbleToScale", false, { reason: "FailedUpdateScale", message });
     draft.setReplicas(current, undefined, statuses);
-    return { status: draft.status, notes: [...notes, ...draft.notes], history };
+    return { status: draft.status, events: [...events, ...draft.events], history };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
   draft.setCondition("AbleToScale", true, { reason: "SucceededRescale", message });
@@ -124,7 +124,7 @@ export function planResized(
   const [direction, change] = replicas > current ? (["added", replicas - current] as const) : (["removed", current - replicas] as const);
   return {
     status: { ...draft.status, lastScaleTime: rfc3339(now_ms) },
-    notes: [...notes, normal("SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`)],
+    events: [...events, normal("SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`)],
     history: history && { ...history, [direction]: appendToHistory(history[direction], change, now_ms) },
   };
 }

@@ -9,7 +9,7 @@ type ConditionType = "AbleToScale" | "ScalingActive" | "ScalingLimited";
 /** Builds the new status of an autoscaler, and collects the events that go with it. */
 export class StatusBuilder {
   status: Status;
-  readonly notes: PendingEvent[] = [];
+  readonly events: PendingEvent[] = [];
   private readonly now_ms: number;
 
   constructor(status: Status | undefined, now_ms: number) {
@@ -23,7 +23,7 @@ export class StatusBuilder {
   }
 
   warn(reason: string, message: string): void {
-    this.notes.push(warning(reason, message));
+    this.events.push(warning(reason, message));
   }
 
   /** @param desired undefined if the desired size is unknown and the status keeps its old one */

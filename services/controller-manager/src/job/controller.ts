@@ -62,9 +62,9 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
   jobs.subscribe({ delete: (job) => podControl.forget(objectKey(job.metadata)) });
   const isSameSpec = (job: Job, old: Job) => job.metadata.generation === old.metadata.generation;
   controller.watch(jobs, ownKey, { changed: (job, old) => !isSameSpec(job, old) });
-  controller.watch(jobs, ownKey, { on: ["update"], changed: isSameSpec, settle_ms: BATCH_MS });
+  controller.watch(jobs, ownKey, { on: ["update"], changed: isSameSpec, debounce_ms: BATCH_MS });
   const adopts = (job: Job, pod: Pod) => !isFinished(job) && matchesLabelSelector(job.spec?.selector, pod.metadata.labels);
-  controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { settle_ms: BATCH_MS });
+  controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { debounce_ms: BATCH_MS });
   startOrphanRelease(context, jobs, pods, work);
 }
 

@@ -39,7 +39,7 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
   }
   const plan = planPods(view);
   const { deleted, error: kept } = await work.remove(key, job, plan.remove, "forgotten");
-  const { made, error = kept } = await work.create(key, view, plan.create);
+  const { created: made, error = kept } = await work.create(key, view, plan.create);
   const left = without(counts, deleted);
   const active = left.active + made;
   const done = isDone(view, active);

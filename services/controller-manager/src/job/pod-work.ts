@@ -31,7 +31,7 @@ export class PodWork {
   }
 
   /** Creates one pod for each entry of `indexes`, which is a completion index, or undefined if the Job is not indexed. */
-  create(key: string, view: JobView, indexes: (number | undefined)[]): Promise<{ made: number; error?: unknown }> {
+  create(key: string, view: JobView, indexes: (number | undefined)[]): Promise<{ created: number; error?: unknown }> {
     return this.control.create(key, view.job, indexes.length, (at) => podOf(view, indexes[at]));
   }
 
@@ -54,7 +54,7 @@ export class PodWork {
 
   private async patch({ metadata: { name, namespace } }: Stored<Pod>, metadata: object): Promise<Pod> {
     const written = await this.client.patch(Pods, name, { type: "strategic", body: { metadata } }, { namespace });
-    this.mutationCache.wrote(written);
+    this.mutationCache.mutation(written);
     return written;
   }
 }

@@ -65,7 +65,7 @@ export class JobProgress {
     const before = cached ? this.mutationCache.latest(cached).status : undefined;
     if (before && semanticEqual(status, before) && before.ready !== undefined) return { ...job, status };
     const written = await this.client.updateStatus(Jobs, { ...job, status });
-    this.mutationCache.wrote(written);
+    this.mutationCache.mutation(written);
     return written;
   }
 

@@ -22,8 +22,8 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
     texts: {
       component: "taint-eviction-controller",
       event: "TaintManagerEviction",
-      leaving: (key) => `Marking for deletion Pod ${key}`,
-      staying: (key) => `Cancelling deletion of Pod ${key}`,
+      evicting: (key) => `Marking for deletion Pod ${key}`,
+      canceling: (key) => `Cancelling deletion of Pod ${key}`,
       reason: "DeletionByTaintManager",
       message: "Taint manager: deleting due to NoExecute taint",
     },

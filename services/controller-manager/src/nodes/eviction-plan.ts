@@ -13,7 +13,7 @@ export function planEviction(pod: Pod, taints: Taint[], since_ms: number, now_ms
   // As upstream, only the first toleration that matches a taint counts.
   const first = (taint: Taint) => tolerations.filter((one) => toleratesTaint(one, taint)).slice(0, 1);
   const at_ms = Math.min(...taints.map((taint) => toleratedUntil([taint], first(taint), toleratedSince)));
-  return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "leave", at_ms: Math.max(at_ms, now_ms) };
+  return at_ms === Number.POSITIVE_INFINITY ? { kind: "stay" } : { kind: "evict", at_ms: Math.max(at_ms, now_ms) };
 }
 
 function time(text: string | undefined): number | undefined {

@@ -155,9 +155,9 @@ test("the toleration time counts from the moment when both taint and pod exist",
   const added_ms = Date.UTC(2025, 0, 1);
   const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded: rfc3339(added_ms) };
   const old = pod("p", "n", forSeconds(300));
-  assert.deepEqual(planEviction(old, [taint], added_ms + 5_000, added_ms + 5_000), { kind: "leave", at_ms: added_ms + 300_000 });
+  assert.deepEqual(planEviction(old, [taint], added_ms + 5_000, added_ms + 5_000), { kind: "evict", at_ms: added_ms + 300_000 });
   const young = { ...old, metadata: { ...old.metadata, creationTimestamp: rfc3339(added_ms + 60_000) } };
-  assert.deepEqual(planEviction(young, [taint], 0, added_ms + 60_000), { kind: "leave", at_ms: added_ms + 360_000 });
+  assert.deepEqual(planEviction(young, [taint], 0, added_ms + 60_000), { kind: "evict", at_ms: added_ms + 360_000 });
   assert.deepEqual(planEviction(old, [{ ...taint, effect: "NoSchedule" }], 0, 0), { kind: "stay" });
 });
 

@@ -24,19 +24,19 @@ export async function executeClaimStep({ writer, recorder }: Deps, claim: Persis
       await writer.bind(claim, step.volume);
       return undefined;
     case "wait":
-      if (step.note) record(recorder, claim, [step.note]);
+      if (step.event) record(recorder, claim, [step.event]);
       await writer.setClaimStatus(claim, "Pending");
       return RESYNC;
     case "provision":
       await writer.nameProvisioner(claim, step.provisioner);
-      record(recorder, claim, [step.note]);
+      record(recorder, claim, [step.event]);
       return RESYNC;
     case "lose":
-      if (await writer.setClaimStatus(claim, "Lost")) record(recorder, claim, [step.note]);
+      if (await writer.setClaimStatus(claim, "Lost")) record(recorder, claim, [step.event]);
       return undefined;
     case "retry":
-      record(recorder, claim, [step.note]);
-      throw new Error(step.note.message);
+      record(recorder, claim, [step.event]);
+      throw new Error(step.event.message);
   }
 }
 
@@ -60,6 +60,6 @@ export async function executeVolumeStep(
     case "keep":
       return;
     case "fail":
-      if (await writer.setPhase(volume, "Failed", step.note.message)) record(recorder, volume, [step.note]);
+      if (await writer.setPhase(volume, "Failed", step.event.message)) record(recorder, volume, [step.event]);
   }
 }

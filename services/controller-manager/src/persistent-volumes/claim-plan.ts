@@ -21,13 +21,13 @@ export type ClaimStep =
   /** The claim has no class, but the cluster has a default class now. */
   | { kind: "assign-class"; className: string }
   | { kind: "bind"; volume: Stored<PersistentVolume> }
-  | { kind: "wait"; note?: PendingEvent }
+  | { kind: "wait"; event?: PendingEvent }
   /** Annotate the claim for the external provisioner. */
-  | { kind: "provision"; provisioner: string; note: PendingEvent }
+  | { kind: "provision"; provisioner: string; event: PendingEvent }
   /** The claim's volume and its data are lost. */
-  | { kind: "lose"; note: PendingEvent }
+  | { kind: "lose"; event: PendingEvent }
   /** Our cache is inconsistent, so it must be stale. Retry later. */
-  | { kind: "retry"; note: PendingEvent };
+  | { kind: "retry"; event: PendingEvent };
 
 export interface ClaimView {
   volumes: readonly Stored<PersistentVolume>[];
@@ -45,7 +45,7 @@ export function planClaim(claim: PersistentVolumeClaim, view: ClaimView): ClaimS
 /** Plans a claim that has been bound. Its volume must still exist and belong to it. */
 function planBound(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimStep {
   const name = claim.spec?.volumeName;
-  const lost = (message: string, reason = "ClaimLost"): ClaimStep => ({ kind: "lose", note: warning(reason, message) });
+  const lost = (message: string, reason = "ClaimLost"): ClaimStep => ({ kind: "lose", event: warning(reason, message) });
   if (!name) return lost("Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
   const volume = volumes.find(({ metadata }) => metadata.name === name);
   if (!volume) return lost("Bound claim has lost its PersistentVolume. Data on the volume is lost!");
@@ -63,12 +63,12 @@ function planNamed(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
   if (isReservedFor(volume, claim)) return { kind: "bind", volume };
   const { name } = volume.metadata;
   if (volume.spec?.claimRef) {
-    const note = warning("FailedBinding", `volume "${name}" already bound to a different claim.`);
-    return { kind: claim.metadata.annotations?.[BOUND_BY_CONTROLLER] === undefined ? "wait" : "retry", note };
+    const event = warning("FailedBinding", `volume "${name}" already bound to a different claim.`);
+    return { kind: claim.metadata.annotations?.[BOUND_BY_CONTROLLER] === undefined ? "wait" : "retry", event };
   }
   const mismatch = volumeMismatch(volume, claim);
   if (mismatch === undefined) return { kind: "bind", volume };
-  return { kind: "wait", note: warning("VolumeMismatch", `Cannot bind to requested volume "${name}": ${mismatch}`) };
+  return { kind: "wait", event: warning("VolumeMismatch", `Cannot bind to requested volume "${name}": ${mismatch}`) };
 }
 
 /** Plans a claim that accepts any matching volume. */
@@ -80,22 +80,22 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   if (volume) return { kind: "bind", volume };
   const defaultClass = className === undefined ? defaultStorageClassOf(classes) : undefined;
   if (defaultClass) return { kind: "assign-class", className: defaultClass.metadata.name };
-  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", note: waitingForConsumer(pods) };
+  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", event: waitingForConsumer(pods) };
   if (!className) {
-    return { kind: "wait", note: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };
+    return { kind: "wait", event: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };
   }
   if (storageClass) return planProvision(storageClass);
-  return { kind: "wait", note: warning("ProvisioningFailed", `storageclass.storage.k8s.io "${className}" not found`) };
+  return { kind: "wait", event: warning("ProvisioningFailed", `storageclass.storage.k8s.io "${className}" not found`) };
 }
 
 function planProvision({ provisioner }: StorageClass): ClaimStep {
   if (provisioner.startsWith("kubernetes.io/")) {
-    return { kind: "wait", note: warning("ProvisioningFailed", `no volume plugin matched name: ${provisioner}`) };
+    return { kind: "wait", event: warning("ProvisioningFailed", `no volume plugin matched name: ${provisioner}`) };
   }
   const message =
     `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. ` +
     "If volume creation is delayed, please verify that the provisioner is running and correctly registered.";
-  return { kind: "provision", provisioner, note: normal("ExternalProvisioning", message) };
+  return { kind: "provision", provisioner, event: normal("ExternalProvisioning", message) };
 }
 
 function waitingForConsumer(pods: readonly Pod[]): PendingEvent {

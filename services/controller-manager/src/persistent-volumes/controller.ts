@@ -10,7 +10,7 @@ import { BindingWriter } from "./writer.ts";
 export function startPersistentVolumeController(context: Needs<"client" | "informers" | "recorder">): void {
   const recorder = context.recorder("persistentvolume-controller");
   const sources = new BindingSources(context);
-  const writer = new BindingWriter(context.client, sources.ownVolumes, sources.ownClaims);
+  const writer = new BindingWriter(context.client, sources.volumeMutations, sources.claimMutations);
   const deps = { writer, recorder };
 
   const claimLoop = startReconciler(context, sources.informers, {

@@ -76,7 +76,7 @@ const claims: [
 for (const [name, given, volumes, classes, expected] of claims) {
   test(`a claim and ${name}`, () => {
     const step = planClaim(given, { volumes, classes, pods: [] });
-    assert.equal("note" in step && step.note ? `${step.kind} ${step.note.reason}` : step.kind, expected);
+    assert.equal("note" in step && step.event ? `${step.kind} ${step.event.reason}` : step.kind, expected);
   });
 }
 
@@ -103,7 +103,7 @@ const volumes: [name: string, volume: PersistentVolume, claim: PersistentVolumeC
 for (const [name, given, owner, expected] of volumes) {
   test(`a volume that is ${name}`, () => {
     const step = planVolume(given, owner);
-    const detail = step.kind === "phase" ? step.phase : step.kind === "fail" ? step.note.reason : "";
+    const detail = step.kind === "phase" ? step.phase : step.kind === "fail" ? step.event.reason : "";
     assert.equal(`${step.kind} ${detail}`.trim(), expected);
   });
 }

@@ -27,8 +27,8 @@ export class BindingSources {
   readonly volumes: Informer<PersistentVolume>;
   readonly claims: Informer<PersistentVolumeClaim>;
   readonly classes: Informer<StorageClass>;
-  readonly ownVolumes: MutationCache<PersistentVolume>;
-  readonly ownClaims: MutationCache<PersistentVolumeClaim>;
+  readonly volumeMutations: MutationCache<PersistentVolume>;
+  readonly claimMutations: MutationCache<PersistentVolumeClaim>;
   private readonly pods;
   private readonly client: ApiClient;
 
@@ -40,8 +40,8 @@ export class BindingSources {
     this.pods = informers.informer(Pods, {
       indexers: { claim: (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) },
     });
-    this.ownVolumes = new MutationCache(this.volumes);
-    this.ownClaims = new MutationCache(this.claims);
+    this.volumeMutations = new MutationCache(this.volumes);
+    this.claimMutations = new MutationCache(this.claims);
   }
 
   get informers(): InformerSync[] {
@@ -50,19 +50,19 @@ export class BindingSources {
 
   volume(name: string): PersistentVolume | undefined {
     const cached = this.volumes.lister.get(name);
-    return cached && this.ownVolumes.latest(cached);
+    return cached && this.volumeMutations.latest(cached);
   }
 
   claim(key: string): PersistentVolumeClaim | undefined {
     const { name, namespace } = splitKey(key);
     const cached = this.claims.lister.get(name, namespace);
-    return cached && this.ownClaims.latest(cached);
+    return cached && this.claimMutations.latest(cached);
   }
 
   /** Returns what decides about the claim with this key. */
   view(key: string): ClaimView {
     return {
-      volumes: this.volumes.lister.list().map((volume) => this.ownVolumes.latest(volume)),
+      volumes: this.volumes.lister.list().map((volume) => this.volumeMutations.latest(volume)),
       classes: this.classes.lister.list(),
       pods: this.pods.lister.byIndex("claim", key),
     };

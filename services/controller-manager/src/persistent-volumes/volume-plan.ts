@@ -12,7 +12,7 @@ export type VolumeStep =
   /** The volume is released, and its reclaim policy keeps it or leaves its deletion to an external provisioner. */
   | { kind: "keep" }
   /** The reclaim policy can't be applied. */
-  | { kind: "fail"; note: PendingEvent };
+  | { kind: "fail"; event: PendingEvent };
 
 /**
  * Decides on the next step for a volume. This function is pure.
@@ -62,7 +62,7 @@ function planReclaim(volume: PersistentVolume): VolumeStep {
   const phase = volume.status?.phase;
   // Writing the phase triggers another reconciliation, which continues from there.
   if (phase !== "Released" && phase !== "Failed") return { kind: "phase", phase: "Released" };
-  const fail = (reason: string, message: string): VolumeStep => ({ kind: "fail", note: warning(reason, message) });
+  const fail = (reason: string, message: string): VolumeStep => ({ kind: "fail", event: warning(reason, message) });
   switch (volume.spec?.persistentVolumeReclaimPolicy) {
     case "Retain":
       return { kind: "keep" };

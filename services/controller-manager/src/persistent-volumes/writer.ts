@@ -53,7 +53,7 @@ export class BindingWriter {
   async setPhase(volume: PersistentVolume, phase: string, message?: string): Promise<boolean> {
     if (volume.status?.phase === phase) return false;
     const status = { ...volume.status, phase, message };
-    this.volumes.wrote(await this.client.updateStatus(PersistentVolumes, { ...volume, status }));
+    this.volumes.mutation(await this.client.updateStatus(PersistentVolumes, { ...volume, status }));
     return true;
   }
 
@@ -71,7 +71,7 @@ export class BindingWriter {
       if (isNew && attributes) status.currentVolumeAttributesClassName = attributes;
     }
     if (semanticEqual(status, claim.status)) return false;
-    this.claims.wrote(await this.client.updateStatus(PersistentVolumeClaims, { ...claim, status }));
+    this.claims.mutation(await this.client.updateStatus(PersistentVolumeClaims, { ...claim, status }));
     return true;
   }
 
@@ -98,13 +98,13 @@ export class BindingWriter {
 
   private async updateClaim(claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> {
     const written = await this.client.update(PersistentVolumeClaims, claim);
-    this.claims.wrote(written);
+    this.claims.mutation(written);
     return written;
   }
 
   private async updateVolume(volume: PersistentVolume): Promise<PersistentVolume> {
     const written = await this.client.update(PersistentVolumes, volume);
-    this.volumes.wrote(written);
+    this.volumes.mutation(written);
     return written;
   }
 }

@@ -10,6 +10,6 @@ export interface PendingEvent {
 export const normal = (reason: string, message: string): PendingEvent => ({ type: "Normal", reason, message });
 export const warning = (reason: string, message: string): PendingEvent => ({ type: "Warning", reason, message });
 
-export function record(recorder: EventRecorder, object: { metadata: object }, notes: Iterable<PendingEvent>): void {
-  for (const { type, reason, message } of notes) recorder.event(object, type, reason, message);
+export function record(recorder: EventRecorder, object: { metadata: object }, events: Iterable<PendingEvent>): void {
+  for (const { type, reason, message } of events) recorder.event(object, type, reason, message);
 }

@@ -15,7 +15,7 @@ test("a write is visible before the cache shows it, and an old copy never replac
   });
   await c.run();
   const before = informer.lister.get("a", "default")!;
-  own.wrote(await c.api.patch(Pods, "a", { type: "merge", body: { metadata: { finalizers: [] } } }, { namespace: "default" }));
+  own.mutation(await c.api.patch(Pods, "a", { type: "merge", body: { metadata: { finalizers: [] } } }, { namespace: "default" }));
   assert.deepEqual(informer.lister.get("a", "default")!.metadata.finalizers, ["x/y"], "the cache is behind");
   assert.deepEqual(own.latest(before).metadata.finalizers, undefined);
   await c.run();

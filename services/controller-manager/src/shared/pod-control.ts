@@ -69,7 +69,7 @@ export class PodControl {
   }
 
   /** Creates pods in growing batches, until one of them fails. */
-  async create(key: string, owner: Owner, count: number, podOf: (index: number) => Pod): Promise<{ made: number; error?: unknown }> {
+  async create(key: string, owner: Owner, count: number, podOf: (index: number) => Pod): Promise<{ created: number; error?: unknown }> {
     this.expectations.expectCreations(key, count);
     let attempted = 0;
     const { done, error } = await slowStart(count, async (index) => {
@@ -83,7 +83,7 @@ export class PodControl {
       }
     });
     for (let skipped = attempted; skipped < count; skipped++) this.expectations.creationObserved(key);
-    return { made: done, error };
+    return { created: done, error };
   }
 
   /**

@@ -6,7 +6,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { markDisrupted } from "./disruption.ts";
 
 /** Whether and when a pod must be deleted, in milliseconds since the epoch. */
-export type Eviction = { kind: "stay" } | { kind: "leave"; at_ms: number };
+export type Eviction = { kind: "stay" } | { kind: "evict"; at_ms: number };
 
 /**
  * Returns when the first NoExecute taint has been there for longer than it is tolerated. This is `-Infinity` if a taint isn't
@@ -35,7 +35,14 @@ export interface EvictionOptions {
    */
   plan(pod: Stored<Pod>, since_ms: number): Eviction | undefined;
   /** Upstream's texts for the pod's events and for its condition DisruptionTarget. */
-  texts: { component: string; event: string; leaving(key: string): string; staying(key: string): string; reason: string; message: string };
+  texts: {
+    component: string;
+    event: string;
+    evicting(key: string): string;
+    canceling(key: string): string;
+    reason: string;
+    message: string;
+  };
 }
 
 /** Starts a reconciler that evicts pods when `plan` says so. The caller adds the watches. */
@@ -52,7 +59,7 @@ export function startEvictions(
   async function evict(pod: Stored<Pod>, key: string): Promise<void> {
     const { metadata, spec } = pod;
     log.info("evicting pod because of a taint", { controller: name, pod: key, node: spec?.nodeName });
-    recorder.event(pod, "Normal", texts.event, texts.leaving(key));
+    recorder.event(pod, "Normal", texts.event, texts.evicting(key));
     await markDisrupted(context, pod, { reason: texts.reason, message: texts.message });
     const preconditions = { uid: metadata.uid };
     await client.delete(Pods, metadata.name, { namespace: metadata.namespace, preconditions }).catch((error) => {
@@ -73,7 +80,7 @@ export function startEvictions(
         return;
       }
       if (eviction.kind === "stay") {
-        if (waiting.delete(key)) recorder.event(pod, "Normal", texts.event, texts.staying(key));
+        if (waiting.delete(key)) recorder.event(pod, "Normal", texts.event, texts.canceling(key));
         return;
       }
       const left_ms = eviction.at_ms - now_ms;

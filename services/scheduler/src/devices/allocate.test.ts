@@ -45,14 +45,14 @@ function devicesFor(slices: ResourceSlice[], claims: ResourceClaim[], on = node(
   const allocations: Allocation[] = [];
   return claims.map((one) => {
     const pools = poolsOf(slices);
-    const world: DeviceSnapshot = {
+    const snapshot: DeviceSnapshot = {
       pools,
       usage: new DeviceUsage(pools, allocations),
       deviceClass: (name) => CLASSES[name] && ({ metadata: { name }, spec: CLASSES[name] } as DeviceClass),
       newShareId: () => "share",
     };
     try {
-      const [found] = allocate([one], on, world) ?? [];
+      const [found] = allocate([one], on, snapshot) ?? [];
       if (!found) return "none";
       allocations.push(found);
       return found.devices!.results!.map(({ request, device }) => `${request}=${device}`).join(" ");
@@ -171,14 +171,14 @@ test("several claims share the capacity of a device that allows it, in steps", (
 });
 
 test("the allocation has the node selector for the devices, and the configuration for their drivers", () => {
-  const world = (slices: ResourceSlice[]): DeviceSnapshot => {
+  const snapshot = (slices: ResourceSlice[]): DeviceSnapshot => {
     const pools = poolsOf(slices);
     const deviceClass = (name: string) => ({ metadata: { name }, spec: CLASSES[name] }) as DeviceClass;
     return { pools, usage: new DeviceUsage(pools, []), deviceClass, newShareId: () => "" };
   };
   const own = { opaque: { driver: DRIVER, parameters: { mode: "x" } } };
   const preferred = claim([exactly("x", { deviceClassName: "big" })], { config: [own, { requests: ["other"], ...own }] });
-  const [local] = allocate([preferred], node(), world([slice(FOUR)]))!;
+  const [local] = allocate([preferred], node(), snapshot([slice(FOUR)]))!;
   assert.deepEqual(local!.nodeSelector, {
     nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }],
   });
@@ -186,7 +186,7 @@ test("the allocation has the node selector for the devices, and the configuratio
     { source: "FromClass", requests: ["x"], ...(CLASSES["big"] as { config: object[] }).config[0] },
     { source: "FromClaim", ...own },
   ]);
-  const [shared] = allocate([preferred], node("n2"), world([slice(FOUR, { nodeName: undefined, allNodes: true })]))!;
+  const [shared] = allocate([preferred], node("n2"), snapshot([slice(FOUR, { nodeName: undefined, allNodes: true })]))!;
   assert.equal(shared!.nodeSelector, undefined);
 });
 

@@ -28,8 +28,8 @@ export interface DeviceSnapshot {
  *  Returns undefined if there is no solution.
  * @throws Error if a claim is invalid
  */
-export function allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot): Allocation[] | undefined {
-  const search = new Search(claims, node, world);
+export function allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): Allocation[] | undefined {
+  const search = new Search(claims, node, snapshot);
   return search.run() ? search.allocations() : undefined;
 }
 
@@ -46,20 +46,20 @@ interface ClaimState {
 
 class Search {
   private readonly claims: readonly ClaimState[];
-  private readonly world: DeviceSnapshot;
+  private readonly snapshot: DeviceSnapshot;
   private readonly pools: readonly Pool[];
   /** Only this node. A device with `bindsToNode` can't be used elsewhere once it is allocated. */
-  private readonly here: PooledDevice["reach"];
+  private readonly here: PooledDevice["nodeSelection"];
 
   private readonly suitable = new Map<Option, Candidate[]>();
   private tries = 0;
 
-  constructor(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot) {
+  constructor(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot) {
     this.claims = claims.map((claim) => ({ claim, taken: [] }));
-    this.world = world;
+    this.snapshot = snapshot;
 
     this.here = { nodeName: node.metadata.name };
-    this.pools = poolsOn(world.pools, node);
+    this.pools = poolsOn(snapshot.pools, node);
   }
 
   run(): boolean {
@@ -73,7 +73,7 @@ class Search {
 
   /** Returns the options of each request. @throws Error if even the smallest of them need more devices than a claim can have */
   private requestsOf(claim: ResourceClaim): Option[][] {
-    const requests = (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, this.world.deviceClass));
+    const requests = (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, this.snapshot.deviceClass));
     const least = requests.reduce((sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))), 0);
     if (least > RESULTS_MAX)
       throw new Error(`${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${RESULTS_MAX}`);
@@ -105,7 +105,7 @@ class Search {
   }
 
   private candidates(option: Option): Candidate[] {
-    const known = this.suitable.get(option) ?? (wantsAll(option) ? everyOf : someOf)(this.pools, option, this.world.usage);
+    const known = this.suitable.get(option) ?? (wantsAll(option) ? everyOf : someOf)(this.pools, option, this.snapshot.usage);
     this.suitable.set(option, known);
     return known;
   }
@@ -113,12 +113,14 @@ class Search {
   /** An administrator can have the devices of other claims. Other requests of the same pod don't get the administrator's devices. */
   private isOccupied(state: ClaimState, option: Option, pooled: PooledDevice): boolean {
     if (option.adminAccess) return state.taken.some((one) => one.pooled === pooled);
-    return this.world.usage.isOwned(pooled) || this.claims.some(({ taken }) => taken.some((one) => one.pooled === pooled && !one.consumed));
+    return (
+      this.snapshot.usage.isOwned(pooled) || this.claims.some(({ taken }) => taken.some((one) => one.pooled === pooled && !one.consumed))
+    );
   }
 
   /** Returns a function that undoes the choice, or undefined if the device can't be chosen. */
   private add(state: ClaimState, option: Option, { pooled, error }: Candidate): (() => void) | undefined {
-    const { usage } = this.world;
+    const { usage } = this.snapshot;
     const others = state.taken;
     if (this.isOccupied(state, option, pooled)) return undefined;
     if (error) throw error;
@@ -135,7 +137,7 @@ class Search {
     others.push(next);
     return () => {
       others.pop();
-      if (!option.adminAccess) usage.giveBack(pooled, consumed);
+      if (!option.adminAccess) usage.release(pooled, consumed);
     };
   }
 
@@ -143,8 +145,8 @@ class Search {
   allocations(): Allocation[] {
     return this.claims.map(({ claim, taken }) => {
       for (const { option, pooled, consumed } of taken)
-        if (!option.adminAccess) this.world.usage.giveBack(pooled, consumed as Exclude<typeof consumed, "refused">);
-      const nodeSelector = commonNodes(taken.map(({ pooled }) => (pooled.device.bindsToNode ? { reach: this.here } : pooled)));
+        if (!option.adminAccess) this.snapshot.usage.release(pooled, consumed as Exclude<typeof consumed, "refused">);
+      const nodeSelector = commonNodes(taken.map(({ pooled }) => (pooled.device.bindsToNode ? { nodeSelection: this.here } : pooled)));
       const results = taken.map((one) => this.resultOf(one));
       const config = configOf(claim, taken);
       return { devices: { results, ...(config.length > 0 ? { config } : {}) }, ...(nodeSelector ? { nodeSelector } : {}) } as Allocation;
@@ -163,7 +165,7 @@ class Search {
       ...(device.bindingConditions?.length
         ? { bindingConditions: device.bindingConditions, bindingFailureConditions: device.bindingFailureConditions }
         : {}),
-      ...(consumed ? { shareID: this.world.newShareId(), consumedCapacity: consumed } : {}),
+      ...(consumed ? { shareID: this.snapshot.newShareId(), consumedCapacity: consumed } : {}),
     } as AllocatedDevice;
   }
 }

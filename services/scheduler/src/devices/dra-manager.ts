@@ -84,7 +84,7 @@ export class DraManager {
   }
 
   /** Whether a pod can use the claim, alone or together with others. */
-  hasRoom({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
+  canReserve({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
     return users.length < USERS_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
   }
@@ -109,7 +109,7 @@ export class DraManager {
    * Collects the devices and what is in use of them, for one decision. A claim that an earlier attempt has created for the pod's
    * extended resources doesn't count, since it is going to be replaced.
    */
-  world(pod: Pod): DeviceSnapshot {
+  snapshot(pod: Pod): DeviceSnapshot {
     const pools = poolsOf(this.listers.slices.list());
     const claims = this.listers.claims.list();
     const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid)));
@@ -128,8 +128,8 @@ export class DraManager {
     return [...this.assumed.values()].filter((entry) => entry.unseenUntil_ms !== undefined).map(({ allocation }) => allocation);
   }
 
-  allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceSnapshot): Allocation[] | undefined {
-    return claims.length === 0 ? [] : allocate(claims, node, world);
+  allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): Allocation[] | undefined {
+    return claims.length === 0 ? [] : allocate(claims, node, snapshot);
   }
 
   isAvailableOn(node: Node, { nodeSelector }: Allocation): boolean {

@@ -12,7 +12,7 @@ export interface PooledDevice {
   pool: string;
   device: Device;
   /** Which nodes can use it. */
-  reach: { nodeName?: string; nodeSelector?: NodeSelector; allNodes?: boolean };
+  nodeSelection: { nodeName?: string; nodeSelector?: NodeSelector; allNodes?: boolean };
 }
 
 /** The devices that a driver offers as a unit. It can describe them in several ResourceSlices. */
@@ -46,8 +46,12 @@ function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
   const devices = slices.flatMap(({ spec }) =>
     (spec.devices ?? []).map((device): PooledDevice => {
       const { nodeName, nodeSelector, allNodes } = spec.perDeviceNodeSelection ? device : spec;
-      const reach = { ...(nodeName ? { nodeName } : {}), ...(nodeSelector ? { nodeSelector } : {}), ...(allNodes ? { allNodes } : {}) };
-      return { id: deviceId({ driver, pool: pool.name, device: device.name }), driver, pool: pool.name, device, reach };
+      const nodeSelection = {
+        ...(nodeName ? { nodeName } : {}),
+        ...(nodeSelector ? { nodeSelector } : {}),
+        ...(allNodes ? { allNodes } : {}),
+      };
+      return { id: deviceId({ driver, pool: pool.name, device: device.name }), driver, pool: pool.name, device, nodeSelection };
     }),
   );
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? []);
@@ -76,10 +80,10 @@ export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
   return reached.sort((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
 }
 
-function reaches({ reach }: Pick<PooledDevice, "reach">, node: Node): boolean {
-  if (reach.allNodes) return true;
-  if (reach.nodeName) return reach.nodeName === node.metadata.name;
-  return selects(reach.nodeSelector, node);
+function reaches({ nodeSelection: nodeSelection }: Pick<PooledDevice, "reach">, node: Node): boolean {
+  if (nodeSelection.allNodes) return true;
+  if (nodeSelection.nodeName) return nodeSelection.nodeName === node.metadata.name;
+  return selects(nodeSelection.nodeSelector, node);
 }
 
 /** Whether a node selector selects a node. An absent one selects no node. */
@@ -91,9 +95,9 @@ export const selects = (selector: NodeSelector | undefined, node: Node): boolean
  * term each, so their requirements can be joined in one term. If a device belongs to one node, the selector only names that node.
  */
 export function commonNodes(devices: readonly Pick<PooledDevice, "reach">[]): NodeSelector | undefined {
-  const nodeName = devices.find(({ reach }) => reach.nodeName)?.reach.nodeName;
+  const nodeName = devices.find(({ nodeSelection }) => nodeSelection.nodeName)?.nodeSelection.nodeName;
   if (nodeName) return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] }] };
-  const terms = devices.flatMap(({ reach }) => reach.nodeSelector?.nodeSelectorTerms ?? []);
+  const terms = devices.flatMap(({ nodeSelection }) => nodeSelection.nodeSelector?.nodeSelectorTerms ?? []);
   const unique = <T>(requirements: readonly T[]): T[] => [...new Map(requirements.map((one) => [JSON.stringify(one), one])).values()];
   const matchFields = unique(terms.flatMap((term) => term.matchFields ?? []));
   const matchExpressions = unique(terms.flatMap((term) => term.matchExpressions ?? []));

@@ -71,7 +71,7 @@ export class DeviceUsage {
     if (!consumed) this.exclusive.add(pooled.id);
   }
 
-  giveBack(pooled: PooledDevice, consumed: Amounts | undefined): void {
+  release(pooled: PooledDevice, consumed: Amounts | undefined): void {
     this.change(pooled, consumed, -1);
     if (!consumed) this.exclusive.delete(pooled.id);
   }

@@ -41,7 +41,7 @@ function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
     const isFromTemplate = pod.status?.resourceClaimStatuses?.some(({ resourceClaimName }) => resourceClaimName === name);
     if (isFromTemplate && controllerOf(claim)?.uid !== uid)
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
-    if (!dra.hasRoom(claim, pod)) return "resourceclaim in use";
+    if (!dra.canReserve(claim, pod)) return "resourceclaim in use";
     // A claim that has its devices no longer needs their classes.
     const unknown = !dra.allocationOf(claim) && classNames(claim).find(({ className }) => !dra.deviceClass(className));
     if (unknown) return `request ${unknown.request}: device class ${unknown.className} does not exist`;
@@ -100,7 +100,7 @@ export const dynamicResources: Plugin = {
     /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
-    const world = waiting.length > 0 || offered.size > 0 ? dra.world(pod) : undefined;
+    const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
       const present = claims.map((claim) => dra.allocationOf(claim));
       const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
@@ -108,9 +108,9 @@ export const dynamicResources: Plugin = {
       const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
         let fresh: Allocation[] = [];
-        if (world) {
-          const allocated = dra.allocate(wanted, node, world);
-          if (!allocated) return allocationFailure(world, node);
+        if (snapshot) {
+          const allocated = dra.allocate(wanted, node, snapshot);
+          if (!allocated) return allocationFailure(snapshot, node);
           fresh = allocated;
         }
         const elsewhere = claims.filter((_, index) => present[index] && !dra.isAvailableOn(node, present[index]));

@@ -99,14 +99,14 @@ export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInf
  * it.
  */
 function usageLookup({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => ResourceUsage {
-  let world: DeviceSnapshot | undefined;
+  let snapshot: DeviceSnapshot | undefined;
   return (node, name) => {
     const capacity = node.allocatable.get(name) ?? 0;
     if (isEstimated(name)) return { capacity, used: node.estimated[name] };
     const deviceClass = capacity === 0 ? listers.devices.offered(amounts.requested).get(name) : undefined;
     if (!deviceClass) return { capacity, used: node.requested.get(name) ?? 0 };
-    world ??= listers.devices.world(pod);
-    return deviceUsageOf(deviceClass, node.node, world);
+    snapshot ??= listers.devices.snapshot(pod);
+    return deviceUsageOf(deviceClass, node.node, snapshot);
   };
 }
 

@@ -179,7 +179,7 @@ export class ScheduleController {
     const status = { active, ...(time ? { time } : {}) };
     if (semanticEqual(status, schedule.status ?? { active: [] })) return undefined;
     const { name, namespace } = schedule.metadata;
-    this.own.wrote(await this.deps.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
+    this.own.mutation(await this.deps.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
     return undefined;
   }
 

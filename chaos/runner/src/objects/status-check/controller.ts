@@ -18,7 +18,7 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     const written = await api.patch(StatusChecks, name, { type: "merge", body: { status } }, options).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
-    if (written) own.wrote(written);
+    if (written) own.mutation(written);
   };
 
   const reconcile = async (check: Stored<StatusCheckObject>): Promise<Result> => {

@@ -184,7 +184,7 @@ export class WorkflowController {
     const { name, namespace } = node.metadata;
     const options = { namespace, subresource: "status" };
     const written = await this.deps.api.patch(WorkflowNodes, name, { type: "merge", body: { status } }, options).catch(ignoreMissing);
-    if (written) this.ownNodes.wrote(written);
+    if (written) this.ownNodes.mutation(written);
   }
 
   /**

@@ -16,5 +16,5 @@ export const sessionOf = (site: Site, output: "text" | "json" = "text"): Command
 export const lookPorts = (site: Site): ExplainDeps => ({
   clock: site.clock,
   api: site.apiClient(),
-  rest: { http: site.http, userAgent: "flotilla", tokens: { current: () => site.token, refused() {} } },
+  rest: { http: site.http, userAgent: "flotilla", tokens: { current: () => site.token, invalidate() {} } },
 });
