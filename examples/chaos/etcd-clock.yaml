@@ -7,7 +7,7 @@ spec:
   description: The etcd leader's clock is skewed by ten minutes.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

@@ -8,7 +8,7 @@ spec:
   restartBackOff: none
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

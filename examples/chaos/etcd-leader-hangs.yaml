@@ -7,7 +7,7 @@ spec:
   description: The etcd leader hangs for ten seconds.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

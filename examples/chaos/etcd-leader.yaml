@@ -13,7 +13,7 @@ spec:
       perSecond: 50
       clients: 4
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 50
   faults:

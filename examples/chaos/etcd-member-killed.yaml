@@ -7,7 +7,7 @@ spec:
   description: An etcd member is killed.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

@@ -7,7 +7,7 @@ spec:
   description: The etcd leader can't send to the other members for ten seconds.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

@@ -7,7 +7,7 @@ spec:
   description: The network between etcd members has 10% packet loss for 15 seconds.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

@@ -7,7 +7,7 @@ spec:
   description: Two of the three etcd members are unavailable for ten seconds.
   load:
     - name: etcd
-      store: {}
+      etcd: {}
       clients: 4
       perSecond: 40
   faults:

@@ -167,14 +167,14 @@ function chance(value: number): number {
 }
 
 function serviceRanges(text: string): IpRange[] {
-  const refuse = (why: string) => new FlagError(`invalid argument ${JSON.stringify(text)} for "--service-cluster-ip-range" flag: ${why}`);
+  const invalid = (why: string) => new FlagError(`invalid argument ${JSON.stringify(text)} for "--service-cluster-ip-range" flag: ${why}`);
   const ranges = text.split(",").map((cidr) => {
     const range = parseCidr(cidr);
     const [widest, narrowest] = range?.bits === 128 ? [64, 126] : [8, 30];
     if (range && range.prefix >= widest && range.prefix <= narrowest) return range;
-    throw refuse("want a CIDR of 8 to 30 bits, or of 64 to 126 bits for IPv6");
+    throw invalid("want a CIDR of 8 to 30 bits, or of 64 to 126 bits for IPv6");
   });
-  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits)) throw refuse("want one CIDR, or one of each IP family");
+  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits)) throw invalid("want one CIDR, or one of each IP family");
   return ranges;
 }
 

@@ -23,7 +23,7 @@ export function checkedDefinitions(
   const withFamilies = withIpFamilies(familiesOf(serviceCidrs));
   const devices = {
     namespaceOf: (name: string) => cachedNamespace(store, name),
-    authorize: (asked: Attributes) => authorizer.authorize(asked),
+    authorize: (attributes: Attributes) => authorizer.authorize(attributes),
   };
   return builtinDefinitions((definition) => {
     const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition, cryptography)))));

@@ -4,7 +4,7 @@ import type { Clock, Timer } from "@flotilla/base";
 /** How often the files are checked for changes. */
 const PERIOD_MS = 2_000;
 
-export interface FileUser {
+export interface FileReloadHandler {
   /**
    * Takes the new contents of the files, in the order of their paths.
    * @throws Error if they can't be used. The old contents then stay in use.
@@ -18,19 +18,19 @@ export interface FileUser {
 export class FileReload {
   private readonly clock: Clock;
   private readonly paths: readonly string[];
-  private readonly user: FileUser;
+  private readonly handler: FileReloadHandler;
   private readonly read: (path: string) => Promise<string>;
   private used: readonly string[];
   /** The contents that were read last, even if `use` has rejected them. The same contents aren't tried twice. */
   private seen: readonly string[];
-  private complaint: string | undefined;
+  private lastError: string | undefined;
   private timer: Timer | undefined;
 
   /** @param texts The contents of the files that are already in use. */
-  constructor(clock: Clock, paths: readonly string[], texts: readonly string[], user: FileUser, read = readText) {
+  constructor(clock: Clock, paths: readonly string[], texts: readonly string[], handler: FileReloadHandler, read = readText) {
     this.clock = clock;
     this.paths = paths;
-    this.user = user;
+    this.handler = handler;
     this.read = read;
     this.used = texts;
     this.seen = texts;
@@ -47,15 +47,15 @@ export class FileReload {
   private async check(): Promise<void> {
     try {
       const texts = await Promise.all(this.paths.map(this.read));
-      this.complaint = undefined;
+      this.lastError = undefined;
       if (same(texts, this.seen)) return;
       this.seen = texts;
-      if (!same(texts, this.used)) this.user.use(texts);
+      if (!same(texts, this.used)) this.handler.use(texts);
       this.used = texts;
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.complaint) this.user.refused(message);
-      this.complaint = message;
+      if (message !== this.lastError) this.handler.refused(message);
+      this.lastError = message;
     }
   }
 }

@@ -98,7 +98,7 @@ describe("verdicts", () => {
     const networkChaos = { action: "partition", direction: "both", mode: "one", selector: leader, target: { mode: "all", selector: etcd } };
     const reading = (reads: string) => ({
       // With six clients, each member has one that only reads.
-      load: [{ name: "etcd", store: { reads }, clients: 6, perSecond: 60 }],
+      load: [{ name: "etcd", etcd: { reads }, clients: 6, perSecond: 60 }],
       faults: serial({ name: "cut", templateType: "NetworkChaos", deadline: "20s", networkChaos }),
       expect: { ...PATIENT, linearizable: true, watches: "complete" },
     });

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ALLOWED, CRASHES, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { type Case, judge, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
-import { Dialogue } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
+import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 
@@ -28,7 +28,7 @@ const PAUSES_MS = [0, 1_000];
 const accepted = ({ status }: Verdict["upstream"]) => status < 400;
 
 export type Server = Pick<Client, "ask">;
-export type Speaker = Pick<Dialogue, "ask">;
+export type Speaker = Pick<CaseRunner, "ask">;
 
 export class Court {
   private readonly upstream: Server | undefined;
@@ -53,10 +53,10 @@ export class Court {
     tried: Case,
     resource: Resource,
     name = `x${this.names++}`,
-    upstream: Speaker = new Dialogue(this.upstream!),
+    upstream: Speaker = new CaseRunner(this.upstream!),
   ): Promise<Verdict[]> {
     const verdicts: Verdict[] = [];
-    const flotilla = new Dialogue(this.flotilla);
+    const flotilla = new CaseRunner(this.flotilla);
     try {
       for (const step of stepsOf(tried, resource, name)) {
         this.requests++;
@@ -83,7 +83,7 @@ export class Court {
     for (const pause_ms of PAUSES_MS) {
       const steps = stepsOf(tried, resource, name).slice(0, verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1);
       if (steps.length === 0) break;
-      const upstream = new Dialogue(this.upstream);
+      const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
         await sleep(pause_ms);
         const verdict = judge(await upstream.ask(step), verdicts[index]!.flotilla, this.allowances);

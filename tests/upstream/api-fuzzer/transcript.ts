@@ -2,8 +2,8 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { type Case, stepsOf, urlsOf } from "../../../services/apiserver/src/integration/differential/cases.ts";
-import type { Answer } from "../../../services/apiserver/src/integration/differential/compare.ts";
-import { Dialogue } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
+import type { ApiResponse } from "../../../services/apiserver/src/integration/differential/compare.ts";
+import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import { forAll } from "./at-once.ts";
@@ -16,15 +16,15 @@ export interface Heard {
   /** The object's name, which is part of many answers. */
   name: string;
   /** For each request all different answers that upstream gave when it was asked several times. */
-  answers: Answer[][];
+  answers: ApiResponse[][];
 }
 
 /** So many times is upstream asked for a watch whose answer may be late. */
 const WATCHES_MAX = 2;
 
-const isRefused = ({ status }: Answer) => status >= 400;
+const isRefused = ({ status }: ApiResponse) => status >= 400;
 /** The causes of an error come in any order, and some errors without causes name any of several problems. */
-const mayVary = ({ status, body }: Answer) =>
+const mayVary = ({ status, body }: ApiResponse) =>
   status === 500 || ((body as { details?: { causes?: unknown[] } } | undefined)?.details?.causes?.length ?? 0) > 1;
 
 /**
@@ -54,10 +54,10 @@ export async function transcribe(
   console.log(`${asked} answers are in ${file}`);
 }
 
-async function answersTo(server: Server, tried: Case, resources: ReadonlyMap<string, Resource>, name: string): Promise<Answer[][]> {
+async function answersTo(server: Server, tried: Case, resources: ReadonlyMap<string, Resource>, name: string): Promise<ApiResponse[][]> {
   const resource = resources.get(`${tried.create.apiVersion}/${tried.create.kind}`)!;
-  const dialogue = new Dialogue(server);
-  const answers: Answer[][] = [];
+  const dialogue = new CaseRunner(server);
+  const answers: ApiResponse[][] = [];
   for (const step of stepsOf(tried, resource, name)) {
     const first = await dialogue.ask(step);
     const different = new Map([[JSON.stringify(first), first]]);
@@ -80,17 +80,17 @@ export async function* transcript(file: string): AsyncGenerator<Heard> {
 }
 
 /** Answers the requests of one case as upstream did. If a request comes again, the next of its answers follows. */
-export class Testimony implements Pick<Dialogue, "ask"> {
-  private readonly answers: readonly Answer[][];
+export class Testimony implements Pick<CaseRunner, "ask"> {
+  private readonly answers: readonly ApiResponse[][];
   private at = -1;
   private last: Step | undefined;
   private again = 0;
 
-  constructor(answers: readonly Answer[][]) {
+  constructor(answers: readonly ApiResponse[][]) {
     this.answers = answers;
   }
 
-  ask(step: Step): Promise<Answer> {
+  ask(step: Step): Promise<ApiResponse> {
     if (step === this.last) this.again++;
     else [this.last, this.again, this.at] = [step, 0, this.at + 1];
     const all = this.answers[this.at]!;

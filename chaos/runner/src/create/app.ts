@@ -70,16 +70,16 @@ function protocolOf({ protocol = "TCP", appProtocol, name = "", port, targetPort
   if (appProtocol) return appProtocol;
   const prefix = beforeFirst(name, "-");
   if (prefix === "http" || Object.hasOwn(OTHER_PROTOCOLS, prefix)) return prefix;
-  return Object.entries(OTHER_PROTOCOLS).find(([, deps]) => deps.some((each) => each === port || each === targetPort))?.[0] ?? "http";
+  return Object.entries(OTHER_PROTOCOLS).find(([, ports]) => ports.some((each) => each === port || each === targetPort))?.[0] ?? "http";
 }
 
 function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
   const service = metadata.name;
-  const { clusterIP = "None", ports: deps = [] } = spec ?? {};
+  const { clusterIP = "None", ports = [] } = spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
-  const found = deps.find((port) => protocolOf(port) === "http");
-  if (found) return { service, port: found.port, isDefault: found === deps.find(({ protocol }) => protocol !== "UDP") };
-  const others = deps.map((port) => `${port.port} is ${protocolOf(port)}`).join(", ");
+  const found = ports.find((port) => protocolOf(port) === "http");
+  if (found) return { service, port: found.port, isDefault: found === ports.find(({ protocol }) => protocol !== "UDP") };
+  const others = ports.map((port) => `${port.port} is ${protocolOf(port)}`).join(", ");
   return { whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)` };
 }
 

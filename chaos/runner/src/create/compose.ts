@@ -60,7 +60,7 @@ export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: ob
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
   etcd: {
     text: "etcd clients, with a linearizability check",
-    load: { name: "etcd", store: {}, clients: 4, perSecond: 50 },
+    load: { name: "etcd", etcd: {}, clients: 4, perSecond: 50 },
     expect: { linearizable: true, watches: "complete" },
   },
 };

@@ -64,7 +64,7 @@ const WRONG: [string, string, RegExp][] = [
   [
     "a judgement about nothing",
     experiment([kill], { expect: { linearizable: true } }),
-    /spec\.load: Required value: spec\.expect\.linearizable needs a load with `store`/,
+    /spec\.load: Required value: spec\.expect\.linearizable needs a load with `etcd`/,
   ],
   [
     "a limit for answers that nobody gets",
@@ -96,7 +96,7 @@ const WRONG: [string, string, RegExp][] = [
     /load\[1\]\.name: Duplicate/,
   ],
   [
-    "a fault that the store can't have",
+    "a fault that etcd can't have",
     experiment([
       {
         name: "a",

@@ -5,7 +5,7 @@ import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import type { Experiment, Load, Probe } from "./types.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
-const LOADS = ["api", "http", "store"] as const;
+const LOADS = ["api", "http", "etcd"] as const;
 
 /** Parses and validates an experiment file. @param name of the file, for messages @throws ConfigFileError with all validation errors */
 export function readExperiment(text: string, name: string): Experiment {
@@ -15,10 +15,10 @@ export function readExperiment(text: string, name: string): Experiment {
   validateRequests(steadyState, PROBES, "spec.steadyState", errors);
   validateRequests(load, LOADS, "spec.load", errors);
   validateWorkflow(faults, "spec.faults", errors, { faultsNeedEnd: true });
-  if (expect.linearizable && !load.some(({ store }) => store)) {
-    errors.required("spec.load", "spec.expect.linearizable needs a load with `store`");
+  if (expect.linearizable && !load.some(({ etcd }) => etcd)) {
+    errors.required("spec.load", "spec.expect.linearizable needs a load with `etcd`");
   }
-  if (expect.watches && !load.some(({ store, api }) => store || api?.verb === "write")) {
+  if (expect.watches && !load.some(({ etcd, api }) => etcd || api?.verb === "write")) {
     errors.required("spec.load", "spec.expect.watches needs a load that writes to etcd or the API");
   }
   load.forEach(({ api }, i) => {

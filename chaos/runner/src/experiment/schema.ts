@@ -113,7 +113,7 @@ const load = object(
       ),
     ),
     http: described("Sends HTTP requests.", http),
-    store: described(
+    etcd: described(
       "Reads, writes and compare-and-swaps keys directly in etcd, and records the history for the consistency checks.",
       object({
         reads: described(
@@ -140,7 +140,7 @@ const expectations = object({
   longestGap: described("The longest period in which a load had no successful request.", duration),
   oldestAnswer: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
   failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
-  linearizable: described("Requires a linearizable etcd history. Needs a load with `store`.", { type: "boolean", enum: [true] }),
+  linearizable: described("Requires a linearizable etcd history. Needs a load with `etcd`.", { type: "boolean", enum: [true] }),
   watches: described(
     "Requires that watches deliver every change once and in order. Needs a load that writes to etcd or the API.",
     choice("complete"),
@@ -173,7 +173,7 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
             withDefault(list(probe), [{ name: "nodes", ready: { kind: "Node" } }]),
           ),
           load: described(
-            "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `store`.",
+            "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `etcd`.",
             withDefault(list(load), [{ name: "writes", api: { verb: "write" } }]),
           ),
           faults: described("The faults to inject, as the spec of a Chaos Mesh Workflow.", WORKFLOW),

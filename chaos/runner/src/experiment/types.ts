@@ -49,7 +49,7 @@ export interface Load {
   api?: { verb: "read" | "write"; resourceVersion?: "0" };
   http?: HttpTarget;
   /** etcd clients whose history is checked. */
-  store?: { reads: "linearizable" | "serializable" };
+  etcd?: { reads: "linearizable" | "serializable" };
 }
 
 export interface HttpTarget {

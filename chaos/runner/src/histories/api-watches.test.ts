@@ -11,7 +11,7 @@ const watch = (changes: number[], bookmark?: number): WatchStream[] => {
 };
 
 test("watches are compared once they have all caught up", () => {
-  for (const [store, watchers, expected] of [
+  for (const [etcd, watchers, expected] of [
     [7, [watch([3, 7]), watch([3, 7])], true],
     [7, [watch([3, 7]), watch([3])], false],
     [3, [watch([3, 7]), watch([3, 7])], false], // the etcd watch is behind
@@ -19,6 +19,6 @@ test("watches are compared once they have all caught up", () => {
     [7, [watch([3], 7), watch([7])], true],
     [0, [watch([])], true],
   ] as const) {
-    assert.equal(haveCaughtUp(store, watchers), expected, JSON.stringify([store, watchers]));
+    assert.equal(haveCaughtUp(etcd, watchers), expected, JSON.stringify([etcd, watchers]));
   }
 });

@@ -24,7 +24,7 @@ export class ApiWatches {
   private readonly prefix: string;
   private readonly truth: Recording;
   private readonly members: EtcdMembers;
-  private store: EtcdWatcher | undefined;
+  private etcd: EtcdWatcher | undefined;
   private readonly streams: WatchStream[][] = [];
   private readonly stopped = new AbortController();
   private running: Promise<void>[] = [];
@@ -44,7 +44,7 @@ export class ApiWatches {
     const client = this.members.connect(0);
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
-    this.store = new EtcdWatcher(this.clock, this.truth, {
+    this.etcd = new EtcdWatcher(this.clock, this.truth, {
       name: "etcd",
       ...range,
       connect: this.members.connect,
@@ -52,12 +52,12 @@ export class ApiWatches {
       log: this.log,
     });
     for (let i = 0; i < WATCHERS; i++) this.streams.push([]);
-    this.running = [this.store.run(), ...this.streams.map((streams, i) => this.follow(`API watch ${i + 1}`, streams))];
+    this.running = [this.etcd.run(), ...this.streams.map((streams, i) => this.follow(`API watch ${i + 1}`, streams))];
   }
 
   /** Call after all writes have stopped. */
   async judge(): Promise<HistoryResult> {
-    const etcd = this.store;
+    const etcd = this.etcd;
     assert(etcd, "start() was called");
     const end_ms = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight

@@ -59,7 +59,7 @@ export class EtcdHistory {
       const name = `c${i + 1}`;
       const chooser = new OperationChooser(name, this.prefix, this.random);
       // With serializable reads, every other client is read-only, like a client that reads from its nearest member.
-      const onlyReads = this.load.store?.reads === "serializable" && i % 2 === 1;
+      const onlyReads = this.load.etcd?.reads === "serializable" && i % 2 === 1;
       let member = i;
       let client = this.members.connect(member);
       return {
@@ -135,7 +135,7 @@ export class EtcdHistory {
 
   /** If it rejects, the operation may still take effect. */
   private call(client: MemberClient, input: KvInput, signal: AbortSignal): Promise<KvOutput> {
-    const stale = this.load.store?.reads === "serializable";
+    const stale = this.load.etcd?.reads === "serializable";
     return new Promise((resolve, reject) => {
       signal.addEventListener("abort", () => reject(new Error("no response")), { once: true });
       execute(client, input, stale).then(resolve, reject);

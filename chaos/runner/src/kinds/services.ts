@@ -34,9 +34,9 @@ export function servicesOf(services: readonly Stored<Service>[], slices: readonl
 
 function endpointsOf(slice: EndpointSlice): Endpoint[] {
   if (slice.addressType === "FQDN") return [];
-  const deps = slice.ports?.length ? slice.ports.map(({ port }) => port ?? 0) : [0];
+  const ports = slice.ports?.length ? slice.ports.map(({ port }) => port ?? 0) : [0];
   return (slice.endpoints ?? []).flatMap(({ addresses, hostname }) =>
-    addresses.flatMap((address) => deps.map((port) => ({ address, port, ...(hostname ? { hostname } : {}) }))),
+    addresses.flatMap((address) => ports.map((port) => ({ address, port, ...(hostname ? { hostname } : {}) }))),
   );
 }
 

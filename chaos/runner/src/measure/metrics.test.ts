@@ -91,7 +91,7 @@ test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
 });
 
 test("a run fails if etcd is not linearizable, regardless of its metrics", () => {
-  const history = { name: "store", operations: 9, events: 4, violations: [], watches: [] };
+  const history = { name: "etcd", operations: 9, events: 4, violations: [], watches: [] };
   assert.equal(judge({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
   const stale = { ...history, violations: ["x: no order of the 3 operations explains the answers\nmore"] };
   assert.deepEqual(judge({ ...run, histories: [stale] }, expect).reasons, [
@@ -122,7 +122,7 @@ test("a watch that skips an event fails the run, and its healthy twin passes", (
     output: { kind: "put" as const, revision },
   }));
   const verdictOf = (revisions: number[]) => {
-    const history = { name: "store", ...validateHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
+    const history = { name: "etcd", ...validateHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
     return judge({ ...run, histories: [history] }, { ...expect, watches: "complete" }).verdict;
   };
   assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);

@@ -66,7 +66,7 @@ export function measure(seen: Observations): Metrics {
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
-  const loads = of("write", "read", "http", "store");
+  const loads = of("write", "read", "http", "etcd");
   const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
   const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= struck_ms));
   const all: { [K in MetricName]: number | undefined } = {

@@ -26,7 +26,7 @@ const outcome = {
       findings: [],
       stuck: [],
       load: { cores: 2, perCore: 0.5, mostPerCore: 3, late_ms: 4, isBusy: false },
-      histories: [{ name: "store", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
+      histories: [{ name: "etcd", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
       aborted: undefined,
       events: [{ at_ms: 150, text: "killed etcd-cp1 (pid 5)", mark: true }],
       observations: { struck_ms: 150, end_ms: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },

@@ -58,7 +58,7 @@ export class ProbeRunner {
     }
     const histories = await this.startHistories(experiment);
     for (const load of spec.load) {
-      const record = this.add({ name: load.name, kind: load.store ? "store" : (load.api?.verb ?? "http") });
+      const record = this.add({ name: load.name, kind: load.etcd ? "etcd" : (load.api?.verb ?? "http") });
       const clients =
         histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
       this.clients.push(...clients);
@@ -108,7 +108,7 @@ export class ProbeRunner {
   /** Opens the histories that are judged, by the name of their load. */
   private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, EtcdHistory>> {
     const { clock, random, log, control, requests } = this.deps;
-    const loads = spec.load.filter(({ store }) => store);
+    const loads = spec.load.filter(({ etcd }) => etcd);
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
     const histories = new Map<string, EtcdHistory>();
     if (loads.length === 0 && !watchesApi) return histories;

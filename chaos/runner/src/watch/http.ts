@@ -36,14 +36,14 @@ export async function reachableUrl(text: string, deps: RequestDeps, signal?: Abo
 async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, reach }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
-  const deps = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
-  const port = deps.find((each) => each.port === number);
+  const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
+  const port = ports.find((each) => each.port === number);
   if (!port) throw new Error(`the service ${namespace}/${name} has no port ${number}`);
   const { clusterIP = "None" } = spec ?? {};
   if (!port.nodePort && clusterIP !== "None") {
     return { url, socketPath: await reach(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
   }
-  const at = (await serviceUrls(namespace, name))[deps.indexOf(port)];
+  const at = (await serviceUrls(namespace, name))[ports.indexOf(port)];
   if (!at) throw new Error(`the service ${namespace}/${name} can't be reached at port ${number}`);
   url.host = new URL(at).host;
   return { url };

@@ -66,9 +66,9 @@ test("a condition is read as kubectl wait does it", async () => {
 });
 
 test("a Service name resolves to its node port on the host, or else to a socket into the cluster", async () => {
-  const deps = [{ port: 80, nodePort: 30080 }, { port: 8080 }, { port: 9090, nodePort: 30090 }];
+  const ports = [{ port: 80, nodePort: 30080 }, { port: 8080 }, { port: 9090, nodePort: 30090 }];
   const metadata = { name: "web", namespace: "shop" };
-  const api = { get: async () => ({ metadata, spec: { ports: deps, clusterIP: "10.96.0.7" } }) } as unknown as ApiClient;
+  const api = { get: async () => ({ metadata, spec: { ports, clusterIP: "10.96.0.7" } }) } as unknown as ApiClient;
   const serviceUrls = async () => ["http://127.0.0.1:1080", "http://127.0.0.1:1085", "http://127.0.0.1:1090"];
   const requests = { api, serviceUrls, reach: async (address: string) => `socket to ${address}` } as unknown as RequestDeps;
   const reach = (url: string) => reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);

@@ -21,7 +21,7 @@ export class PretendedKubelets extends KubeletClient {
     this.ports = ports;
   }
 
-  override async ask(node: string, { path, signal }: KubeletRequest): Promise<IncomingMessage> {
+  override async request(node: string, { path, signal }: KubeletRequest): Promise<IncomingMessage> {
     const kubelet = this.find(node, "Get", path);
     return new Promise((resolve, reject) => {
       const answer = new Answer();

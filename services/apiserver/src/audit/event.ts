@@ -30,7 +30,7 @@ export interface AuditEvent {
 export interface AuditContext {
   call: Call;
   /** The user who sent the request, before any impersonation. */
-  asked: User;
+  originalUser: User;
   decision: Decision;
   received_ms: number;
   /** Returns the body, or undefined if the request's operation hasn't read it yet. */
@@ -47,7 +47,7 @@ export interface Outcome {
 }
 
 export function eventOf(
-  { call, asked, decision, received_ms }: Omit<AuditContext, "body">,
+  { call, originalUser: originalUser, decision, received_ms }: Omit<AuditContext, "body">,
   stage: Stage,
   now_ms: number,
   outcome?: Outcome,
@@ -64,8 +64,8 @@ export function eventOf(
     stage,
     requestURI: call.uri,
     verb: call.info.verb,
-    user: userOf(asked),
-    ...(call.user !== asked && call.credentials.impersonate ? { impersonatedUser: userOf(call.user) } : {}),
+    user: userOf(originalUser),
+    ...(call.user !== originalUser && call.credentials.impersonate ? { impersonatedUser: userOf(call.user) } : {}),
     ...(call.impersonationConstraint ? { authenticationMetadata: { impersonationConstraint: call.impersonationConstraint } } : {}),
     sourceIPs: call.sourceIps,
     userAgent: call.userAgent,

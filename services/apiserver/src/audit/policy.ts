@@ -131,12 +131,12 @@ function ruleMatches(rule: Rule, user: User, info: RequestInfo): boolean {
 function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(info.namespace)) return false;
   if (rule.resources.length === 0) return true;
-  const asked = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
+  const requested = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
   return rule.resources.some(({ group, resources, resourceNames }) => {
     if (group !== info.group) return false;
     if (resources.length === 0) return true;
     if (resourceNames.length > 0 && !resourceNames.includes(info.name)) return false;
-    return resources.some((pattern) => resourceMatches(pattern, asked, info));
+    return resources.some((pattern) => resourceMatches(pattern, requested, info));
   });
 }
 
@@ -144,8 +144,8 @@ function ruleMatchesResource(rule: Rule, info: RequestInfo): boolean {
  * Patterns are "pods", "pods/log", "*" for everything, "pods/*" for all subresources of pods, and a star before "/log" for all
  * logs.
  */
-function resourceMatches(pattern: string, asked: string, info: RequestInfo): boolean {
-  if (pattern === "*" || pattern === asked) return true;
+function resourceMatches(pattern: string, requested: string, info: RequestInfo): boolean {
+  if (pattern === "*" || pattern === requested) return true;
   if (info.subresource === "") return false;
   return pattern === `*/${info.subresource}` || pattern === `${info.resource}/*`;
 }

@@ -72,7 +72,7 @@ export class WebhookSink implements Sink {
     const bearer = token();
     const headers = { "content-type": "application/json", ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }) };
     const http = await this.http;
-    const { status, body: answer } = await http.request({
+    const { status, body: responseBody } = await http.request({
       method: "POST",
       path: "",
       headers,
@@ -80,7 +80,7 @@ export class WebhookSink implements Sink {
       timeout_ms: POST_MS_MAX,
       signal: this.giveUp.signal,
     });
-    for await (const _ of answer);
+    for await (const _ of responseBody);
     if (status < 200 || status > 299) throw new Error(`the server returned ${status}`);
   }
 }

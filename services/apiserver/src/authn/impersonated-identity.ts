@@ -40,7 +40,7 @@ export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: st
   const constrained = verb !== "impersonate";
   const group = constrained ? GROUP : "";
   const check = (target: Target) => requireAllowed(authorizer, checkOf(caller, verb, target));
-  const refuse = (target: Target, why: string) => accessDenied(caller, checkOf(caller, verb, target), why);
+  const forbid = (target: Target, why: string) => accessDenied(caller, checkOf(caller, verb, target), why);
   const mayAll = (count: number, target: Target) =>
     constrained && count >= MANY && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
 
@@ -53,7 +53,7 @@ export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: st
   const inGroups: Target = { group, resource: "groups" };
   for (const name of constrained ? groups : []) {
     const never = name === "" ? "empty string" : name === PRIVILEGED_GROUP ? name : undefined;
-    if (never) throw refuse({ ...inGroups, name }, `impersonating the ${never} group is not allowed`);
+    if (never) throw forbid({ ...inGroups, name }, `impersonating the ${never} group is not allowed`);
   }
   if (!mayAll(groups.length, inGroups)) for (const name of groups) check({ ...inGroups, name });
 
@@ -61,7 +61,7 @@ export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: st
   const inExtra: Target = { group: GROUP, resource: "userextras" };
   for (const [key, values] of constrained ? fields : []) {
     const problem = extraProblem(key, values);
-    if (problem) throw refuse(inExtra, problem);
+    if (problem) throw forbid(inExtra, problem);
   }
   const size = Math.max(fields.length, fields.flatMap(([, values]) => values).length);
   if (mayAll(size, { ...inExtra, subresource: "*" })) return;

@@ -44,7 +44,7 @@ const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
 export function impersonate(authorizer: Authorizer, request: Attributes, wanted: Wanted): Impersonated {
   if (wanted.user === "") throw missingUserError(wanted);
   const { user: caller } = request;
-  let refusal: unknown;
+  let firstError: unknown;
   for (const [mode, isFor] of Object.entries(CONSTRAINED)) {
     if (!isFor(wanted, caller)) continue;
     const verb = `impersonate:${mode}`;
@@ -53,13 +53,13 @@ export function impersonate(authorizer: Authorizer, request: Attributes, wanted:
       authorizeIdentity(authorizer, caller, verb, wanted);
       return { user: userOf(wanted, true), constraint: verb };
     } catch (error) {
-      refusal ??= error;
+      firstError ??= error;
     }
   }
   try {
     authorizeIdentity(authorizer, caller, "impersonate", wanted);
   } catch (error) {
-    throw refusal ?? error;
+    throw firstError ?? error;
   }
   return { user: userOf(wanted, false) };
 }

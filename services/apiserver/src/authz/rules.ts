@@ -15,8 +15,8 @@ export function ruleAllows(rule: PolicyRule, a: Attributes): boolean {
 /** Patterns are "*", "pods", "pods/log", and a star before "/scale" for the subresource `scale` of all resources. */
 function resourceMatches(pattern: string, resource: string, subresource: string): boolean {
   if (pattern === "*") return true;
-  const asked = subresource === "" ? resource : `${resource}/${subresource}`;
-  return pattern === asked || (subresource !== "" && pattern === `*/${subresource}`);
+  const requested = subresource === "" ? resource : `${resource}/${subresource}`;
+  return pattern === requested || (subresource !== "" && pattern === `*/${subresource}`);
 }
 
 /** A rule grants each combination of its verbs, groups, resources and names, so 2 KB can be 100,000,000 permissions to check. */

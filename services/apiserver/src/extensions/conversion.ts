@@ -37,17 +37,17 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
     if (!target) throw error("failed: no webhook is configured");
     const uid = uuid(random);
     const request = { uid, desiredAPIVersion: desired, objects: foreign };
-    let answered: unknown[];
+    let converted: unknown[];
     try {
-      answered = objectsOf(await webhooks.post(target, { kind: "ConversionReview", apiVersion, request }, TIMEOUT_MS), apiVersion, uid);
+      converted = objectsOf(await webhooks.post(target, { kind: "ConversionReview", apiVersion, request }, TIMEOUT_MS), apiVersion, uid);
     } catch (failure) {
       throw error(`failed: ${(failure as Error).message.replace(/^failed to call webhook: /, "")}`);
     }
-    if (answered.length !== foreign.length) throw error(`returned ${answered.length} objects, expected ${foreign.length}`);
+    if (converted.length !== foreign.length) throw error(`returned ${converted.length} objects, expected ${foreign.length}`);
     let next = 0;
     return objects.map((before) => {
       if (before.apiVersion === desired) return before;
-      const after = answered[next] as KubeObject;
+      const after = converted[next] as KubeObject;
       const problem = problemOf(before, after, desired, next++);
       if (problem) throw error(`returned invalid ${problem}`);
       // A webhook may change only labels and annotations in metadata.
@@ -62,8 +62,8 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
  * Returns the converted objects of a webhook's response. In v1beta1, the response needn't repeat the type and the UID of the request.
  * @throws Error if the response is invalid or reports a failure
  */
-function objectsOf(answer: unknown, apiVersion: string, uid: string): unknown[] {
-  const review = isObject(answer) ? answer : {};
+function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
+  const review = isObject(body) ? body : {};
   const isStrict = apiVersion.endsWith("/v1");
   const [wanted, given] = [`${apiVersion}, Kind=ConversionReview`, `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`];
   if (isStrict && given !== wanted) throw new Error(`expected webhook response of ${wanted}, got ${given}`);

@@ -246,12 +246,12 @@ class Run {
       }
     }
     const isUsable = text !== "" && !text.includes("\n") && text.length <= 5 * 1024;
-    refuse(rule, visit.self, field, isUsable ? text : rule.message?.trim() || `failed rule: ${rule.rule.trim()}`, errors);
+    reject(rule, visit.self, field, isUsable ? text : rule.message?.trim() || `failed rule: ${rule.rule.trim()}`, errors);
   }
 }
 
 /** Adds the error about a value that a rule rejects. Objects and lists would make the message too long. */
-function refuse({ reason }: Rule, value: unknown, field: string, detail: string, errors: FieldErrors): void {
+function reject({ reason }: Rule, value: unknown, field: string, detail: string, errors: FieldErrors): void {
   const isLong = typeof value === "object";
   switch (reason) {
     case "FieldValueForbidden":

@@ -65,23 +65,23 @@ function acceptedNames(
   const held = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
   const taken = takenNames(others);
   let conflict: Condition | undefined;
-  const refuse = (reason: string, message: string) => (conflict = { type: "NamesAccepted", status: "False", reason, message });
+  const reject = (reason: string, message: string) => (conflict = { type: "NamesAccepted", status: "False", reason, message });
   const one = (name: "plural" | "singular", reason: string): string => {
     const value = wanted[name] ?? "";
     if (value === "" || !taken.resources.has(value)) return value;
-    refuse(reason, `${JSON.stringify(value)} is already in use`);
+    reject(reason, `${JSON.stringify(value)} is already in use`);
     return held[name] ?? "";
   };
   const kind = (name: "kind" | "listKind", reason: string): string => {
     const value = wanted[name] ?? "";
     if (value === "" || !taken.kinds.has(value)) return value;
-    refuse(reason, `${JSON.stringify(value)} is already in use`);
+    reject(reason, `${JSON.stringify(value)} is already in use`);
     return held[name] ?? "";
   };
   const plural = one("plural", "PluralConflict");
   const singular = one("singular", "SingularConflict");
   const busy = (wanted.shortNames ?? []).filter((name) => taken.resources.has(name));
-  if (busy.length > 0) refuse("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
+  if (busy.length > 0) reject("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
   const shortNames = busy.length > 0 ? held.shortNames : wanted.shortNames;
   const [kindName, listKind] = [kind("kind", "KindConflict"), kind("listKind", "ListKindConflict")];
   const names = {

@@ -33,12 +33,12 @@ function matchesRequest(rule: PolicyRules, info: RequestInfo): boolean {
       ({ verbs, nonResourceURLs }) => has(verbs, info.verb) && (nonResourceURLs ?? []).some((url) => matchesPath(url, info.path)),
     );
   }
-  const asked = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
+  const requested = info.subresource === "" ? info.resource : `${info.resource}/${info.subresource}`;
   return (rule.resourceRules ?? []).some(
     ({ verbs, apiGroups, resources, clusterScope, namespaces }) =>
       has(verbs, info.verb) &&
       has(apiGroups, info.group) &&
-      has(resources, asked) &&
+      has(resources, requested) &&
       (info.namespace === "" ? clusterScope === true : has(namespaces, info.namespace)),
   );
 }

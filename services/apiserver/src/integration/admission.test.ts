@@ -31,16 +31,16 @@ describe("limits, security levels and policies in a running server", () => {
     assert.equal((await admin.post(`${path}/resourcequotas`, { metadata: { name: "q" }, spec: { hard } })).status, 201);
     await admin.merge(`${path}/resourcequotas/q/status`, { status: { hard, used: { pods: "0", "requests.cpu": "0" } } });
     await eventually(
-      () => admin.ask(`${path}/resourcequotas/q`),
+      () => admin.request(`${path}/resourcequotas/q`),
       ({ json }) => json.status.used !== undefined,
     );
-    const answers = await Promise.all(Array.from({ length: 20 }, (_, i) => admin.post(`${path}/pods`, pod(`p${i}`))));
-    assert.equal(answers.filter(({ status }) => status === 201).length, 5);
-    const [no] = answers.filter(({ status }) => status !== 201);
+    const replies = await Promise.all(Array.from({ length: 20 }, (_, i) => admin.post(`${path}/pods`, pod(`p${i}`))));
+    assert.equal(replies.filter(({ status }) => status === 201).length, 5);
+    const [no] = replies.filter(({ status }) => status !== 201);
     assert.match(no!.json.message, /is forbidden: exceeded quota: q, requested: pods=1, used: pods=5, limited: pods=5$/);
-    const { json: quota } = await admin.ask(`${path}/resourcequotas/q`);
+    const { json: quota } = await admin.request(`${path}/resourcequotas/q`);
     assert.deepEqual(quota.status.used, { pods: "5", "requests.cpu": "500m" });
-    const taken = await admin.post(`${path}/pods`, pod(answers.find(({ status }) => status === 201)!.json.metadata.name));
+    const taken = await admin.post(`${path}/pods`, pod(replies.find(({ status }) => status === 201)!.json.metadata.name));
     assert.equal(taken.status, 403);
   });
 

@@ -41,7 +41,7 @@ const apiService = (service: object, trust: object = { caBundle: Buffer.from(har
 
 async function available(wanted: string, replica = 0): Promise<void> {
   await until(async () => {
-    const { json } = await admin.ask(`${API_SERVICES}/${NAME}`, { replica });
+    const { json } = await admin.request(`${API_SERVICES}/${NAME}`, { replica });
     const [condition] = json.status?.conditions ?? [];
     assert.equal(condition ? `${condition.status} ${condition.reason}` : "nothing", wanted);
   });
@@ -65,13 +65,13 @@ test("the groups that the server itself serves have local API services", async (
   const text = await run("get", "apiservices");
   assert.match(text, /^v1\. +Local +True +\d+s$/m);
   assert.match(text, /^v1\.apps +Local +True +\d+s$/m);
-  const { json } = await admin.ask(`${API_SERVICES}/v1.apps`);
+  const { json } = await admin.request(`${API_SERVICES}/v1.apps`);
   assert.deepEqual(json.spec, { group: "apps", version: "v1", groupPriorityMinimum: 17_800, versionPriority: 15 });
   assert.deepEqual(json.metadata.labels, { "kube-aggregator.kubernetes.io/automanaged": "onstart" });
 });
 
 test("extension servers can read which front proxies they may trust", async () => {
-  const { json } = await admin.ask("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
+  const { json } = await admin.request("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
   assert.equal(json.data["client-ca-file"], harness.authorities.ca.cert);
   assert.equal(json.data["requestheader-client-ca-file"], harness.authorities.frontProxyCa.cert);
   assert.equal(json.data["requestheader-allowed-names"], '["front-proxy-client"]');
@@ -82,7 +82,7 @@ test("a missing service makes the group unavailable", async () => {
   assert.equal((await admin.post(API_SERVICES, apiService({ namespace: "default", name: "nowhere" }))).status, 201);
   await available("False ServiceNotFound");
   assert.match(await run("get", "apiservice", NAME), /default\/nowhere +False \(ServiceNotFound\)/);
-  const { status, json } = await admin.ask("/apis/widgets.example.com/v1/widgets");
+  const { status, json } = await admin.request("/apis/widgets.example.com/v1/widgets");
   assert.equal(status, 503);
   assert.equal(json.reason, "ServiceUnavailable");
   await admin.delete(`${API_SERVICES}/${NAME}`);
@@ -100,7 +100,7 @@ test("every replica forwards requests to the extension server with the user's id
   assert.equal(made.stdout.trim() || made.stderr, "widget.widgets.example.com/w1 created");
   assert.match(await run("get", "wi", "-o", "name"), /widget.widgets.example.com\/w1/);
   await available("True Passed", 1);
-  const { json } = await admin.ask("/apis/widgets.example.com/v1/namespaces/default/widgets/w1", {
+  const { json } = await admin.request("/apis/widgets.example.com/v1/namespaces/default/widgets/w1", {
     replica: 1,
     headers: { "Impersonate-User": "jane", "Impersonate-Group": ["system:masters", "dev"], "Impersonate-Extra-Scopes": "a" },
   });
@@ -109,20 +109,20 @@ test("every replica forwards requests to the extension server with the user's id
   assert.deepEqual([user, groups, extra, certificate], ["jane", "system:masters, dev, system:authenticated", "a", "front-proxy-client"]);
   // The extension server must get exactly the path that was authorized here.
   const before = asked().length;
-  assert.equal((await admin.ask("/apis/widgets.example.com/v1/namespaces/default/widgets/w1%2Fstatus")).status, 404);
+  assert.equal((await admin.request("/apis/widgets.example.com/v1/namespaces/default/widgets/w1%2Fstatus")).status, 404);
   assert.equal(asked().length, before);
-  await admin.ask("/apis/widgets.example.com/v1/namespaces/other/../default/widgets/w1");
+  await admin.request("/apis/widgets.example.com/v1/namespaces/other/../default/widgets/w1");
   assert.equal(asked().at(-1)!.path, "/apis/widgets.example.com/v1/namespaces/default/widgets/w1");
-  const refused = await Caller.named(harness, "nobody").ask("/apis/widgets.example.com/v1/namespaces/default/widgets");
+  const refused = await Caller.named(harness, "nobody").request("/apis/widgets.example.com/v1/namespaces/default/widgets");
   assert.equal(refused.status, 403);
 });
 
 test("discovery and OpenAPI include the extension server's groups", async () => {
   assert.match(await run("api-resources", "--api-group=widgets.example.com"), /widgets +wi +widgets\.example\.com\/v1 +true +Widget/);
   assert.match(await run("explain", "widgets.size"), /How big it is\./);
-  const { json } = await admin.ask("/openapi/v2");
+  const { json } = await admin.request("/openapi/v2");
   assert.ok(json.definitions["com.example.Widget"] && json.definitions["io.k8s.api.core.v1.Pod"]);
-  const groups = (await admin.ask("/apis")).json.groups.map(({ name }: { name: string }) => name);
+  const groups = (await admin.request("/apis")).json.groups.map(({ name }: { name: string }) => name);
   assert.deepEqual(groups.slice(0, 2), ["apiregistration.k8s.io", "apps"]);
   assert.equal(groups.at(-2), "widgets.example.com");
 });
@@ -165,8 +165,8 @@ test("deleting a namespace also deletes the extension server's objects in it", {
   await admin.post(widgets, { metadata: { name: "inside" }, size: 1 });
   harness.startControllerManager();
   await admin.delete("/api/v1/namespaces/short");
-  while ((await admin.ask("/api/v1/namespaces/short")).status !== 404) await new Promise((resolve) => setTimeout(resolve, 50));
-  const names = async (path: string) => (await admin.ask(path)).json.items.map(({ metadata }: any) => metadata.name);
+  while ((await admin.request("/api/v1/namespaces/short")).status !== 404) await new Promise((resolve) => setTimeout(resolve, 50));
+  const names = async (path: string) => (await admin.request(path)).json.items.map(({ metadata }: any) => metadata.name);
   assert.deepEqual(await names(widgets), []);
   assert.deepEqual(await names("/apis/widgets.example.com/v1/widgets"), ["w1"]);
 });
@@ -175,7 +175,7 @@ test("an extension server that fails becomes unavailable, and available again wh
   server.healthy = false;
   await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { versionPriority: 16 } });
   await available("False FailedDiscoveryCheck");
-  const { status } = await admin.ask("/apis/apps/v1/deployments");
+  const { status } = await admin.request("/apis/apps/v1/deployments");
   assert.equal(status, 200);
   server.healthy = true;
   await available("True Passed");
@@ -187,5 +187,5 @@ test("an extension server with a certificate of another CA isn't trusted", async
   await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: null, insecureSkipTLSVerify: true } });
   await available("True Passed");
   assert.equal(await run("delete", "apiservice", NAME), `apiservice.apiregistration.k8s.io "${NAME}" deleted`);
-  await until(async () => (await admin.ask("/apis/widgets.example.com/v1/widgets")).status === 404);
+  await until(async () => (await admin.request("/apis/widgets.example.com/v1/widgets")).status === 404);
 });

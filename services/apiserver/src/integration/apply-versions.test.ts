@@ -43,17 +43,17 @@ async function define(shortName: string, versions: object[]): Promise<void> {
   const crd = clientOf("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions/widgets.example.com");
   const written = await crd.apply("test", { spec });
   assert.ok(written.status < 300, written.text);
-  await eventually("the definition is used", async () => (await admin.ask("/apis/example.com/v1")).text.includes(`"${shortName}"`));
+  await eventually("the definition is used", async () => (await admin.request("/apis/example.com/v1")).text.includes(`"${shortName}"`));
 }
 
 function clientOf(apiVersion: string, kind: string, rest: string) {
   const path = `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/${rest}`;
   const metadata = { name: rest.split("/").at(-1) };
   return {
-    get: () => admin.ask(path),
+    get: () => admin.request(path),
     /** @param manager may be followed by further parameters */
     apply: (manager: string, fields: object, subresource = "") =>
-      admin.ask(`${path}${subresource}?fieldManager=${manager}`, {
+      admin.request(`${path}${subresource}?fieldManager=${manager}`, {
         method: "PATCH",
         headers: { "content-type": APPLY },
         body: JSON.stringify({ apiVersion, kind, metadata, ...fields }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Answer, Caller } from "./caller.ts";
+import { type ApiResponse, Caller } from "./caller.ts";
 import type { Harness } from "./harness.ts";
 
 /** Helpers for the tests that attack the API server. The namespace "victim" has what the attackers want. */
@@ -17,15 +17,15 @@ export async function prepareVictim(harness: Harness): Promise<Caller> {
 }
 
 /** Fails unless the request succeeds. */
-export async function made(answer: Promise<Answer>): Promise<Answer> {
-  const got = await answer;
+export async function made(reply: Promise<ApiResponse>): Promise<ApiResponse> {
+  const got = await reply;
   assert.ok(got.status < 300, got.text);
   return got;
 }
 
 /** Fails unless the request is rejected with this status. */
-export async function refused(status: number, answer: Promise<Answer>, message?: RegExp): Promise<void> {
-  const got = await answer;
+export async function refused(status: number, reply: Promise<ApiResponse>, message?: RegExp): Promise<void> {
+  const got = await reply;
   assert.equal(got.status, status, got.text);
   if (message) assert.match(got.json.message, message);
 }

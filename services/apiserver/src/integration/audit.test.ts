@@ -49,7 +49,7 @@ function setup(flags: (dir: string) => string[]) {
     receiver.stop();
   });
   const counter = async (name: string) => {
-    const { text } = await Caller.admin(harness).ask("/metrics");
+    const { text } = await Caller.admin(harness).request("/metrics");
     return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(text)?.[1] ?? 0);
   };
   return { harness, receiver, counter };
@@ -95,7 +95,7 @@ describe("audit events to a webhook, in batches", () => {
     assert.equal(made.code, 0, made.stderr);
     assert.equal((await eventOf("web")).requestObject.spec.template.spec.containers[0].image, "x");
     const body = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: applied}\ndata: {b: two}\n";
-    await admin.ask(`${PATH}/applied?fieldManager=t`, {
+    await admin.request(`${PATH}/applied?fieldManager=t`, {
       method: "PATCH",
       body,
       headers: { "content-type": "application/apply-patch+yaml" },
@@ -112,8 +112,8 @@ describe("audit events to a webhook, in batches", () => {
       const { port } = server.address() as AddressInfo;
       await admin.post(pods, { metadata: { name: "p" }, spec: { containers: [{ name: "c", image: "x" }] } });
       await admin.merge(`${pods}/p/status`, { status: { podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] } });
-      const answer = await admin.ask(`${pods}/p:${port}/proxy/x`, { method: "POST", body: "hello" });
-      assert.deepEqual([answer.status, answer.text], [200, "hello"]);
+      const reply = await admin.request(`${pods}/p:${port}/proxy/x`, { method: "POST", body: "hello" });
+      assert.deepEqual([reply.status, reply.text], [200, "hello"]);
     } finally {
       server.closeAllConnections();
       server.close();
@@ -194,7 +194,7 @@ describe("audit events to a webhook and a file, each before its response", () =>
     assert.deepEqual([refused.status, refused.json.message], [500, "Internal error occurred: failed to store audit event"]);
     assert.equal(await counter("apiserver_audit_requests_rejected_total"), 1);
     await receiver.back();
-    assert.equal((await admin.ask("/api/v1/namespaces/strict/configmaps/never")).status, 404);
+    assert.equal((await admin.request("/api/v1/namespaces/strict/configmaps/never")).status, 404);
     assert.deepEqual(
       receiver.events.slice(-2).map(({ stage }) => stage),
       ["RequestReceived", "ResponseComplete"],

@@ -5,7 +5,7 @@ import { issue, issueAdmin, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import type { Harness } from "./harness.ts";
 
-export interface Answer {
+export interface ApiResponse {
   status: number;
   headers: Record<string, string | string[] | undefined>;
   text: string;
@@ -49,7 +49,7 @@ export class Caller {
     return new Caller(harness, issue(harness.authorities.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
   }
 
-  ask(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {}): Promise<Answer> {
+  request(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {}): Promise<ApiResponse> {
     const bytes = body === undefined ? undefined : typeof body === "string" || Buffer.isBuffer(body) ? body : JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const request = httpsRequest(
@@ -85,19 +85,19 @@ export class Caller {
     });
   }
 
-  post(path: string, body: object, headers: Record<string, string> = {}): Promise<Answer> {
-    return this.ask(path, { method: "POST", body, headers });
+  post(path: string, body: object, headers: Record<string, string> = {}): Promise<ApiResponse> {
+    return this.request(path, { method: "POST", body, headers });
   }
 
-  put(path: string, body: object): Promise<Answer> {
-    return this.ask(path, { method: "PUT", body });
+  put(path: string, body: object): Promise<ApiResponse> {
+    return this.request(path, { method: "PUT", body });
   }
 
-  merge(path: string, body: object): Promise<Answer> {
-    return this.ask(path, { method: "PATCH", body, headers: { "content-type": "application/merge-patch+json" } });
+  merge(path: string, body: object): Promise<ApiResponse> {
+    return this.request(path, { method: "PATCH", body, headers: { "content-type": "application/merge-patch+json" } });
   }
 
-  delete(path: string): Promise<Answer> {
-    return this.ask(path, { method: "DELETE" });
+  delete(path: string): Promise<ApiResponse> {
+    return this.request(path, { method: "DELETE" });
   }
 }

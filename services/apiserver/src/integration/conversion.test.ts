@@ -45,7 +45,7 @@ function convert(object: any, version: string): object {
 
 const hosts = (version: string, rest = ""): string => `${GROUP}/${version}/namespaces/default/hosts${rest}`;
 
-const served = () => eventually("the kind is served", async () => (await admin.ask(hosts("v2"))).status === 200);
+const served = () => eventually("the kind is served", async () => (await admin.request(hosts("v2"))).status === 200);
 
 before(async () => {
   await harness.start(1);
@@ -68,21 +68,21 @@ test("an object that was written in one version can be read in the other, withou
   const made = await admin.post(hosts("v2"), { metadata: { name: "a", labels: { x: "y" } }, spec: { address: "h:80" } });
   assert.equal(made.status, 201, made.text);
   assert.deepEqual([made.json.apiVersion, made.json.spec], ["conv.example.com/v2", { address: "h:80" }]);
-  const stored = await admin.ask(hosts("v1", "/a"));
+  const stored = await admin.request(hosts("v1", "/a"));
   assert.deepEqual(
     [stored.json.apiVersion, stored.json.spec, stored.json.metadata.labels],
     ["conv.example.com/v1", { host: "h", port: 80 }, { x: "y" }],
   );
   const patched = await admin.merge(hosts("v1", "/a"), { spec: { port: 90 } });
   assert.equal(patched.json.spec.port, 90);
-  assert.equal((await admin.ask(hosts("v2", "/a"))).json.spec.address, "h:90");
-  const updated = await admin.put(hosts("v2", "/a"), { ...(await admin.ask(hosts("v2", "/a"))).json, spec: { address: "i:1" } });
+  assert.equal((await admin.request(hosts("v2", "/a"))).json.spec.address, "h:90");
+  const updated = await admin.put(hosts("v2", "/a"), { ...(await admin.request(hosts("v2", "/a"))).json, spec: { address: "i:1" } });
   assert.equal(updated.json.spec.address, "i:1");
-  assert.deepEqual((await admin.ask(hosts("v1"))).json.items[0].spec, { host: "i", port: 1 });
+  assert.deepEqual((await admin.request(hosts("v1"))).json.items[0].spec, { host: "i", port: 1 });
 });
 
 test("watches of a converted version get every change in order", async () => {
-  const { json } = await admin.ask(hosts("v2"));
+  const { json } = await admin.request(hosts("v2"));
   const rest = new Rest(harness);
   const watching = rest.watch(`${hosts("v2")}?watch=true&resourceVersion=${json.metadata.resourceVersion}`, (seen) => seen.length >= 3);
   const initial = rest.watch(`${hosts("v2")}?watch=true`, (seen) => seen.length > 0);
@@ -99,19 +99,19 @@ test("watches of a converted version get every change in order", async () => {
 test("a failing webhook is reported, and affects only the versions that need it", async () => {
   hooks.answers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
   await admin.post(hosts("v1"), { metadata: { name: "d" }, spec: { host: "d", port: 2 } });
-  const failed = await admin.ask(hosts("v2", "/d"));
+  const failed = await admin.request(hosts("v2", "/d"));
   assert.equal(failed.status, 500);
   const { reason, message } = failed.json;
   assert.deepEqual([reason, message], [undefined, "conversion webhook for conv.example.com/v1, Kind=Host failed: no way"]);
-  assert.equal((await admin.ask(hosts("v1", "/d"))).status, 200);
+  assert.equal((await admin.request(hosts("v1", "/d"))).status, 200);
 });
 
 test("without a conversion strategy only apiVersion changes, and fields that the other schema doesn't have are removed", async () => {
-  await admin.ask(`${CRDS}/hosts.conv.example.com`, { method: "DELETE" });
-  await eventually("the definition is gone", async () => (await admin.ask(`${CRDS}/hosts.conv.example.com`)).status === 404);
+  await admin.request(`${CRDS}/hosts.conv.example.com`, { method: "DELETE" });
+  await eventually("the definition is gone", async () => (await admin.request(`${CRDS}/hosts.conv.example.com`)).status === 404);
   await admin.post(CRDS, crd({ strategy: "None" }));
   await served();
   await admin.post(hosts("v1"), { metadata: { name: "a" }, spec: { host: "h", port: 1 } });
-  const { json } = await admin.ask(hosts("v2", "/a"));
+  const { json } = await admin.request(hosts("v2", "/a"));
   assert.deepEqual([json.apiVersion, json.spec], ["conv.example.com/v2", {}]);
 });

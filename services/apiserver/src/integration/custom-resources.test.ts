@@ -39,10 +39,11 @@ after(() => harness.stop());
 test("all replicas serve a new definition immediately", async () => {
   assert.equal(await apply(crd("stable.example.com")), "customresourcedefinition.apiextensions.k8s.io/crontabs.stable.example.com created");
   const started = Date.now();
-  for (const replica of [0, 1]) await eventually(`replica ${replica}`, async () => (await admin.ask(CRONTABS, { replica })).status === 200);
+  for (const replica of [0, 1])
+    await eventually(`replica ${replica}`, async () => (await admin.request(CRONTABS, { replica })).status === 200);
   // This usually takes about 50 ms. The limit is much higher because the host may be busy.
   assert.ok(Date.now() - started < 20_000);
-  const { json } = await admin.ask(`${CRDS}/crontabs.stable.example.com`);
+  const { json } = await admin.request(`${CRDS}/crontabs.stable.example.com`);
   assert.deepEqual(
     json.status.conditions.map(({ type, status, reason }: Record<string, string>) => `${type} ${status} ${reason}`),
     ["NamesAccepted True NoConflicts", "Established True InitialNamesAccepted"],
@@ -79,7 +80,7 @@ test("the status is changed only through its subresource", async () => {
   const put = await admin.merge(`${CRONTABS}/a/status`, { status: { replicas: 4, labelSelector: "app=a" }, spec: { replicas: 9 } });
   assert.equal(put.status, 200);
   assert.deepEqual([put.json.spec.replicas, put.json.status.replicas], [5, 4]);
-  const scale = await admin.ask(`${CRONTABS}/a/scale`);
+  const scale = await admin.request(`${CRONTABS}/a/scale`);
   assert.deepEqual([scale.json.spec, scale.json.status], [{ replicas: 5 }, { replicas: 4, selector: "app=a" }]);
   const main = await admin.merge(`${CRONTABS}/a`, { status: { replicas: 7 } });
   assert.equal(main.json.status.replicas, 4);
@@ -141,7 +142,7 @@ test("unknown fields are removed, reported or rejected, and fields marked for pr
 test("server-side apply merges lists as the schema says, and strategic merge patches aren't supported", async () => {
   const body = (name: string, value: string) => ({ ...cronTab("ssa", { env: [{ name, value }] }) });
   const applied = async (manager: string, object: object) =>
-    admin.ask(`${CRONTABS}/ssa?fieldManager=${manager}`, {
+    admin.request(`${CRONTABS}/ssa?fieldManager=${manager}`, {
       method: "PATCH",
       body: object,
       headers: { "content-type": "application/apply-patch+yaml" },
@@ -155,7 +156,7 @@ test("server-side apply merges lists as the schema says, and strategic merge pat
   const conflict = await applied("two", body("a", "3"));
   assert.equal(conflict.status, 409);
   assert.match(conflict.json.message, /conflict with "one": \.spec\.env\[name="a"\]\.value/);
-  const strategic = await admin.ask(`${CRONTABS}/ssa`, {
+  const strategic = await admin.request(`${CRONTABS}/ssa`, {
     method: "PATCH",
     body: { spec: {} },
     headers: { "content-type": "application/strategic-merge-patch+json" },
@@ -169,7 +170,7 @@ test("a second definition doesn't get names that are already used", async () => 
   await admin.post(CRDS, other);
   const conditions = await eventually(
     "conditions",
-    async () => (await admin.ask(`${CRDS}/others.stable.example.com`)).json.status.conditions,
+    async () => (await admin.request(`${CRDS}/others.stable.example.com`)).json.status.conditions,
   );
   assert.deepEqual(
     conditions.map(({ type, status, reason }: Record<string, string>) => `${type} ${status} ${reason}`),
@@ -200,7 +201,7 @@ test("definitions with invalid schemas or rules are rejected", async () => {
 });
 
 test("watches report changes of custom resources", async () => {
-  const { json: list } = await admin.ask(CRONTABS);
+  const { json: list } = await admin.request(CRONTABS);
   const rest = new Rest(harness);
   const watching = rest.watch(`${CRONTABS}?watch=true&resourceVersion=${list.metadata.resourceVersion}`, (seen) => seen.length >= 2);
   await admin.post(CRONTABS, cronTab("w", {}));
@@ -214,10 +215,10 @@ test("watches report changes of custom resources", async () => {
 });
 
 test("the URLs of OpenAPI documents depend only on their content, so all replicas return the same ones", async () => {
-  const index = async (replica: number) => (await admin.ask("/openapi/v3", { replica })).json.paths;
+  const index = async (replica: number) => (await admin.request("/openapi/v3", { replica })).json.paths;
   const [first, second] = await Promise.all([index(0), index(1)]);
   assert.deepEqual(first, second);
-  const { status, json } = await admin.ask(first["apis/stable.example.com/v1"].serverRelativeURL);
+  const { status, json } = await admin.request(first["apis/stable.example.com/v1"].serverRelativeURL);
   assert.equal(status, 200);
   const { properties } = json.components.schemas["com.example.stable.v1.CronTab"];
   assert.deepEqual(Object.keys(properties).sort(), ["apiVersion", "kind", "metadata", "spec", "status"]);
@@ -225,9 +226,9 @@ test("the URLs of OpenAPI documents depend only on their content, so all replica
 });
 
 test("a watch is closed if its CRD changes", async () => {
-  const { json: list } = await admin.ask(CRONTABS);
+  const { json: list } = await admin.request(CRONTABS);
   const started = Date.now();
-  const watching = admin.ask(`${CRONTABS}?watch=true&timeoutSeconds=300&resourceVersion=${list.metadata.resourceVersion}`);
+  const watching = admin.request(`${CRONTABS}?watch=true&timeoutSeconds=300&resourceVersion=${list.metadata.resourceVersion}`);
   await new Promise((resolve) => setTimeout(resolve, 200));
   const names = { shortNames: ["ct", "cron"] };
   assert.equal((await admin.merge(`${CRDS}/crontabs.stable.example.com`, { spec: { names } })).status, 200);
@@ -247,13 +248,13 @@ test("controllers handle custom resources: deleting an owner or a namespace dele
   await admin.post("/apis/stable.example.com/v1/namespaces/short/crontabs", cronTab("inside", {}));
   assert.equal((await admin.delete(`${CRONTABS}/owner`)).status, 200);
   await eventually("the owned ones go", async () => {
-    const answers = await Promise.all([admin.ask(`${CRONTABS}/owned`), admin.ask("/api/v1/namespaces/default/configmaps/owned")]);
-    return answers.every(({ status }) => status === 404);
+    const replies = await Promise.all([admin.request(`${CRONTABS}/owned`), admin.request("/api/v1/namespaces/default/configmaps/owned")]);
+    return replies.every(({ status }) => status === 404);
   });
   await admin.delete("/api/v1/namespaces/short");
-  await eventually("the namespace goes", async () => (await admin.ask("/api/v1/namespaces/short")).status === 404);
+  await eventually("the namespace goes", async () => (await admin.request("/api/v1/namespaces/short")).status === 404);
   assert.equal(
-    (await admin.ask("/apis/stable.example.com/v1/crontabs")).json.items.filter(({ metadata }: any) => metadata.namespace === "short")
+    (await admin.request("/apis/stable.example.com/v1/crontabs")).json.items.filter(({ metadata }: any) => metadata.namespace === "short")
       .length,
     0,
   );
@@ -263,20 +264,20 @@ test("deleting the definition deletes its instances, and a finalizer delays both
   await admin.post(CRONTABS, cronTab("held", {}, { metadata: { name: "held", finalizers: ["example.com/hold"] } }));
   const gone = harness.kubectl(kubectl(), ["delete", "crd", "crontabs.stable.example.com"]);
   await eventually("only the held one is left", async () => {
-    const { json } = await admin.ask(CRONTABS);
+    const { json } = await admin.request(CRONTABS);
     return json.items?.length === 1 && json.items[0].metadata.deletionTimestamp;
   });
-  const { json } = await admin.ask(`${CRDS}/crontabs.stable.example.com`);
+  const { json } = await admin.request(`${CRDS}/crontabs.stable.example.com`);
   assert.deepEqual(json.metadata.finalizers, ["customresourcecleanup.apiextensions.k8s.io"]);
   assert.equal(json.status.conditions.at(-1).type, "Terminating");
   assert.equal((await admin.post(CRONTABS, cronTab("late", {}))).status, 403);
   await admin.merge(`${CRONTABS}/held`, { metadata: { finalizers: null } });
   assert.equal((await gone).stdout.trim(), 'customresourcedefinition.apiextensions.k8s.io "crontabs.stable.example.com" deleted');
   for (const replica of [0, 1])
-    await eventually(`replica ${replica} forgets`, async () => (await admin.ask(CRONTABS, { replica })).status === 404);
+    await eventually(`replica ${replica} forgets`, async () => (await admin.request(CRONTABS, { replica })).status === 404);
   await apply(crd("stable.example.com"));
-  await eventually("served again", async () => (await admin.ask(CRONTABS)).status === 200);
-  assert.equal((await admin.ask(CRONTABS)).json.items.length, 0);
+  await eventually("served again", async () => (await admin.request(CRONTABS)).status === 200);
+  assert.equal((await admin.request(CRONTABS)).json.items.length, 0);
 });
 
 test("a definition can't replace kinds in a built-in version of a group", async () => {
@@ -288,14 +289,14 @@ test("a definition can't replace kinds in a built-in version of a group", async 
   const made = await admin.post(CRDS, { metadata, spec: { group, scope: "Namespaced", names, versions } });
   assert.equal(made.status, 201, made.text);
   const pathOf = (version: string, resource: string) => `/apis/${group}/${version}/namespaces/default/${resource}`;
-  await eventually("its own version is served", async () => (await admin.ask(pathOf("v9", "locks"))).status === 200);
-  assert.equal((await admin.ask(pathOf("v1", "locks"))).status, 404);
+  await eventually("its own version is served", async () => (await admin.request(pathOf("v9", "locks"))).status === 200);
+  assert.equal((await admin.request(pathOf("v1", "locks"))).status, 404);
   const lease = (name: string) => admin.post(pathOf("v1", "leases"), { metadata: { name }, spec: { holderIdentity: "a" } });
   assert.equal((await lease("before")).status, 201);
   assert.equal((await admin.delete(`${CRDS}/locks.${group}`)).status, 200);
-  await eventually("it is gone", async () => (await admin.ask(pathOf("v9", "locks"))).status === 404);
+  await eventually("it is gone", async () => (await admin.request(pathOf("v9", "locks"))).status === 404);
   assert.equal((await lease("after")).status, 201);
-  assert.equal((await admin.ask(pathOf("v1", "leases"))).json.items.length, 2);
+  assert.equal((await admin.request(pathOf("v1", "leases"))).json.items.length, 2);
 });
 
 test("a patch of the Scale must name the replicas if the object has none", async () => {

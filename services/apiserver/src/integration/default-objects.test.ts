@@ -19,7 +19,7 @@ describe("default objects and kinds", () => {
   };
   const until = (path: string, holds: (json: any) => boolean) =>
     eventually(`${path} has come back`, async () => {
-      const { status, json } = await admin.ask(path);
+      const { status, json } = await admin.request(path);
       return status === 200 && holds(json) && json;
     });
   before(async () => {
@@ -30,7 +30,7 @@ describe("default objects and kinds", () => {
 
   test("the Service kubernetes exists again after `kubectl delete all --all`", async () => {
     const path = "/api/v1/namespaces/default/services/kubernetes";
-    const was = (await admin.ask(path)).json;
+    const was = (await admin.request(path)).json;
     assert.match(await run("", "delete", "all", "--all", "-n", "default"), /service "kubernetes" deleted/);
     await admin.delete("/api/v1/namespaces/default/endpoints/kubernetes");
     const { spec } = await until(path, ({ metadata }) => metadata.uid !== was.metadata.uid);
@@ -41,9 +41,9 @@ describe("default objects and kinds", () => {
   test("metrics.k8s.io is served here unless metrics-server is installed", async () => {
     const name = "v1beta1.metrics.k8s.io";
     // The API server picks up a new APIService asynchronously.
-    const answers = (wanted: number) =>
-      eventually(`the answer is ${wanted}`, async () => (await admin.ask("/apis/metrics.k8s.io/v1beta1/nodes")).status === wanted);
-    await answers(200);
+    const replies = (wanted: number) =>
+      eventually(`the answer is ${wanted}`, async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === wanted);
+    await replies(200);
     const api = {
       apiVersion: "apiregistration.k8s.io/v1",
       kind: "APIService",
@@ -58,9 +58,9 @@ describe("default objects and kinds", () => {
       },
     };
     assert.equal(await run(JSON.stringify(api), "create", "-f", "-"), `apiservice.apiregistration.k8s.io/${name} created`);
-    await answers(503);
+    await replies(503);
     await run("", "delete", "apiservice", name);
-    await answers(200);
+    await replies(200);
   });
 
   test("custom resources don't follow the rules of built-in kinds with the same name", async () => {
@@ -88,7 +88,7 @@ describe("default objects and kinds", () => {
     const made = await run(JSON.stringify(object), "create", "-n", "default", "-f", "-");
     assert.match(made, /^service.serving.example.com\/shop created$/m);
     assert.match(made, /Warning: metadata.finalizers: "resources-finalizer.argocd.argoproj.io": prefer a domain-qualified finalizer name/);
-    const { json } = await admin.ask("/apis/serving.example.com/v1/namespaces/default/services/shop");
+    const { json } = await admin.request("/apis/serving.example.com/v1/namespaces/default/services/shop");
     assert.deepEqual(json.spec, {});
     assert.match(
       await run("", "get", "services.v1beta1.serving.example.com", "-n", "default"),

@@ -76,7 +76,7 @@ describe("expressions in a running server", () => {
       metadata: { name },
       spec: { words: all },
     });
-    await eventually("the kind is served", async () => (await admin.ask(path)).status === 200);
+    await eventually("the kind is served", async () => (await admin.request(path)).status === 200);
     assert.equal((await admin.post(path, list("a", "x", "y"))).status, 201);
     assert.match((await admin.post(path, list("b", "x", "x"))).json.message, /spec: Invalid value: words must be unique$/);
   });
@@ -89,8 +89,8 @@ describe("expressions in a running server", () => {
       "x-kubernetes-validations": [{ rule: "size(self.all) > 0", messageExpression: "size(self.all)", fieldPath: ".none" }],
     };
     const at = "spec.validation.openAPIV3Schema.properties[spec]";
-    const answer = await apply(crd("texts", spec));
-    assert.match(answer, /x-kubernetes-validations\[0\]\.fieldPath: Invalid value: "\.none": must be a valid path$/m);
+    const reply = await apply(crd("texts", spec));
+    assert.match(reply, /x-kubernetes-validations\[0\]\.fieldPath: Invalid value: "\.none": must be a valid path$/m);
     delete (spec["x-kubernetes-validations"][0] as { fieldPath?: string }).fieldPath;
     const next = await apply(crd("texts", spec));
     assert.ok(next.includes("messageExpression must evaluate to a string"), next);
@@ -112,7 +112,7 @@ describe("expressions in a running server", () => {
     const url = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/typed";
     const observed = (generation: number) =>
       eventually("the policy's status is set", async () => {
-        const { status } = (await admin.ask(url)).json;
+        const { status } = (await admin.request(url)).json;
         return status?.observedGeneration === generation && status;
       });
     const problem = (kind: string) =>

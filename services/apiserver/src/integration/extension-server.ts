@@ -42,11 +42,11 @@ export class ExtensionServer {
           return;
         }
         const body = chunks.length > 0 ? JSON.parse(Buffer.concat(chunks).toString()) : undefined;
-        const answer = this.answer(request.method!, url.pathname, body);
-        response.writeHead(answer ? 200 : 404, { "content-type": "application/json" });
+        const reply = this.answer(request.method!, url.pathname, body);
+        response.writeHead(reply ? 200 : 404, { "content-type": "application/json" });
         response.end(
           JSON.stringify(
-            answer ?? { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: "no such widget" },
+            reply ?? { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: "no such widget" },
           ),
         );
       });

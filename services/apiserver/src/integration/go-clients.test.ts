@@ -47,8 +47,8 @@ describe("Go clients", () => {
       await rest.call("POST", lease, { metadata: { name: "a" } });
       const options = JSON.stringify({ kind: "DeleteOptions", apiVersion, propagationPolicy: "Background" });
       const headers = { "content-type": "application/json", "content-length": String(options.length) };
-      const answer = await rest.call("DELETE", `${lease}/a`, options, { headers });
-      assert.equal(answer.status, status, JSON.stringify(answer.body));
+      const reply = await rest.call("DELETE", `${lease}/a`, options, { headers });
+      assert.equal(reply.status, status, JSON.stringify(reply.body));
     }
   });
 

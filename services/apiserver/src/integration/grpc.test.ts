@@ -119,16 +119,16 @@ async function watched(client: ApiClient): Promise<unknown> {
 }
 
 async function play(client: ApiClient): Promise<[string, unknown][]> {
-  const answers: [string, unknown][] = [];
+  const replies: [string, unknown][] = [];
   for (const [what, step] of STEPS) {
-    const answer = await step(client).then(stable, (error) => {
+    const reply = await step(client).then(stable, (error) => {
       if (!isApiError(error)) throw new Error(`${what}: ${error.stack}`);
       const { code, reason, message, details } = error.status;
       return stable({ code, reason, message, details });
     });
-    answers.push([what, answer]);
+    replies.push([what, reply]);
   }
-  return answers;
+  return replies;
 }
 
 describe("one API over two transports", () => {
@@ -156,8 +156,8 @@ describe("one API over two transports", () => {
   test("REST and gRPC give the same results for the same calls, including errors", async () => {
     const rest = await play(clients.get("REST")!);
     const grpc = await play(clients.get("gRPC")!);
-    for (const [i, [what, answer]] of rest.entries()) assert.deepEqual(grpc[i]![1], answer, what);
-    const failed = rest.filter(([, answer]) => (answer as { reason?: string })?.reason).map(([what]) => what);
+    for (const [i, [what, reply]] of rest.entries()) assert.deepEqual(grpc[i]![1], reply, what);
+    const failed = rest.filter(([, reply]) => (reply as { reason?: string })?.reason).map(([what]) => what);
     assert.deepEqual(failed, [
       "create again",
       "create what is invalid",
@@ -183,14 +183,14 @@ describe("one API over two transports", () => {
         ...{ service: { namespace: "default", name: "widgets" }, insecureSkipTLSVerify: true },
       },
     });
-    const answer = () =>
+    const reply = () =>
       client.list(widgets).then(
         () => assert.fail("answered"),
         (error: Error) => error,
       );
-    let error = await answer();
+    let error = await reply();
     // The API server picks up a new APIService asynchronously.
-    while (isApiError(error, "NotFound")) error = await answer();
+    while (isApiError(error, "NotFound")) error = await reply();
     assert.equal(error.message, "widgets.example.com/v1 is served by an extension API server, which is reached over REST alone");
     await assert.rejects(clients.get("REST")!.list(widgets), (e) => isApiError(e, "ServiceUnavailable"));
   });

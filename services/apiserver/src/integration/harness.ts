@@ -198,7 +198,7 @@ export class Harness {
     const admin = Caller.admin(this);
     const state = await until(async () => {
       if (child.exitCode !== null) return `ended with exit code ${child.exitCode}`;
-      return (await admin.ask("/readyz", { replica })).text === "ok" && "ready";
+      return (await admin.request("/readyz", { replica })).text === "ok" && "ready";
     }, READY_MS_MAX).catch(() => "is not ready");
     if (state === "ready") return;
     const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_CHARACTERS_SHOWN);

@@ -23,11 +23,11 @@ export class HookServer {
         const review = readJson<any>(Buffer.concat(chunks).toString());
         const path = request.url!.split("?")[0]!;
         this.asked.push({ path, request: review.request });
-        const answer = await this.answers.get(path)?.(review.request);
-        if (!answer) return void response.writeHead(404).end();
+        const reply = await this.answers.get(path)?.(review.request);
+        if (!reply) return void response.writeHead(404).end();
         const { apiVersion, kind } = review;
         response.setHeader("content-type", "application/json");
-        response.end(JSON.stringify({ apiVersion, kind, response: { uid: review.request.uid, ...answer } }));
+        response.end(JSON.stringify({ apiVersion, kind, response: { uid: review.request.uid, ...reply } }));
       });
     });
     await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));

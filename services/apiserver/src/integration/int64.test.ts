@@ -83,7 +83,7 @@ before(async () => {
     metadata: { name: "copy" },
     webhooks: [copies],
   });
-  await eventually("the kind is served", async () => (await admin.ask(meters("", "v2"))).status === 200);
+  await eventually("the kind is served", async () => (await admin.request(meters("", "v2"))).status === 200);
 });
 after(() => {
   client.close();
@@ -104,9 +104,9 @@ const meter = (name: string, count: bigint): any => ({
 });
 const asked = async (path: string, method: string, type: string, body: unknown): Promise<any> => {
   const text = typeof body === "string" ? body : JSON.stringify(body);
-  const answer = await admin.ask(path, { method, body: text, headers: { "content-type": type } });
-  assert.ok(answer.status < 300, answer.text);
-  return readJson(answer.text);
+  const reply = await admin.request(path, { method, body: text, headers: { "content-type": type } });
+  assert.ok(reply.status < 300, reply.text);
+  return readJson(reply.text);
 };
 
 /** Each route stores a meter with this count under the name "m", where one with another count already is. */
@@ -130,7 +130,7 @@ const ROUTES: Record<string, (count: bigint) => Promise<unknown>> = {
   "server-side apply": (count) => asked(meters("/m?fieldManager=a&force=true"), "PATCH", "application/apply-patch+yaml", meter("m", count)),
   gRPC: (count) => client.patch(Meters, "m", { type: "merge", body: { spec: meter("m", count).spec } }, { namespace: "default" }),
 };
-const live = async (): Promise<any> => readJson((await admin.ask(meters("/m"))).text);
+const live = async (): Promise<any> => readJson((await admin.request(meters("/m"))).text);
 const int64 = fc.oneof(
   fc.constantFrom(MOST, -MOST - 1n, 2n ** 53n, 2n ** 53n + 1n, -(2n ** 53n) - 1n, 0n),
   fc.bigInt({ min: -MOST - 1n, max: MOST }),
@@ -143,7 +143,7 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
     const property = fc.asyncProperty(int64, async (count) => {
       await write(count);
       const number = normalizeInt64(count);
-      for (const { spec } of [await live(), readJson<any>((await admin.ask(meters("/m", "v2"))).text)]) {
+      for (const { spec } of [await live(), readJson<any>((await admin.request(meters("/m", "v2"))).text)]) {
         const { hooked, free, tags, limit } = spec;
         assert.deepEqual([spec.count, hooked, free.deep[0].id, tags.at(-1), limit], [number, number, number, number, MOST], route);
       }
@@ -157,11 +157,11 @@ test("every read path preserves all digits", async () => {
   const path = meters("/r");
   const status = await asked(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MOST - 1n}}}`);
   assert.equal(status.status.seen, MOST - 1n);
-  const accept = async (type: string, from = path) => (await admin.ask(from, { headers: { accept: type } })).text;
+  const accept = async (type: string, from = path) => (await admin.request(from, { headers: { accept: type } })).text;
   assert.match(await accept("application/json", meters()), new RegExp(`"count":${MOST}\\b`));
   assert.match(await accept("application/yaml"), new RegExp(`^ {2}count: ${MOST}$`, "m"));
   assert.match(await accept("application/json;as=Table;v=v1;g=meta.k8s.io"), new RegExp(`"cells":\\["r",${MOST}\\]`));
-  const watched = await admin.ask(`${meters()}?watch=true&timeoutSeconds=1&fieldSelector=metadata.name%3Dr`);
+  const watched = await admin.request(`${meters()}?watch=true&timeoutSeconds=1&fieldSelector=metadata.name%3Dr`);
   assert.match(watched.text, new RegExp(`"count":${MOST}\\b`));
   assert.equal(((await client.get(Meters, "r", { namespace: "default" }))["spec"] as any).count, MOST);
   for (const kubectl of Harness.kubectls().slice(-1)) {
@@ -176,7 +176,7 @@ test("every read path preserves all digits", async () => {
 test("items of lists belong to the manager that applied exactly their number", async () => {
   const item = (id: bigint, note: string) => ({ id: normalizeInt64(id), note });
   const apply = (manager: string, items: object[]) =>
-    admin.ask(meters(`/owned?fieldManager=${manager}`), {
+    admin.request(meters(`/owned?fieldManager=${manager}`), {
       method: "PATCH",
       body: { ...meter("owned", 1n), spec: { count: 1, text: "1", items } },
       headers: { "content-type": "application/apply-patch+yaml" },
@@ -204,7 +204,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
     [protobuf, Buffer.from(encodeProtobuf("batch/v1.CronJob", job("p")))],
   ];
   for (const [type, body] of bodies) {
-    const made = await admin.ask(path, { method: "POST", body, headers: { "content-type": type } });
+    const made = await admin.request(path, { method: "POST", body, headers: { "content-type": type } });
     assert.equal(made.status, 201, made.text);
     const { spec } = readJson<any>(made.text);
     assert.deepEqual([spec.startingDeadlineSeconds, spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds], [MOST, MOST]);
@@ -212,7 +212,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
   const body = `{"spec":{"startingDeadlineSeconds":${MOST - 1n}}}`;
   const patched = await asked(`${path}/j`, "PATCH", "application/strategic-merge-patch+json", body);
   assert.equal(patched.spec.startingDeadlineSeconds, MOST - 1n);
-  const tooLarge = await admin.ask(`${path}/j`, {
+  const tooLarge = await admin.request(`${path}/j`, {
     method: "PATCH",
     body: `{"spec":{"startingDeadlineSeconds":${MOST + 1n}}}`,
     headers: { "content-type": "application/merge-patch+json" },

@@ -77,7 +77,7 @@ describe("an API server in operation", () => {
     agent.on("free", (connection) => connections.add(connection));
     for (let i = 0; i < 2; i++) {
       const headers = { accept: "text/html" };
-      const { status } = await admin.ask(PATH, { method: "POST", body: { data: { a: "x".repeat(100_000) } }, headers, agent });
+      const { status } = await admin.request(PATH, { method: "POST", body: { data: { a: "x".repeat(100_000) } }, headers, agent });
       assert.equal(status, 406);
     }
     agent.destroy();
@@ -106,10 +106,10 @@ describe("an API server in operation", () => {
 
   test("a user who sends too many requests doesn't starve another", async () => {
     const { body } = await rest.call("GET", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas");
-    const answer = await jane.call("GET", `${PATH}/a`);
-    assert.ok("x-kubernetes-pf-flowschema-uid" in answer.headers, "the answer says by which rules it was ordered");
+    const reply = await jane.call("GET", `${PATH}/a`);
+    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the answer says by which rules it was ordered");
     const schema = (body.items ?? []).find(({ metadata }: any) => metadata.name === "global-default");
-    assert.equal(answer.headers["x-kubernetes-pf-flowschema-uid"], schema.metadata.uid);
+    assert.equal(reply.headers["x-kubernetes-pf-flowschema-uid"], schema.metadata.uid);
     const as = (user: string) => ({ headers: { "impersonate-user": user } });
     const flood = Array.from({ length: 600 }, () => rest.call("GET", "/version", undefined, as("flood")));
     const calm = await Promise.all(Array.from({ length: 5 }, () => rest.call("GET", "/version", undefined, as("calm"))));

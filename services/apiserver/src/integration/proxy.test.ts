@@ -66,7 +66,7 @@ describe("requests that are forwarded to pods", () => {
 
   test("path and query arrive unchanged, with a given port or the declared one", async () => {
     // This doesn't use kubectl, since it would replace two slashes by one.
-    assert.equal((await Caller.admin(harness).ask(`${POD}/p:${port}/proxy/a//c/?x=1&x=2`)).text, "GET /a//c/?x=1&x=2 ");
+    assert.equal((await Caller.admin(harness).request(`${POD}/p:${port}/proxy/a//c/?x=1&x=2`)).text, "GET /a//c/?x=1&x=2 ");
     assert.equal(await run(["get", "--raw", `${POD}/p/proxy/`]), "GET / ");
   });
 
@@ -77,20 +77,20 @@ describe("requests that are forwarded to pods", () => {
   test("without a slash at the end, GET and HEAD are redirected, and everything else is forwarded", async () => {
     const admin = Caller.admin(harness);
     for (const method of ["GET", "HEAD"]) {
-      const { status, headers } = await admin.ask(`${POD}/p/proxy?a=b`, { method });
+      const { status, headers } = await admin.request(`${POD}/p/proxy?a=b`, { method });
       assert.deepEqual([status, headers["location"]], [301, `${POD}/p/proxy/?a=b`], method);
     }
     for (const method of ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"]) {
-      const { status, text } = await admin.ask(`${POD}/p/proxy?a=b`, { method });
+      const { status, text } = await admin.request(`${POD}/p/proxy?a=b`, { method });
       assert.deepEqual([status, text], [200, `${method} /?a=b `]);
     }
-    assert.equal((await admin.ask(`${POD}/none/proxy`)).status, 404);
+    assert.equal((await admin.request(`${POD}/none/proxy`)).status, 404);
   });
 
   test("there is no redirect to a path that browsers would read as another host", async () => {
     const admin = Caller.admin(harness);
-    assert.equal((await admin.ask(`/${POD}/p/proxy`)).status, 404);
-    const { status, headers } = await admin.ask(`${POD}/p/proxy`);
+    assert.equal((await admin.request(`/${POD}/p/proxy`)).status, 404);
+    const { status, headers } = await admin.request(`${POD}/p/proxy`);
     assert.deepEqual([status, headers["location"]], [301, `${POD}/p/proxy/`]);
   });
 
@@ -133,13 +133,13 @@ describe("requests that are forwarded to pods", () => {
       cert: pem(admin["client-certificate-data"]),
       key: pem(admin["client-key-data"]),
     });
-    const answer = await new Promise((resolve, reject) => {
+    const reply = await new Promise((resolve, reject) => {
       socket.on("open", () => socket.send("hello"));
       socket.on("message", (data) => resolve(String(data)));
       socket.on("error", reject);
     });
     socket.terminate();
-    assert.equal(answer, "echo hello");
+    assert.equal(reply, "echo hello");
   });
 
   test("if an upgrade is rejected, the client can read the response", async () => {
@@ -151,7 +151,9 @@ describe("requests that are forwarded to pods", () => {
     await new Promise<void>((resolve) => plain.listen(0, "127.0.0.1", resolve));
     try {
       const path = `${POD}/p:${(plain.address() as AddressInfo).port}/proxy/x`;
-      const { status, text, headers } = await Caller.admin(harness).ask(path, { headers: { connection: "Upgrade", upgrade: "websocket" } });
+      const { status, text, headers } = await Caller.admin(harness).request(path, {
+        headers: { connection: "Upgrade", upgrade: "websocket" },
+      });
       assert.deepEqual([status, text, headers["x-why"], headers["connection"]], [403, "not here", "no", "close"]);
     } finally {
       plain.closeAllConnections();

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import { judge, type RecordedCase, stepsOf, urlsOf } from "./differential/cases.ts";
 import { Client } from "./differential/client.ts";
-import type { Answer } from "./differential/compare.ts";
+import type { ApiResponse } from "./differential/compare.ts";
 import { customObjects, define } from "./differential/definitions.ts";
-import { Dialogue } from "./differential/dialogue.ts";
+import { CaseRunner } from "./differential/dialogue.ts";
 import { discover, prepare, type Resource } from "./differential/resources.ts";
 import { Harness } from "./harness.ts";
 
@@ -40,13 +40,13 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         if (recorded.create.kind !== kind) continue;
         const resource = resources.get(`${recorded.create.apiVersion}/${kind}`)!;
         const name = `x${index}`;
-        let answer: Answer | undefined;
-        const dialogue = new Dialogue(client);
-        for (const step of stepsOf(recorded, resource, name)) answer = await dialogue.ask(step);
+        let reply: ApiResponse | undefined;
+        const runner = new CaseRunner(client);
+        for (const step of stepsOf(recorded, resource, name)) reply = await runner.ask(step);
         for (const url of urlsOf(recorded, resource, name)) await client.ask({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
         // The name of the object is part of some responses.
-        const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as Answer;
-        const { differences } = judge(renamed, answer!);
+        const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as ApiResponse;
+        const { differences } = judge(renamed, reply!);
         if (differences.length > 0) different.push(`${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`);
       }
       assert.deepEqual(different, []);

@@ -30,7 +30,7 @@ describe("a front proxy in front of the API server", () => {
   after(() => harness.stop());
 
   const whoami = async (caller: Caller, headers: Record<string, string | string[]>) => {
-    const { status, json } = await caller.ask(REVIEW, { method: "POST", body: {}, headers });
+    const { status, json } = await caller.request(REVIEW, { method: "POST", body: {}, headers });
     return status === 201 ? json.status.userInfo : status;
   };
   const JANE = { "X-Remote-User": "jane", "X-Remote-Group": ["dev", "ops, all"], "X-Remote-Uid": "u1", "X-Remote-Extra-Scopes": "view" };
@@ -69,16 +69,16 @@ describe("a front proxy in front of the API server", () => {
 
   test("permissions and audit events are those of the user whom the proxy names", async () => {
     const caller = new Caller(harness, proxy);
-    assert.equal((await caller.ask("/api/v1/nodes", { headers: { "X-Remote-User": "jane" } })).status, 403);
+    assert.equal((await caller.request("/api/v1/nodes", { headers: { "X-Remote-User": "jane" } })).status, 403);
     assert.equal(
-      (await caller.ask("/api/v1/nodes", { headers: { "X-Remote-User": "x", "X-Remote-Group": "system:masters" } })).status,
+      (await caller.request("/api/v1/nodes", { headers: { "X-Remote-User": "x", "X-Remote-Group": "system:masters" } })).status,
       200,
     );
   });
 
   test("a ConfigMap tells extension servers which proxies to trust, and it is repaired if it is changed or deleted", async () => {
     const admin = Caller.admin(harness);
-    const { json } = await admin.ask(CONFIG);
+    const { json } = await admin.request(CONFIG);
     assert.deepEqual(Object.keys(json.data).sort(), [
       "client-ca-file",
       "requestheader-allowed-names",
@@ -91,7 +91,7 @@ describe("a front proxy in front of the API server", () => {
     assert.equal(json.data["requestheader-allowed-names"], '["front-proxy-client"]');
     const settled = (holds: (data: Record<string, string>) => boolean) =>
       eventually("it is repaired", async () => {
-        const { data } = (await admin.ask(CONFIG)).json as { data?: Record<string, string> };
+        const { data } = (await admin.request(CONFIG)).json as { data?: Record<string, string> };
         return data && holds(data) && data;
       });
     await admin.delete(CONFIG);

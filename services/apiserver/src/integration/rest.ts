@@ -4,7 +4,7 @@ import { Agent, request } from "node:https";
 import { join } from "node:path";
 import type { Harness } from "./harness.ts";
 
-export interface Answer {
+export interface ApiResponse {
   status: number;
   headers: IncomingHttpHeaders;
   /** The body, parsed if it is JSON. */
@@ -32,7 +32,7 @@ export class Rest {
     path: string,
     body?: unknown,
     options: { replica?: number; headers?: Record<string, string> } = {},
-  ): Promise<Answer> {
+  ): Promise<ApiResponse> {
     const headers = { ...(body === undefined ? {} : { "content-type": "application/json" }), ...options.headers };
     return new Promise((resolve, reject) => {
       const call = request(this.target(method, path, headers, options.replica), (response) => {

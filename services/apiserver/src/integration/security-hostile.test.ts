@@ -67,7 +67,7 @@ describe("hostile requests", () => {
       .split(" ");
     return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S;
   };
-  const statusOf = (answer: string) => Number(/^HTTP\/1.1 (\d+)/.exec(answer)?.[1] ?? 0);
+  const statusOf = (reply: string) => Number(/^HTTP\/1.1 (\d+)/.exec(reply)?.[1] ?? 0);
 
   test("paths: no other spelling of a path gives access to a secret", async () => {
     const targets = [
@@ -95,9 +95,9 @@ describe("hostile requests", () => {
       "/apis/../api/v1/secrets",
     ];
     for (const target of targets) {
-      const answer = await raw(get(target));
-      assert.ok([301, 400, 401, 403, 404].includes(statusOf(answer)), `${target}: ${answer.slice(0, 200)}`);
-      assert.doesNotMatch(answer, /"kind":"Secret/, target);
+      const reply = await raw(get(target));
+      assert.ok([301, 400, 401, 403, 404].includes(statusOf(reply)), `${target}: ${reply.slice(0, 200)}`);
+      assert.doesNotMatch(reply, /"kind":"Secret/, target);
       // Even with all permissions, only the exact path finds the object.
       const mine = await raw(get(target), { admin: true });
       assert.ok([200, 301, 400, 404].includes(statusOf(mine)), `${target}: ${mine.slice(0, 200)}`);
@@ -116,7 +116,7 @@ describe("hostile requests", () => {
   test("bodies: too large with or without Content-Length, endless, and compressed", async () => {
     const path = "/api/v1/namespaces/a/configmaps";
     const big = JSON.stringify({ metadata: { name: "big" }, data: { k: "x".repeat(BODY_BYTES_MAX) } });
-    const output = await admin.ask(path, { method: "POST", body: big }).catch((error) => ({ status: error.code, json: undefined }));
+    const output = await admin.request(path, { method: "POST", body: big }).catch((error) => ({ status: error.code, json: undefined }));
     assert.ok(output.status === 413 || output.status === "EPIPE" || output.status === "ECONNRESET", String(output.status));
     if (output.json) assert.equal(output.json.reason, "RequestEntityTooLarge");
     const chunk = `${(1 << 16).toString(16)}\r\n${"x".repeat(1 << 16)}\r\n`;
@@ -127,21 +127,21 @@ describe("hostile requests", () => {
     assert.match(endless, /Request entity too large: limit is 3145728/);
     // The server never decompresses request bodies, so a zip bomb is harmless.
     const bomb = gzipSync(Buffer.alloc(200 * 1024 * 1024, "a"));
-    const packed = await admin.ask(path, { method: "POST", body: bomb, headers: { "content-encoding": "gzip" } });
+    const packed = await admin.request(path, { method: "POST", body: bomb, headers: { "content-encoding": "gzip" } });
     assert.ok(packed.status === 400 || packed.status === 415, packed.text);
-    assert.equal((await admin.ask("/readyz")).status, 200);
+    assert.equal((await admin.request("/readyz")).status, 200);
   });
 
   test("slow clients are disconnected, and other clients aren't affected", async () => {
     const path = "/api/v1/namespaces/a/configmaps";
     const head = `POST ${path} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1000\r\n\r\n{`;
     const slow = Array.from({ length: 50 }, () => raw(head, { admin: true, keepSending: " " }));
-    assert.equal((await admin.ask(`${path}/c`)).status, 200);
+    assert.equal((await admin.request(`${path}/c`)).status, 200);
 
-    for (const answer of await Promise.all(slow)) assert.ok([0, 504].includes(statusOf(answer)), answer.slice(0, 100));
+    for (const reply of await Promise.all(slow)) assert.ok([0, 504].includes(statusOf(reply)), reply.slice(0, 100));
     // Incomplete requests must not block the server.
     await Promise.all(Array.from({ length: 50 }, () => raw("GET /ver", { wait_ms: 500 })));
-    assert.equal((await admin.ask("/readyz")).status, 200);
+    assert.equal((await admin.request("/readyz")).status, 200);
   });
 
   test("small bombs: YAML aliases, deep nesting, JSON patch copies, and selectors", async () => {
@@ -177,7 +177,7 @@ describe("hostile requests", () => {
     ];
     for (const [method, target, contentType, body] of table) {
       const before_s = usedTime_s();
-      const { status } = await admin.ask(target, {
+      const { status } = await admin.request(target, {
         method,
         ...(body === "" ? {} : { body: Buffer.from(body, "latin1") }),
         headers: { "content-type": contentType },
@@ -198,9 +198,9 @@ describe("hostile requests", () => {
     const worker = async () => {
       while (left-- > 0) {
         const request = malformedRequest(random);
-        let { status, json } = await admin.ask(request.path, { ...request, agent });
+        let { status, json } = await admin.request(request.path, { ...request, agent });
         // On a loaded host a request may time out once, but not every time.
-        if (status === 504) ({ status, json } = await admin.ask(request.path, { ...request, agent }));
+        if (status === 504) ({ status, json } = await admin.request(request.path, { ...request, agent }));
         // As upstream, some errors about patches have the code 500 without a reason. Unexpected errors have one.
         if (status >= 500 && json?.reason !== undefined) assert.fail(`${status} for ${JSON.stringify(request).slice(0, 2_000)}`);
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
@@ -209,7 +209,7 @@ describe("hostile requests", () => {
     await Promise.all(Array.from({ length: PARALLEL }, worker));
     agent.destroy();
     assert.ok((statuses.get(400) ?? 0) > REQUESTS / 10, JSON.stringify([...statuses]));
-    assert.equal((await admin.ask("/readyz")).status, 200);
+    assert.equal((await admin.request("/readyz")).status, 200);
     assert.equal((await admin.post("/api/v1/namespaces/a/configmaps", { metadata: { generateName: "after-" } })).status, 201);
     const grown = memory() - before;
     assert.ok(grown < GROWTH_BYTES_MAX, `grew by ${Math.round(grown / 2 ** 20)} MiB`);

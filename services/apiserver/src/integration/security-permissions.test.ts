@@ -32,12 +32,12 @@ describe("attacks on the API server by users who have some permissions", () => {
     const roleRef = { kind: "Role", name: "all", apiGroup: "rbac.authorization.k8s.io" };
     await made(admin.post(`${RBAC}/namespaces/own/rolebindings`, { metadata: { name: "all" }, subjects, roleRef }));
     const tenant = Caller.named(harness, "tenant");
-    assert.equal((await tenant.ask("/api/v1/namespaces/own/secrets")).status, 200);
-    await refused(403, tenant.ask(SECRETS));
-    await refused(403, tenant.ask("/api/v1/secrets"));
-    await refused(403, tenant.ask("/api/v1/secrets?fieldSelector=metadata.namespace%3Down"));
-    await refused(403, tenant.ask("/api/v1/watch/secrets"));
-    await refused(403, tenant.ask("/api/v1/nodes"));
+    assert.equal((await tenant.request("/api/v1/namespaces/own/secrets")).status, 200);
+    await refused(403, tenant.request(SECRETS));
+    await refused(403, tenant.request("/api/v1/secrets"));
+    await refused(403, tenant.request("/api/v1/secrets?fieldSelector=metadata.namespace%3Down"));
+    await refused(403, tenant.request("/api/v1/watch/secrets"));
+    await refused(403, tenant.request("/api/v1/nodes"));
     const smuggled = { metadata: { name: "x", namespace: "victim" }, data: {} };
     await refused(400, tenant.post("/api/v1/namespaces/own/configmaps", smuggled), /does not match the namespace/);
     const local = { spec: { user: "tenant", resourceAttributes: { namespace: "victim", verb: "get", resource: "secrets" } } };
@@ -53,20 +53,20 @@ describe("attacks on the API server by users who have some permissions", () => {
       resources: ["secrets"],
       resourceNames: ["t"],
     });
-    assert.equal((await one.ask(`${SECRETS}/t`)).status, 200);
-    await refused(403, one.ask(`${SECRETS}/s`));
-    await refused(403, one.ask(SECRETS));
-    const list = await made(one.ask(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
+    assert.equal((await one.request(`${SECRETS}/t`)).status, 200);
+    await refused(403, one.request(`${SECRETS}/s`));
+    await refused(403, one.request(SECRETS));
+    const list = await made(one.request(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
     assert.deepEqual(
       list.json.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name),
       ["t"],
     );
     for (const selector of ["metadata.name!=t", "metadata.name=t,metadata.name!=t", "type=Opaque", "metadata.name=s"]) {
-      const got = await one.ask(`${SECRETS}?fieldSelector=${encodeURIComponent(selector)}`);
+      const got = await one.request(`${SECRETS}?fieldSelector=${encodeURIComponent(selector)}`);
       assert.ok(got.status === 403 || got.json.items?.length === 0, `${selector}: ${got.text}`);
     }
     await refused(403, one.delete(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
-    const watched = await made(one.ask(`/api/v1/watch/namespaces/victim/secrets/t?timeoutSeconds=1`));
+    const watched = await made(one.request(`/api/v1/watch/namespaces/victim/secrets/t?timeoutSeconds=1`));
     const names = watched.text
       .split("\n")
       .filter(Boolean)
@@ -83,9 +83,9 @@ describe("attacks on the API server by users who have some permissions", () => {
     const apply = { method: "PATCH", headers: { "content-type": "application/apply-patch+yaml" } };
     const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new" }, data: {} };
     const maps = "/api/v1/namespaces/victim/configmaps";
-    await refused(403, changer.ask(`${maps}/new?fieldManager=m`, { ...apply, body: map }), /cannot create resource "configmaps"/);
+    await refused(403, changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }), /cannot create resource "configmaps"/);
     await made(admin.post(maps, map));
-    await made(changer.ask(`${maps}/new?fieldManager=m`, { ...apply, body: map }));
+    await made(changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }));
     const lease = { metadata: { name: "new" } };
     await refused(403, changer.put("/apis/coordination.k8s.io/v1/namespaces/victim/leases/new", lease), /cannot create resource "leases"/);
   });
@@ -127,7 +127,7 @@ describe("attacks on the API server by users who have some permissions", () => {
     await refused(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m3" }, rules: [], aggregationRule }), all);
     const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
     await refused(403, mallory.merge(`${RBAC}/clusterroles/cluster-admin`, { metadata: { labels } }), more);
-    await refused(403, mallory.ask(`${SECRETS}/s`));
+    await refused(403, mallory.request(`${SECRETS}/s`));
     const binder = await holding("binder", ...rules, { ...rbac(["bind"], "clusterroles"), resourceNames: ["view"] });
     const own = [{ ...subjects[0], name: "binder" }];
     await made(binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-view" }, subjects: own, roleRef: refer("view") }));
@@ -139,36 +139,36 @@ describe("attacks on the API server by users who have some permissions", () => {
     const eve = Caller.named(harness, "eve");
     await refused(
       403,
-      eve.ask(SECRETS, as({ "impersonate-user": "kubernetes-admin" })),
+      eve.request(SECRETS, as({ "impersonate-user": "kubernetes-admin" })),
       /cannot impersonate-on:user-info:list resource "secrets"/,
     );
     const actor = await holding("actor", { verbs: ["impersonate"], apiGroups: [""], resources: ["users"], resourceNames: ["eve"] });
     const reviewed = await made(
-      actor.ask("/apis/authentication.k8s.io/v1/selfsubjectreviews", {
+      actor.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", {
         method: "POST",
         body: {},
         headers: { "impersonate-user": "eve" },
       }),
     );
     assert.deepEqual(reviewed.json.status.userInfo, { username: "eve", groups: ["system:authenticated"] });
-    await refused(403, actor.ask(SECRETS, as({ "impersonate-user": "eve" })), /User "eve" cannot list/);
+    await refused(403, actor.request(SECRETS, as({ "impersonate-user": "eve" })), /User "eve" cannot list/);
     await refused(
       403,
-      actor.ask(SECRETS, as({ "impersonate-user": "eve", "impersonate-group": "system:masters" })),
+      actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-group": "system:masters" })),
       /impersonate-on:user-info/,
     );
-    await refused(403, actor.ask(SECRETS, as({ "impersonate-user": "eve", "impersonate-uid": "0" })), /impersonate-on:user-info/);
+    await refused(403, actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-uid": "0" })), /impersonate-on:user-info/);
     await refused(
       403,
-      actor.ask(SECRETS, as({ "impersonate-user": "eve", "impersonate-extra-scopes": "all" })),
+      actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-extra-scopes": "all" })),
       /impersonate-on:user-info/,
     );
     await refused(
       403,
-      actor.ask(SECRETS, as({ "impersonate-user": "system:serviceaccount:kube-system:default" })),
+      actor.request(SECRETS, as({ "impersonate-user": "system:serviceaccount:kube-system:default" })),
       /impersonate-on:serviceaccount/,
     );
-    await refused(400, admin.ask(SECRETS, as({ "impersonate-group": "system:masters" })), /without impersonating a user name/);
+    await refused(400, admin.request(SECRETS, as({ "impersonate-group": "system:masters" })), /without impersonating a user name/);
   });
 
   test("a node can read and write only its own objects", async () => {
@@ -192,14 +192,14 @@ describe("attacks on the API server by users who have some permissions", () => {
     });
     await made(admin.post("/api/v1/namespaces/victim/pods", pod("here", "w1", "mine")));
     await made(admin.post("/api/v1/namespaces/victim/pods", pod("there", "w2", "theirs")));
-    assert.equal((await node.ask(`${SECRETS}/mine`)).status, 200);
-    await refused(403, node.ask(`${SECRETS}/theirs`), /no relationship found between node 'w1' and this object/);
-    await refused(403, node.ask(SECRETS));
+    assert.equal((await node.request(`${SECRETS}/mine`)).status, 200);
+    await refused(403, node.request(`${SECRETS}/theirs`), /no relationship found between node 'w1' and this object/);
+    await refused(403, node.request(SECRETS));
     await refused(403, node.put(`${SECRETS}/mine`, { metadata: { name: "mine" } }));
     const pending = [{ type: "FileSystemResizePending", status: "True" }];
     await made(admin.merge(`${claims}/mine/status`, { status: { phase: "Bound", capacity: { storage: "1Gi" }, conditions: pending } }));
     const expanded = await made(
-      node.ask(`${claims}/mine/status`, {
+      node.request(`${claims}/mine/status`, {
         method: "PATCH",
         body: { status: { capacity: { storage: "2Gi" }, conditions: [{ type: "FileSystemResizePending", $patch: "delete" }] } },
         headers: { "content-type": "application/strategic-merge-patch+json" },
@@ -215,12 +215,12 @@ describe("attacks on the API server by users who have some permissions", () => {
     await refused(403, node.delete("/api/v1/namespaces/victim/pods/there"));
     await refused(403, node.merge("/api/v1/nodes/w1", { metadata: { labels: { "node-restriction.kubernetes.io/x": "1" } } }));
     const token = (name: string) => ({ spec: { boundObjectRef: { kind: "Pod", apiVersion: "v1", name, uid: uids.get(name) } } });
-    const { json } = await made(admin.ask("/api/v1/namespaces/victim/pods"));
+    const { json } = await made(admin.request("/api/v1/namespaces/victim/pods"));
     const uids = new Map(json.items.map(({ metadata }: { metadata: { name: string; uid: string } }) => [metadata.name, metadata.uid]));
     const tokens = "/api/v1/namespaces/victim/serviceaccounts/default/token";
     await made(node.post(tokens, token("here")));
     await refused(403, node.post(tokens, token("there")));
     await refused(403, node.post(tokens, { spec: {} }));
-    await refused(403, node.ask("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"));
+    await refused(403, node.request("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"));
   });
 });

@@ -32,31 +32,31 @@ describe("attacks on the API server with wrong credentials", () => {
   const withToken = (token: string) => new Caller(harness, { token });
 
   test("without credentials: anonymous users can read very little", async () => {
-    await refused(403, nobody.ask(SECRETS), /User "system:anonymous" cannot list resource "secrets"/);
-    assert.equal((await nobody.ask("/version")).status, 200);
-    assert.equal((await nobody.ask("/healthz")).status, 200);
-    await refused(403, nobody.ask("/metrics"));
-    await refused(403, nobody.ask("/api"));
+    await refused(403, nobody.request(SECRETS), /User "system:anonymous" cannot list resource "secrets"/);
+    assert.equal((await nobody.request("/version")).status, 200);
+    assert.equal((await nobody.request("/healthz")).status, 200);
+    await refused(403, nobody.request("/metrics"));
+    await refused(403, nobody.request("/api"));
   });
 
   test("certificates: of another CA, expired, not yet valid, or for servers", async () => {
     const stranger = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
-    await refused(401, new Caller(harness, issue(stranger, masters, env())).ask(SECRETS));
+    await refused(401, new Caller(harness, issue(stranger, masters, env())).request(SECRETS));
     const { ca } = harness.authorities;
     const past = { ...env(), now_ms: Date.now() - 10 * 86_400_000 };
-    await refused(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).ask(SECRETS));
+    await refused(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
     const future = { ...env(), now_ms: Date.now() + 10 * 86_400_000 };
-    await refused(401, new Caller(harness, issue(ca, masters, future)).ask(SECRETS));
-    await refused(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).ask(SECRETS));
-    assert.equal((await new Caller(harness, issue(ca, masters, env())).ask(SECRETS)).status, 200);
+    await refused(401, new Caller(harness, issue(ca, masters, future)).request(SECRETS));
+    await refused(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS));
+    assert.equal((await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status, 200);
   });
 
   test("tokens: unknown, forged, expired, for another audience, or of deleted objects", async () => {
     await made(admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }));
     const path = "/api/v1/namespaces/own/serviceaccounts/bot/token";
     const good = (await made(admin.post(path, { spec: {} }))).json.status.token as string;
-    await refused(403, withToken(good).ask(SECRETS), /system:serviceaccount:own:bot/);
+    await refused(403, withToken(good).request(SECRETS), /system:serviceaccount:own:bot/);
     const [head, body, signature] = good.split(".") as [string, string, string];
     const claims = JSON.parse(Buffer.from(body, "base64url").toString());
     const header = JSON.parse(Buffer.from(head, "base64url").toString());
@@ -87,12 +87,12 @@ describe("attacks on the API server with wrong credentials", () => {
       "a bootstrap token that is none": "abcdef.0123456789abcdef",
     };
     if (header.alg.startsWith("ES") === other.key.includes("EC")) table["a key of one's own"] = sign(claims, other.key);
-    assert.equal((await withToken(sign(claims)).ask(SECRETS)).status, 403, "the test signs as the server does");
+    assert.equal((await withToken(sign(claims)).request(SECRETS)).status, 403, "the test signs as the server does");
     for (const [what, token] of Object.entries(table)) {
-      assert.equal((await withToken(token).ask(SECRETS)).status, 401, what);
+      assert.equal((await withToken(token).request(SECRETS)).status, 401, what);
     }
     await made(admin.delete("/api/v1/namespaces/own/serviceaccounts/bot"));
-    await refused(401, withToken(good).ask(SECRETS));
+    await refused(401, withToken(good).request(SECRETS));
   });
 
   test("a token for a pod or a secret becomes invalid when that is deleted, and TokenReview checks audiences", async () => {
@@ -102,7 +102,7 @@ describe("attacks on the API server with wrong credentials", () => {
     const boundObjectRef = { kind: "Secret", apiVersion: "v1", name: "bound" };
     const { json } = await made(admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }));
     const { token } = json.status;
-    await refused(403, withToken(token).ask(SECRETS));
+    await refused(403, withToken(token).request(SECRETS));
     const review = async (wanted: object) =>
       (await made(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...wanted } }))).json.status;
     assert.deepEqual((await review({ audiences: ["vault", "bank"] })).audiences, ["vault"]);
@@ -112,6 +112,6 @@ describe("attacks on the API server with wrong credentials", () => {
     assert.equal((await review({ ...robot })).user.username, "robot");
     assert.equal((await review({ ...robot, audiences: ["bank"] })).authenticated, undefined, "a static token is for the API alone");
     await made(admin.delete(`${own}/secrets/bound`));
-    await refused(401, withToken(token).ask(SECRETS));
+    await refused(401, withToken(token).request(SECRETS));
   });
 });

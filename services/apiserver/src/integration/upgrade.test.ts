@@ -46,7 +46,7 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
 
   for (const [key, object] of STORED.filter(([key]) => !key.endsWith("/workload-leader-election"))) {
     test(`${key} can be read, and is written back unchanged`, async () => {
-      const read = await admin.ask(pathOf(object));
+      const read = await admin.request(pathOf(object));
       assert.equal(read.json.metadata.uid, object.metadata.uid);
       const written = await admin.put(pathOf(object), read.json);
       // The first update of some kinds is stored even if it changes nothing, as in upstream. So only the second shows the same version.
@@ -57,11 +57,11 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
   }
 
   test("fields that newer versions always set are set", async () => {
-    assert.deepEqual((await admin.ask("/apis/apps/v1/namespaces/default/statefulsets/counted")).json.spec.ordinals, { start: 0 });
+    assert.deepEqual((await admin.request("/apis/apps/v1/namespaces/default/statefulsets/counted")).json.spec.ordinals, { start: 0 });
   });
 
   test("a default flow schema that newer versions don't have is deleted", async () => {
-    const { status } = await admin.ask("/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/workload-leader-election");
+    const { status } = await admin.request("/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas/workload-leader-election");
     assert.equal(status, 404);
   });
 });

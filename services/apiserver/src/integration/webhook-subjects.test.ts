@@ -93,7 +93,7 @@ describe("admission webhook requests and responses", () => {
     patching({ op: "add", path: "/deleteOptions", value: { gracePeriodSeconds: 7 } });
     await admin.post(`${NS}/pods/p/eviction`, { apiVersion: "policy/v1beta1", kind: "Eviction", metadata: { name: "p" } });
     assert.equal(seenBy("/mutating")!.object.apiVersion, "policy/v1");
-    const { metadata, spec } = (await admin.ask(`${NS}/pods/p`)).json;
+    const { metadata, spec } = (await admin.request(`${NS}/pods/p`)).json;
     assert.deepEqual([spec.nodeName, metadata.deletionGracePeriodSeconds], ["n", 7]);
   });
 

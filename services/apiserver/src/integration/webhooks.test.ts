@@ -109,11 +109,11 @@ describe("admission webhooks of a running server", () => {
     await eventually(
       async () => {
         assert.equal((await admin.post(`${path}/configmaps?dryRun=All`, configMap("c"))).status, 201);
-        return (await admin.ask("/metrics")).text;
+        return (await admin.request("/metrics")).text;
       },
       (text) => failedOpen.test(text),
     );
-    assert.match((await admin.ask("/metrics")).text, failedOpen);
+    assert.match((await admin.request("/metrics")).text, failedOpen);
     assert.equal((await admin.post(`${path}/configmaps`, configMap("c"))).status, 201);
     await remove("validating", "open");
   });
@@ -208,8 +208,8 @@ describe("admission webhooks of a running server", () => {
       ({ json }) => json.spec?.replicas === 5 && hooks.asked.some(({ path }) => path === "/odd"),
     );
     assert.equal(scaled.json.spec.replicas, 5, scaled.text);
-    assert.equal((await admin.ask(`${deployments}/d`)).json.spec.replicas, 5);
-    assert.deepEqual((await admin.ask(`${deployments}/d`)).json.spec.selector, { matchLabels: { a: "b" } });
+    assert.equal((await admin.request(`${deployments}/d`)).json.spec.replicas, 5);
+    assert.deepEqual((await admin.request(`${deployments}/d`)).json.spec.selector, { matchLabels: { a: "b" } });
     const { kind, resource, subResource, object, oldObject } = hooks.asked.findLast(({ path }) => path === "/odd")!.request;
     assert.deepEqual(kind, { group: "autoscaling", version: "v1", kind: "Scale" });
     assert.deepEqual([resource.resource, subResource], ["deployments", "scale"]);

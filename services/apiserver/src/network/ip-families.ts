@@ -81,14 +81,14 @@ export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: Cl
 function releaseSecond(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
   if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) spec.clusterIPs = before.clusterIPs.slice(0, 1);
   if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies)) spec.ipFamilies = before.ipFamilies.slice(0, 1);
-  const refuse = (what: string) =>
+  const reject = (what: string) =>
     errors.invalid(
       "spec.ipFamilyPolicy",
       spec.ipFamilyPolicy,
       `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`,
     );
-  if (spec.clusterIPs?.length === 2) refuse("cluster IPs");
-  if (spec.ipFamilies?.length === 2) refuse("IP families");
+  if (spec.clusterIPs?.length === 2) reject("cluster IPs");
+  if (spec.ipFamilies?.length === 2) reject("IP families");
 }
 
 /** With any other policy than SingleStack, a Service must keep its second address and family. */

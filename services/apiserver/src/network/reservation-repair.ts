@@ -2,7 +2,7 @@ import type { KubeObject } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
-import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
+import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { addressesOf, MANAGED_BY, MANAGER, serviceOf } from "./service-addresses.ts";
 import { portsOf, type ServiceNetwork } from "./service-hook.ts";
@@ -32,8 +32,8 @@ interface Kind {
   ownerOf(record: KubeObject): string | undefined;
   /** Whether the API server created the record. A user-created IPAddress is never removed. */
   isOurs(record: KubeObject): boolean;
-  claim(held: string, owner: string): Promise<Companion | "taken" | "outside">;
-  release(held: string, owner: string): Promise<Companion | undefined>;
+  claim(held: string, owner: string): Promise<CompanionWrite | "taken" | "outside">;
+  release(held: string, owner: string): Promise<CompanionWrite | undefined>;
 }
 
 const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
@@ -151,7 +151,7 @@ class KindRepair {
   }
 
   /** If the record changed concurrently, its event triggers another reconcile. */
-  private async change(record: Companion | undefined): Promise<void> {
+  private async change(record: CompanionWrite | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;
     await (value ? this.deps.store.swap(key, revision, value) : this.deps.store.remove(key, revision));

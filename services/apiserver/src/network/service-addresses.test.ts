@@ -5,7 +5,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { MemoryStore } from "../admission/testing/rig.ts";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
-import type { Companion, EtcdStore } from "../storage/etcd-store.ts";
+import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { numberRecords } from "./allocation-records.ts";
 import { Allocator } from "./allocator.ts";
@@ -32,7 +32,7 @@ function world(...ranges: object[]) {
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
   /** Writes an allocation record, as the server does together with the Service. Returns false on a conflict. */
-  const write = async ({ key, revision, value }: Companion) =>
+  const write = async ({ key, revision, value }: CompanionWrite) =>
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
   const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), { first: 30_000, last: 30_100, reserved: 8 });
   const repair = new ReservationRepair(ports, { families: ["IPv4"], addresses, ports: nodePorts });
@@ -58,7 +58,7 @@ test("several servers choose different addresses at the same time, from all read
 
 test("an address is claimed by creating an object that names its owner", async () => {
   const w = world(range("a", ["10.0.0.0/24"]));
-  await w.write((await w.addresses.claim("10.0.0.9", "ns/web")) as Companion);
+  await w.write((await w.addresses.claim("10.0.0.9", "ns/web")) as CompanionWrite);
   assert.equal(await w.addresses.claim("10.0.0.9", "ns/other"), "taken");
   assert.equal(await w.addresses.claim("10.0.0.255", "ns/web"), "outside", "the range's broadcast address");
   assert.equal(await w.addresses.claim("10.0.1.1", "ns/web"), "outside");
@@ -76,7 +76,7 @@ test("IPv6 ranges may be too large to count, and an IPAddress always has the sho
   assert.match(any!.chosen, /^fd00::/);
   await w.write(any!.claim);
   assert.equal(await w.addresses.claimAny("ns/web", "IPv4", []), undefined);
-  await w.write((await w.addresses.claim("FD00:0:0:0:8000::00a", "ns/db")) as Companion);
+  await w.write((await w.addresses.claim("FD00:0:0:0:8000::00a", "ns/db")) as CompanionWrite);
   assert.equal(await w.addresses.claim("fd00::8000:0:0:a", "ns/other"), "taken");
   assert.equal(await w.addresses.claim("fd00::", "ns/other"), "outside", "the address that stands for all routers of the network");
   assert.ok(w.taken().includes("fd00::8000:0:0:a db"));
@@ -99,7 +99,7 @@ test("a deleted IPAddress is recreated, and one without a Service is removed aft
   const stop = new AbortController();
   await w.repair.start(stop.signal);
   await w.memory.remove(`${resourcePrefix("ipaddresses")}10.0.0.7`);
-  await w.write((await w.addresses.claim("10.0.0.8", "ns/never-written")) as Companion);
+  await w.write((await w.addresses.claim("10.0.0.8", "ns/never-written")) as CompanionWrite);
   await w.pass(50_000);
   assert.deepEqual(w.taken(), ["10.0.0.7 web", "10.0.0.8 never-written"]);
   await w.pass(20_000);
@@ -116,7 +116,7 @@ test("a node port whose Service an earlier version has deleted becomes free, and
     ...service("web", "None"),
     spec: { clusterIP: "None", type: "NodePort", ports: [{ port: 80, nodePort: 30_007 }] },
   });
-  await w.write((await w.nodePorts.claim(30_008, "ns/gone")) as Companion);
+  await w.write((await w.nodePorts.claim(30_008, "ns/gone")) as CompanionWrite);
   const stop = new AbortController();
   await w.repair.start(stop.signal);
   await w.pass(70_000);

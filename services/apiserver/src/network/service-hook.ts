@@ -11,7 +11,7 @@ import {
   type Service,
 } from "@flotilla/api";
 import type { IpFamily } from "@flotilla/base";
-import type { Companion } from "../storage/etcd-store.ts";
+import type { CompanionWrite } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 import type { Allocator } from "./allocator.ts";
 import { dryRunReservations } from "./dry-run.ts";
@@ -44,7 +44,7 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
   };
   return {
     async beforeWrite(object, old) {
-      const claims: Companion[] = [];
+      const claims: CompanionWrite[] = [];
       await allocate(network, object as Service, old as Service | undefined, claims);
       return old ? [...claims, ...(await release(network, ownerOf(object), holdingsOf(old), holdingsOf(object)))] : claims;
     },
@@ -61,7 +61,7 @@ const nameOf = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
 const hasPorts = (type: string | undefined): boolean => type === "NodePort" || type === "LoadBalancer";
 
-async function allocate(network: Reservations, service: Service, old: Service | undefined, claims: Companion[]): Promise<void> {
+async function allocate(network: Reservations, service: Service, old: Service | undefined, claims: CompanionWrite[]): Promise<void> {
   const { spec } = service;
   if (!spec) return;
   if (hasAddress(spec.type)) {
@@ -75,14 +75,19 @@ async function allocate(network: Reservations, service: Service, old: Service | 
   if (hasPorts(spec.type)) await allocatePorts(network, service, old, claims);
   const port = spec.healthCheckNodePort;
   if (!needsHealthCheck(spec) || (port && old?.spec && needsHealthCheck(old.spec))) return;
-  const refuse = (why: string) => internalError(`failed to allocate requested HealthCheck NodePort ${port}: ${why}`);
-  spec.healthCheckNodePort = await allocatePort(network, ownerOf(service as KubeObject), port, claims, refuse);
+  const reject = (why: string) => internalError(`failed to allocate requested HealthCheck NodePort ${port}: ${why}`);
+  spec.healthCheckNodePort = await allocatePort(network, ownerOf(service as KubeObject), port, claims, reject);
 }
 
 const internalError = (why: string) => apiError("InternalError", `Internal error occurred: ${why}`);
 
 /** Claims an address for each IP family of the Service, unless the Service has it already. */
-async function allocateAddresses(network: Reservations, service: Service, old: Service | undefined, claims: Companion[]): Promise<void> {
+async function allocateAddresses(
+  network: Reservations,
+  service: Service,
+  old: Service | undefined,
+  claims: CompanionWrite[],
+): Promise<void> {
   const spec = service.spec;
   const held = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
   const addresses: string[] = [];
@@ -102,7 +107,7 @@ async function allocateAddress(
   service: Service,
   family: IpFamily,
   wanted: string | undefined,
-  claims: Companion[],
+  claims: CompanionWrite[],
 ): Promise<string> {
   const owner = ownerOf(service as KubeObject);
   if (wanted === undefined) {
@@ -111,20 +116,20 @@ async function allocateAddress(
     claims.push(choice.claim);
     return choice.chosen;
   }
-  const refuse = (why: string) => {
+  const reject = (why: string) => {
     const errors = new FieldErrors();
     errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
     return invalidError("", "Service", nameOf(service), errors);
   };
   const claim = await addresses.claim(wanted, owner);
-  if (claim === "outside") throw refuse("the provided network does not match the current range");
-  if (claim === "taken" || isClaimed(claims, claim)) throw refuse("provided IP is already allocated");
+  if (claim === "outside") throw reject("the provided network does not match the current range");
+  if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided IP is already allocated");
   claims.push(claim);
   return wanted;
 }
 
 /** Whether the Service gets the same address or port in this write already. */
-const isClaimed = (claims: readonly Companion[], { key }: Companion): boolean => claims.some((other) => other.key === key);
+const isClaimed = (claims: readonly CompanionWrite[], { key }: CompanionWrite): boolean => claims.some((other) => other.key === key);
 
 const full = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
 
@@ -133,8 +138,8 @@ async function allocatePort(
   { ports }: Reservations,
   owner: string,
   wanted: number | undefined,
-  claims: Companion[],
-  refuse: (why: string) => ApiError,
+  claims: CompanionWrite[],
+  reject: (why: string) => ApiError,
 ): Promise<number> {
   if (!wanted) {
     const choice = await ports.claimAny(owner, claims);
@@ -142,14 +147,14 @@ async function allocatePort(
     claims.push(choice.claim);
     return choice.chosen;
   }
-  if (!ports.includes(wanted)) throw refuse(`provided port is not in the valid range. The range of valid ports is ${ports.range}`);
+  if (!ports.includes(wanted)) throw reject(`provided port is not in the valid range. The range of valid ports is ${ports.range}`);
   const claim = await ports.claim(wanted, owner);
-  if (claim === "taken" || isClaimed(claims, claim)) throw refuse("provided port is already allocated");
+  if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided port is already allocated");
   claims.push(claim);
   return wanted;
 }
 
-async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: Companion[]): Promise<void> {
+async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: CompanionWrite[]): Promise<void> {
   const held = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
   const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
@@ -167,12 +172,12 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
     if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
     if (port.nodePort ? held.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
-    const refuse = (why: string) => {
+    const reject = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
       return invalidError("", "Service", nameOf(service), errors);
     };
-    port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, refuse);
+    port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, reject);
     held.add(port.nodePort);
     if (!firstNodePorts.has(port.port)) firstNodePorts.set(port.port, port.nodePort);
   }
@@ -193,7 +198,7 @@ export function portsOf(service: KubeObject): number[] {
 }
 
 /** Returns the changes that release the allocations a Service no longer has. */
-async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<Companion[]> {
+async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<CompanionWrite[]> {
   const changes = await Promise.all([
     ...had.addresses.filter((address) => !keeps.addresses.includes(address)).map((address) => addresses.release(address, owner)),
     ...had.ports.filter((port) => !keeps.ports.includes(port)).map((port) => ports.release(port, owner)),

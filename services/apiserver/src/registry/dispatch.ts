@@ -58,8 +58,8 @@ function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void 
   }
   const { as } = negotiate(accept, def.custom === undefined, def.verbs.includes("get") || def.verbs.includes("list"));
   const isList = info.verb === "list" || info.verb === "deletecollection";
-  const unlike = (asked: string, found: string, kind: string) =>
-    apiError("NotAcceptable", `you requested ${asked}, but the requested object is ${found} (*${def.version}.${kind})`);
+  const unlike = (requested: string, found: string, kind: string) =>
+    apiError("NotAcceptable", `you requested ${requested}, but the requested object is ${found} (*${def.version}.${kind})`);
   if (as === "metadata" && isList) throw unlike("PartialObjectMetadata", "a list", def.listKind);
   if (as === "metadata-list" && !isList && info.verb !== "watch") throw unlike("PartialObjectMetadataList", "not a list", def.kind);
 }
@@ -75,7 +75,7 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
     if (own && info.verb === "create" && (info.name !== "" || (def.namespaced && info.namespace === ""))) throw noSuchResource(def.group);
     if (own) return own;
     if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb)) throw methodNotAllowed();
-    return GENERIC[info.verb] ?? refuse;
+    return GENERIC[info.verb] ?? reject;
   }
   const sub = def.subresources.find(({ name }) => name === info.subresource);
   if (!sub) throw def.custom ? notFound(def, info.name) : noSuchResource(def.group);
@@ -86,10 +86,10 @@ function subresourceOperation(special: SpecialOperations, def: ResourceDefinitio
   if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb)) throw methodNotAllowed();
   const own = special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
   if (own) return own;
-  if (sub.style === "status" || sub.style === "object") return GENERIC[verb] ?? refuse;
+  if (sub.style === "status" || sub.style === "object") return GENERIC[verb] ?? reject;
   throw noSuchPath();
 }
 
-const refuse: Operation = () => {
+const reject: Operation = () => {
   throw methodNotAllowed();
 };

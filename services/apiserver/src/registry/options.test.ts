@@ -5,7 +5,7 @@ import type { Call } from "../request/call.ts";
 import { integerOf, writeOptions } from "./options.ts";
 
 const call = (verb: string, query: string) => ({ info: { verb }, query: new URLSearchParams(query), userAgent: "curl/8" }) as Call;
-const told = (run: () => unknown): string => {
+const actual = (run: () => unknown): string => {
   try {
     return JSON.stringify(run());
   } catch (error) {
@@ -28,9 +28,9 @@ const options: [verb: string, query: string, applies: boolean, expected: string 
 ];
 for (const [verb, query, applies, expected] of options) {
   test(`${verb} ?${query}`, () => {
-    const said = told(() => writeOptions(call(verb, query), applies));
-    if (typeof expected === "string") assert.equal(said, expected);
-    else assert.match(said, expected);
+    const message = actual(() => writeOptions(call(verb, query), applies));
+    if (typeof expected === "string") assert.equal(message, expected);
+    else assert.match(message, expected);
   });
 }
 
@@ -44,7 +44,7 @@ const integers: [text: string, expected: string][] = [
 for (const [text, expected] of integers) {
   test(`limit=${text}`, () =>
     assert.equal(
-      told(() => integerOf(new URLSearchParams({ limit: text }), "limit")),
+      actual(() => integerOf(new URLSearchParams({ limit: text }), "limit")),
       expected,
     ));
 }

@@ -4,7 +4,7 @@ import { pacer } from "./pacer.ts";
 import { apiRig } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
-async function givesWay(step_ms: number): Promise<boolean> {
+async function yields(step_ms: number): Promise<boolean> {
   const { clock, ask } = apiRig();
   let now_ms = 0;
   clock.monotonic = () => (now_ms += step_ms);
@@ -17,8 +17,8 @@ async function givesWay(step_ms: number): Promise<boolean> {
 }
 
 test("a slow write yields to other requests between its steps, and a fast one doesn't", async () => {
-  assert.equal(await givesWay(100), true);
-  assert.equal(await givesWay(0), false);
+  assert.equal(await yields(100), true);
+  assert.equal(await yields(0), false);
 });
 
 test("a write in a simulation never waits for the real event loop", () => {

@@ -26,7 +26,7 @@ const NO_LEASE = "0";
 export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Entry | undefined };
 
 /** A record that is written, or deleted, in the same transaction as an object. An example is the record of a Service's node port. */
-export type Companion = Omit<Step, "lease">;
+export type CompanionWrite = Omit<Step, "lease">;
 
 /**
  * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one watch cache per resource (see keys.ts),
@@ -241,7 +241,13 @@ export class EtcdStore {
    * Writes a key only if it still has this revision, where 0 means that it doesn't exist.
    * @param companions are changed together with the key. If one of them has another revision than expected, nothing is written
    */
-  async swap(key: string, revision: number, value: Buffer, lease = NO_LEASE, companions: readonly Companion[] = []): Promise<WriteResult> {
+  async swap(
+    key: string,
+    revision: number,
+    value: Buffer,
+    lease = NO_LEASE,
+    companions: readonly CompanionWrite[] = [],
+  ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
     const { response, attempts } = await this.client.txn(
       guarded([{ key, revision, value: sealed, lease }, ...companions.map((one) => this.sealed(one))]),
@@ -266,7 +272,7 @@ export class EtcdStore {
   async remove(
     key: string,
     revision: number,
-    companions: readonly Companion[] = [],
+    companions: readonly CompanionWrite[] = [],
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
     const { response, attempts } = await this.client.txn(
       guarded([{ key, revision, value: undefined }, ...companions.map((one) => this.sealed(one))]),
@@ -356,7 +362,7 @@ export class EtcdStore {
     return this.transformer?.seal(resourceOfKey(key), key, value) ?? value;
   }
 
-  private sealed(companion: Companion): Companion {
+  private sealed(companion: CompanionWrite): CompanionWrite {
     return companion.value ? { ...companion, value: this.seal(companion.key, companion.value) } : companion;
   }
 

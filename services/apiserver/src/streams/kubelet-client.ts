@@ -72,14 +72,14 @@ export class KubeletClient {
   }
 
   /** Sends a request and returns the response, whatever its status code. @throws ApiError if the kubelet can't be reached */
-  async ask(nodeName: string, request: KubeletRequest): Promise<IncomingMessage> {
+  async request(nodeName: string, request: KubeletRequest): Promise<IncomingMessage> {
     const outgoing = this.open(nodeName, request);
     return new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.on("response", resolve);
       outgoing.on("error", (error: NodeJS.ErrnoException) => {
         // The kubelet closed this idle connection just as it was reused.
         // It hasn't read the request, so the request can be repeated.
-        if (outgoing.reusedSocket && error.code === "ECONNRESET") this.ask(nodeName, request).then(resolve, reject);
+        if (outgoing.reusedSocket && error.code === "ECONNRESET") this.request(nodeName, request).then(resolve, reject);
         else reject(unreachable(outgoing, error));
       });
       outgoing.end();
@@ -90,11 +90,11 @@ export class KubeletClient {
   upgrade(nodeName: string, request: KubeletRequest): Promise<{ socket: Duplex; head: Buffer }> {
     const outgoing = this.open(nodeName, request);
     return new Promise((resolve, reject) => {
-      outgoing.on("upgrade", (_answer, socket: Duplex, head: Buffer) => resolve({ socket, head }));
+      outgoing.on("upgrade", (_response, socket: Duplex, head: Buffer) => resolve({ socket, head }));
       outgoing.on("response", (backendResponse) => {
-        const refused = (text: string) =>
+        const rejectUpgrade = (text: string) =>
           reject(apiError("InternalError", `Internal error occurred: unable to upgrade connection: ${text}`));
-        readText(backendResponse).then(refused, reject);
+        readText(backendResponse).then(rejectUpgrade, reject);
       });
       outgoing.on("error", (error) => reject(unreachable(outgoing, error)));
       outgoing.end();

@@ -16,7 +16,7 @@ export function logs(kubelets: KubeletClient): Operation {
     const container = containerOf(pod, call.query.get("container"));
     const path = `/containerLogs/${[call.info.namespace, call.info.name, container].map(encodeURIComponent).join("/")}?${optionsOf(call)}`;
     const skipTlsVerify = flag(call.query, "insecureSkipTLSVerifyBackend");
-    const backendResponse = await kubelets.ask(node, { method: "GET", path, signal: call.signal, skipTlsVerify });
+    const backendResponse = await kubelets.request(node, { method: "GET", path, signal: call.signal, skipTlsVerify });
     if (backendResponse.statusCode !== 200) throw await errorOf(backendResponse, call.info.name);
     return { type: "stream", serve: (response) => streamLogs(backendResponse, response) };
   };

@@ -16,7 +16,7 @@ function setUp() {
     const text = JSON.stringify({ node: { memory: { workingSetBytes } }, pods: [] });
     return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: 200 }) as unknown as IncomingMessage;
   };
-  const collector = new UsageCollector(clock, silentLogger, { ask });
+  const collector = new UsageCollector(clock, silentLogger, { request: ask });
   /** Streams need turns of the event loop, which the clock doesn't give them. */
   const pass = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);

@@ -76,7 +76,7 @@ export class UsageCollector {
     const timeout = new AbortController();
     const timer = this.clock.setTimeout(() => timeout.abort(new Error("context deadline exceeded")), SCRAPE_TIMEOUT_MS);
     try {
-      const response = await this.kubelets.ask(node, { method: "GET", path: PATH, signal: timeout.signal });
+      const response = await this.kubelets.request(node, { method: "GET", path: PATH, signal: timeout.signal });
       if (response.statusCode !== 200) throw new Error(`the kubelet returned ${response.statusCode}: ${await readText(response)}`);
       const pieces: Buffer[] = [];
       for await (const piece of response) pieces.push(piece);

@@ -12,7 +12,7 @@ const allocation = {
 const claim = (status: object) => ({ metadata: { name: "c", namespace: "ns" }, spec: {}, status }) as ResourceClaim;
 
 /** Returns the rejections for a user who only has these permissions, each as "verb subresource/name". */
-function refusals(now: object, old: object, has: string[], { verb = "update", node = "n1" } = {}): string[] {
+function rejections(now: object, old: object, has: string[], { verb = "update", node = "n1" } = {}): string[] {
   const errors = new FieldErrors();
   const extra = { "authentication.kubernetes.io/node-name": [node] };
   const context = { namespace: "ns", verb, user: { username: "system:serviceaccount:dra:driver", extra } } as unknown as WriteContext;
@@ -26,24 +26,24 @@ function refusals(now: object, old: object, has: string[], { verb = "update", no
 
 test("allocating and reserving devices needs resourceclaims/binding", () => {
   const reserved = { allocation, reservedFor: [{ resource: "pods", name: "p", uid: "1" }] };
-  assert.deepEqual(refusals({ allocation }, {}, []), [
+  assert.deepEqual(rejections({ allocation }, {}, []), [
     'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="update" permission: resourceclaims.resource.k8s.io is forbidden: User "system:serviceaccount:dra:driver" cannot update resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
   ]);
-  assert.deepEqual(refusals({ allocation }, {}, ["update binding/"]), []);
-  assert.deepEqual(refusals(reserved, { allocation }, ["update binding/"], { verb: "patch" }).length, 1);
-  assert.deepEqual(refusals(reserved, reserved, []), []);
+  assert.deepEqual(rejections({ allocation }, {}, ["update binding/"]), []);
+  assert.deepEqual(rejections(reserved, { allocation }, ["update binding/"], { verb: "patch" }).length, 1);
+  assert.deepEqual(rejections(reserved, reserved, []), []);
 });
 
 test("a driver may only report about its own devices, and about other nodes only if it is allowed to", () => {
   const reported = { allocation, devices: [{ ...device, data: { a: 1 } }] };
   const local = [`associated-node:update driver/${DRIVER}`];
-  assert.deepEqual(refusals(reported, { allocation }, local), []);
+  assert.deepEqual(rejections(reported, { allocation }, local), []);
   assert.match(
-    refusals(reported, { allocation }, local, { node: "n2" })[0]!,
+    rejections(reported, { allocation }, local, { node: "n2" })[0]!,
     /verb="\[arbitrary-node:update\]" permission: .*"gpu.example.com" is/,
   );
-  assert.deepEqual(refusals(reported, { allocation }, [`arbitrary-node:update driver/${DRIVER}`], { node: "n2" }), []);
+  assert.deepEqual(rejections(reported, { allocation }, [`arbitrary-node:update driver/${DRIVER}`], { node: "n2" }), []);
   const both = { allocation, devices: [device, { ...device, driver: "nic.example.com" }] };
-  assert.match(refusals(both, { allocation }, local)[0]!, /"nic.example.com" is forbidden/);
-  assert.deepEqual(refusals({}, reported, ["update binding/"]), [], "releasing the devices removes the reports");
+  assert.match(rejections(both, { allocation }, local)[0]!, /"nic.example.com" is forbidden/);
+  assert.deepEqual(rejections({}, reported, ["update binding/"]), [], "releasing the devices removes the reports");
 });

@@ -24,23 +24,23 @@ export function checkStatusAccess(
   if (!writer || !verb) return; // the API server's own write
   const user: User = { groups: [], ...writer, name: writer.username };
   /** Returns why the user may not use a subresource, or undefined if it may. */
-  const refusal = (verb: string, what: { subresource: string; namespace?: string; name?: string }): string | undefined => {
-    const asked = checkOf(user, verb, { group: "resource.k8s.io", resource: "resourceclaims", ...what });
-    const decision = authorize(asked);
-    return decision.allowed ? undefined : accessDenied(user, asked, decision.reason).message;
+  const rejection = (verb: string, what: { subresource: string; namespace?: string; name?: string }): string | undefined => {
+    const attributes = checkOf(user, verb, { group: "resource.k8s.io", resource: "resourceclaims", ...what });
+    const decision = authorize(attributes);
+    return decision.allowed ? undefined : accessDenied(user, attributes, decision.reason).message;
   };
   if (!jsonEqual(status.allocation, old.allocation) || !jsonEqual(status.reservedFor ?? [], old.reservedFor ?? [])) {
-    const why = refusal(verb, { subresource: "binding" });
+    const why = rejection(verb, { subresource: "binding" });
     const needed = `resource="resourceclaims/binding", verb="${verb}" permission`;
     if (why) errors.forbidden("status.allocation", `changing status.allocation or status.reservedFor requires ${needed}: ${why}`);
   }
   if (!status.allocation) return; // releasing the devices removes what the drivers reported
   const verbs = [...(isAtClaim(user, status) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`];
   for (const driver of changedDrivers(status, old)) {
-    const refusals = verbs.map((one) => refusal(one, { subresource: "driver", namespace, name: driver }));
-    if (refusals.includes(undefined)) continue;
+    const rejections = verbs.map((one) => rejection(one, { subresource: "driver", namespace, name: driver }));
+    if (rejections.includes(undefined)) continue;
     const needed = `resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission`;
-    errors.forbidden("status.devices", `changing status.devices requires ${needed}: ${refusals[0]}`);
+    errors.forbidden("status.devices", `changing status.devices requires ${needed}: ${rejections[0]}`);
   }
 }
 

@@ -13,7 +13,7 @@ const definition = builtinDefinitions((each) => withDeviceChecks(each, { namespa
   "resourceclaims",
 )!;
 
-function refusal(where: string, exactly: object, requests = 1): string {
+function rejection(where: string, exactly: object, requests = 1): string {
   const object: KubeObject = {
     apiVersion: "resource.k8s.io/v1",
     kind: "ResourceClaim",
@@ -38,34 +38,34 @@ function refusal(where: string, exactly: object, requests = 1): string {
 const select = (expression: string) => ({ selectors: [{ cel: { expression } }] });
 
 test("selectors must be CEL expressions on a device that return a bool", () => {
-  assert.equal(refusal("ns", select('device.driver == "a" && device.attributes["gpu.example.com"].model == "x"')), "");
-  assert.equal(refusal("ns", select('device.capacity["gpu.example.com"].memory.isGreaterThan(quantity("10Gi"))')), "");
+  assert.equal(rejection("ns", select('device.driver == "a" && device.attributes["gpu.example.com"].model == "x"')), "");
+  assert.equal(rejection("ns", select('device.capacity["gpu.example.com"].memory.isGreaterThan(quantity("10Gi"))')), "");
   assert.match(
-    refusal("ns", select("device.driver")),
+    rejection("ns", select("device.driver")),
     /selectors\[0\].cel.expression: Invalid value: "device.driver": must evaluate to bool or the unknown type, not string$/,
   );
-  assert.match(refusal("ns", select("device.color == 1")), /compilation failed/);
+  assert.match(rejection("ns", select("device.color == 1")), /compilation failed/);
 });
 
 test("the estimated cost of a selector is limited, and the sizes of attributes are known for it", () => {
-  assert.equal(refusal("ns", select('device.attributes["gpu.example.com"].model.lowerAscii().matches("^a1")')), "");
+  assert.equal(rejection("ns", select('device.attributes["gpu.example.com"].model.lowerAscii().matches("^a1")')), "");
   const loops = (names: string[]) => names.reduce((inner, name) => `device.attributes.all(${name}, ${inner})`, "true");
-  assert.equal(refusal("ns", select(loops(["a", "b", "c"]))), "");
-  assert.match(refusal("ns", select(loops(["a", "b", "c", "d"]))), /cel.expression: Forbidden: too complex, exceeds cost limit$/);
+  assert.equal(rejection("ns", select(loops(["a", "b", "c"]))), "");
+  assert.match(rejection("ns", select(loops(["a", "b", "c", "d"]))), /cel.expression: Forbidden: too complex, exceeds cost limit$/);
 });
 
 test("after a hundred errors, the other selectors of a claim aren't compiled", () => {
   const selectors = Array.from({ length: 32 }, () => ({ cel: { expression: "device.driver" } }));
-  const errorsWith = (requests: number) => refusal("ns", { selectors }, requests).match(/must evaluate to bool/g)?.length;
+  const errorsWith = (requests: number) => rejection("ns", { selectors }, requests).match(/must evaluate to bool/g)?.length;
   assert.equal(errorsWith(3), 96);
   assert.equal(errorsWith(32), 100);
 });
 
 test("only labeled namespaces get admin access to devices", () => {
-  assert.equal(refusal("admins", { adminAccess: true }), "");
-  assert.match(refusal("ns", { adminAccess: true }), /requests\[0\].adminAccess: Forbidden: admin access to devices requires/);
+  assert.equal(rejection("admins", { adminAccess: true }), "");
+  assert.match(rejection("ns", { adminAccess: true }), /requests\[0\].adminAccess: Forbidden: admin access to devices requires/);
 });
 
 test("the cost of a selector with cel.bind can be estimated", () => {
-  assert.equal(refusal("ns", select("cel.bind(gpu, device.attributes['gpu.example.com'], gpu.model == 'a100')")), "");
+  assert.equal(rejection("ns", select("cel.bind(gpu, device.attributes['gpu.example.com'], gpu.model == 'a100')")), "");
 });

@@ -6,7 +6,7 @@ import { withoutPrivileged } from "./privileged.ts";
 const definitions = builtinDefinitions(withoutPrivileged);
 const container = (privileged: boolean) => ({ name: "c", image: "i", securityContext: { privileged } });
 
-function refusals(group: string, resource: string, object: object): string[] {
+function rejections(group: string, resource: string, object: object): string[] {
   const errors = new FieldErrors();
   definitions.get(group, "v1", resource).strategy.validate!({ metadata: { name: "x" }, ...object } as KubeObject, errors);
   return errors.list.filter(({ message }) => /cluster policy/.test(message)).map(({ field, message }) => `${field}: ${message}`);
@@ -21,6 +21,6 @@ test("without --allow-privileged no pod and no template has privileged container
     ["batch", "cronjobs", { spec: { jobTemplate: { spec: { template } } } }, "spec.jobTemplate.spec.template.spec.initContainers[1]"],
   ] as const) {
     const wanted = field ? [`${field}.securityContext.privileged: Forbidden: disallowed by cluster policy`] : [];
-    assert.deepEqual(refusals(group, resource, object), wanted);
+    assert.deepEqual(rejections(group, resource, object), wanted);
   }
 });

@@ -17,13 +17,13 @@ export function withoutPrivileged(definition: ResourceDefinition): ResourceDefin
       validate(object: KubeObject, errors) {
         strategy.validate?.(object, errors);
         const spec = isPod ? (object as Pod).spec : templateOf(definition, object)?.spec;
-        if (spec) refusePrivileged(spec, isPod ? "spec" : `${template}.spec`, errors);
+        if (spec) rejectPrivileged(spec, isPod ? "spec" : `${template}.spec`, errors);
       },
     },
   };
 }
 
-function refusePrivileged(spec: PodSpec, field: string, errors: FieldErrors): void {
+function rejectPrivileged(spec: PodSpec, field: string, errors: FieldErrors): void {
   for (const list of ["containers", "initContainers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       if (securityContext?.privileged)

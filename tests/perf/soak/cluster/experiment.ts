@@ -30,7 +30,7 @@ export function randomExperiment(seed: number, machines: Machines): object {
       steadyState: STEADY_STATE,
       load: [
         { name: "writes", api: { verb: "write" } },
-        { name: "store", store: {}, clients: 3, perSecond: 20 },
+        { name: "etcd", etcd: {}, clients: 3, perSecond: 20 },
       ],
       restartBackOff: "none",
       faults: { entry: "all", templates: [{ name: "all", templateType: "Parallel", children }, ...templates] },

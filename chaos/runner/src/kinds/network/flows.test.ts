@@ -88,8 +88,8 @@ function flows(
     const { flows, podFlows } = strike.fault.kind.value;
     return [
       ...flows.map((flow) => `${flow.from}:${flow.fromPorts} > ${flow.to}:${flow.toPorts}`),
-      ...podFlows.map(({ pod, incoming, addresses, ports: deps }) => {
-        const other = `${addresses.join("+") || "all"}:${deps}`;
+      ...podFlows.map(({ pod, incoming, addresses, ports }) => {
+        const other = `${addresses.join("+") || "all"}:${ports}`;
         return `${pod!.uid}: ${incoming ? `${other} > pod` : `pod > ${other}`}`;
       }),
     ];

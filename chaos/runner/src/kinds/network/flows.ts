@@ -43,7 +43,7 @@ export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, 
 
 /** An API server also opens connections to pods, to webhooks for example. These have no known port. */
 const portsOf = (peer: Peer): readonly number[] =>
-  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.deps;
+  peer.kind === "pod" || (peer.kind === "component" && peer.component.component === "kube-apiserver") ? [] : peer.ports;
 
 export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
@@ -56,7 +56,7 @@ function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, dir
   const [from, to] = [source.component.machine, target?.component.machine ?? ""];
   if (from === to) return [];
   // Without a target, the component's outgoing connections can't be distinguished from others on its node.
-  const [own, other] = target ? [[...source.deps], [...target.deps]] : [[], []];
+  const [own, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
   const there = { from, to, fromPorts: own, toPorts: other };
   const back = { from: to, to: from, fromPorts: other, toPorts: own };
   return { to: [there], from: [back], both: [there, back] }[direction];

@@ -6,8 +6,8 @@ import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 /** One side of a connection. */
 export type Peer =
   | { kind: "pod"; id: string; name: string; place: PodRef; addresses: readonly string[] }
-  | { kind: "component"; id: string; name: string; component: Component; addresses: readonly string[]; deps: readonly number[] }
-  | { kind: "outside"; name: string; addresses: readonly string[]; deps: readonly number[] };
+  | { kind: "component"; id: string; name: string; component: Component; addresses: readonly string[]; ports: readonly number[] }
+  | { kind: "outside"; name: string; addresses: readonly string[]; ports: readonly number[] };
 
 /** The TCP ports on which components listen. Their pods use the host network, so only ports distinguish them. */
 const PORTS: Record<string, number[]> = {
@@ -25,7 +25,7 @@ export function peerOf({ pod, component }: PodTarget, { machines }: FaultContext
   if (component) {
     const address = machines.find((machine) => machine.name === component.machine)?.address;
     if (address === undefined) throw new NoTargetError(`${id} runs on the unknown node ${component.machine}`);
-    return { kind: "component", id, name, component, addresses: [address], deps: PORTS[component.component] ?? [] };
+    return { kind: "component", id, name, component, addresses: [address], ports: PORTS[component.component] ?? [] };
   }
   if (hostNetwork) throw new NoTargetError(`${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`);
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
@@ -38,7 +38,7 @@ export function externalPeer(text: string, { services, namespace }: FaultContext
   // More than one colon belongs to an IPv6 address.
   const [, address = text, port] = /^([^:]*):(\d+)$/.exec(text) ?? [];
   const inCluster = resolveInCluster(address, services, namespace);
-  return { kind: "outside", name: text, addresses: inCluster.length > 0 ? inCluster : [address], deps: port ? [Number(port)] : [] };
+  return { kind: "outside", name: text, addresses: inCluster.length > 0 ? inCluster : [address], ports: port ? [Number(port)] : [] };
 }
 
 /**
@@ -47,7 +47,7 @@ export function externalPeer(text: string, { services, namespace }: FaultContext
  */
 export function serviceAddresses(peers: readonly Peer[], services: readonly ServiceAddresses[]): string[] {
   const isBackend = (address: string, port: number) =>
-    peers.some((peer) => peer.addresses.includes(address) && (peer.kind === "pod" || peer.deps.includes(port)));
+    peers.some((peer) => peer.addresses.includes(address) && (peer.kind === "pod" || peer.ports.includes(port)));
   return services
     .filter(({ endpoints }) => endpoints.length > 0 && endpoints.every(({ address, port }) => isBackend(address, port)))
     .flatMap(({ addresses }) => addresses);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deniedBy, readReview } from "./review.ts";
 
-const answer = (response: unknown, more: object = {}) => ({
+const reviewWith = (response: unknown, more: object = {}) => ({
   kind: "AdmissionReview",
   apiVersion: "admission.k8s.io/v1",
   response,
@@ -10,33 +10,33 @@ const answer = (response: unknown, more: object = {}) => ({
 });
 const patch = Buffer.from('[{"op":"add","path":"/a","value":1}]').toString("base64");
 
-function refused(what: string, given: unknown, mutating: boolean, expected: string): void {
+function rejected(what: string, given: unknown, mutating: boolean, expected: string): void {
   test(what, () =>
     assert.throws(() => readReview("v1", "u", mutating, given), { message: `received invalid webhook response: ${expected}` }),
   );
 }
 
-refused("a review without a response", answer(undefined), true, "webhook response was absent");
-refused("an empty answer", null, true, "webhook response was absent");
-refused("the answer to another request", answer({ uid: "x", allowed: true }), true, 'expected response.uid="u", got "x"');
-refused(
+rejected("a review without a response", reviewWith(undefined), true, "webhook response was absent");
+rejected("an empty answer", null, true, "webhook response was absent");
+rejected("the answer to another request", reviewWith({ uid: "x", allowed: true }), true, 'expected response.uid="u", got "x"');
+rejected(
   "another kind",
-  answer({ uid: "u" }, { kind: "Pod" }),
+  reviewWith({ uid: "u" }, { kind: "Pod" }),
   true,
   "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got admission.k8s.io/v1, Kind=Pod",
 );
-refused("a patch without type", answer({ uid: "u", patch }), true, "webhook returned response.patch but not response.patchType");
-refused(
+rejected("a patch without type", reviewWith({ uid: "u", patch }), true, "webhook returned response.patch but not response.patchType");
+rejected(
   "a validating webhook that patches",
-  answer({ uid: "u", patch, patchType: "JSONPatch" }),
+  reviewWith({ uid: "u", patch, patchType: "JSONPatch" }),
   false,
   "validating webhook may not return response.patch",
 );
 
 test("the patch is decoded; only `allowed: true` allows the request", () => {
-  const read = readReview("v1", "u", true, answer({ uid: "u", allowed: true, patch, patchType: "JSONPatch", warnings: ["w"] }));
+  const read = readReview("v1", "u", true, reviewWith({ uid: "u", allowed: true, patch, patchType: "JSONPatch", warnings: ["w"] }));
   assert.deepEqual([read.allowed, read.patch, read.warnings], [true, [{ op: "add", path: "/a", value: 1 }], ["w"]]);
-  assert.equal(readReview("v1", "u", true, answer({ uid: "u", allowed: "yes" })).allowed, false);
+  assert.equal(readReview("v1", "u", true, reviewWith({ uid: "u", allowed: "yes" })).allowed, false);
   assert.deepEqual(readReview("v1beta1", "u", true, { response: { allowed: true, patch } }).patch, [{ op: "add", path: "/a", value: 1 }]);
 });
 
@@ -54,7 +54,8 @@ test("a rejection always has an error code, even if the webhook's status is a su
 });
 
 test("a patch is only read if the webhook allows the request, and may be null", () => {
-  const read = (response: object) => readReview("v1", "u", true, answer({ uid: "u", allowed: true, patchType: "JSONPatch", ...response }));
+  const read = (response: object) =>
+    readReview("v1", "u", true, reviewWith({ uid: "u", allowed: true, patchType: "JSONPatch", ...response }));
   assert.throws(() => read({ patch, patchType: "Merge" }), { message: 'unsupported patch type "Merge"' });
   assert.equal(read({ patch: btoa("null") }).patch, undefined);
   assert.equal(read({ patch: btoa("x"), allowed: false }).allowed, false);

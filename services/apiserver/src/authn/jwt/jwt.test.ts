@@ -83,13 +83,13 @@ test("a token of a known issuer maps to a user by claims and expressions", async
   assert.deepEqual(refusals, []);
 
   const refused = async (token: string) => [await tokens.authenticate(token), refusals.splice(0).join()];
-  const refusal = async (more: object, until?: string) => refused(await issuer.sign({ ...claims, ...more }, until));
+  const firstError = async (more: object, until?: string) => refused(await issuer.sign({ ...claims, ...more }, until));
   assert.match((await refused(stale)).join(), /^,failed to verify signature/);
-  assert.deepEqual(await refusal({}, "-1s"), [undefined, "token is expired"]);
-  assert.deepEqual(await refusal({ aud: ["other"] }), [undefined, 'expected audience in ["kubernetes"] got ["other"]']);
-  assert.match((await refusal({ team: "guests" })).join(), /failed: guests stay outside/);
-  assert.match((await refusal({ email: "system:admin" })).join(), /failed: reserved/);
-  assert.deepEqual(await refusal({ iss: "https://elsewhere" }), [undefined, ""], "another authenticator may know the issuer");
+  assert.deepEqual(await firstError({}, "-1s"), [undefined, "token is expired"]);
+  assert.deepEqual(await firstError({ aud: ["other"] }), [undefined, 'expected audience in ["kubernetes"] got ["other"]']);
+  assert.match((await firstError({ team: "guests" })).join(), /failed: guests stay outside/);
+  assert.match((await firstError({ email: "system:admin" })).join(), /failed: reserved/);
+  assert.deepEqual(await firstError({ iss: "https://elsewhere" }), [undefined, ""], "another authenticator may know the issuer");
   assert.deepEqual(await refused("no-jwt"), [undefined, ""]);
   const [header, body] = (await issuer.sign(claims)).split(".");
   const unsigned = `${Buffer.from(JSON.stringify({ alg: "none" })).toString("base64url")}.${body}.`;

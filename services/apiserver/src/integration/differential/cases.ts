@@ -1,7 +1,7 @@
 /** Differential test cases: an object is created and changed, and the last response is compared with upstream's. */
 import { ALLOWED, CRASHES } from "./allowed.ts";
-import { NO_ANSWER } from "./client.ts";
-import { type Answer, differences } from "./compare.ts";
+import { NO_RESPONSE } from "./client.ts";
+import { type ApiResponse, differences } from "./compare.ts";
 import { inLimits, type Resource } from "./resources.ts";
 import type { Step } from "./sequences.ts";
 
@@ -50,7 +50,7 @@ export const caseOf = ({ create, changes = [], limited, dryRun }: Partial<Case> 
 
 /** A case with upstream's recorded response, so that it can be replayed without kube-apiserver. */
 export interface RecordedCase extends Case {
-  upstream: Answer;
+  upstream: ApiResponse;
 }
 
 /** From the worst kind of difference to the most harmless one. */
@@ -64,16 +64,16 @@ export interface Verdict {
   allowed: readonly string[];
   /** One line for each difference that isn't allowed, such as `.body.spec.replicas: theirs=1 ours=2`. */
   differences: readonly string[];
-  upstream: Answer;
-  flotilla: Answer;
+  upstream: ApiResponse;
+  flotilla: ApiResponse;
 }
 
 /**
  * Both arguments may be recorded responses, normalized by `normal` in compare.ts.
  * @param allowances the differences that are allowed
  */
-export function judge(upstream: Answer, flotilla: Answer, allowances = ALLOWED): Verdict {
-  if (upstream.body === NO_ANSWER) return { kind: undefined, allowed: [CRASHES], differences: [], upstream, flotilla };
+export function judge(upstream: ApiResponse, flotilla: ApiResponse, allowances = ALLOWED): Verdict {
+  if (upstream.body === NO_RESPONSE) return { kind: undefined, allowed: [CRASHES], differences: [], upstream, flotilla };
   const left: string[] = [];
   const allowed = new Set<string>();
   for (const line of differences(upstream, flotilla)) {
@@ -84,7 +84,7 @@ export function judge(upstream: Answer, flotilla: Answer, allowances = ALLOWED):
   return { kind: kindOf(left, upstream, flotilla), allowed: [...allowed], differences: left, upstream, flotilla };
 }
 
-function kindOf(found: readonly string[], upstream: Answer, flotilla: Answer): DifferenceKind | undefined {
+function kindOf(found: readonly string[], upstream: ApiResponse, flotilla: ApiResponse): DifferenceKind | undefined {
   if (found.length === 0) return undefined;
   if (upstream.status !== flotilla.status) return "only one accepts it";
   if (upstream.status < 400) return found.every((line) => line.startsWith(".warning")) ? "other words" : "stored or shown differently";
@@ -92,7 +92,7 @@ function kindOf(found: readonly string[], upstream: Answer, flotilla: Answer): D
 }
 
 /** Names each field once, since upstream finds some errors twice. */
-function fields({ body }: Answer): string {
+function fields({ body }: ApiResponse): string {
   const causes = (body as { details?: { causes?: { field?: string }[] } } | undefined)?.details?.causes ?? [];
   return [...new Set(causes.map(({ field }) => field))].sort().join();
 }

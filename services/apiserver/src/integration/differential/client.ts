@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { join } from "node:path";
 import { readJson } from "@flotilla/base";
-import type { Answer } from "./compare.ts";
+import type { ApiResponse } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
 /** On a busy host, upstream's server needs a while until it is ready. */
 const READY_ATTEMPTS_MAX = 3_000;
 
 /** Placeholder for the body if the server closed the connection without a response. */
-export const NO_ANSWER = "no answer";
+export const NO_RESPONSE = "no answer";
 
 /** An administrator's client for an API server. `dir` holds the certificates. */
 export class Client {
@@ -22,7 +22,7 @@ export class Client {
     this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") });
   }
 
-  ask(step: Step): Promise<Answer> {
+  ask(step: Step): Promise<ApiResponse> {
     const { method, path, body, type, accept, as } = step;
     const sent = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
     const headers = {
@@ -43,7 +43,7 @@ export class Client {
         // A server may close an idle connection just when it is used again. It hasn't seen the request then.
         if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.ask(step));
         // A Go server closes the connection if a request makes it panic.
-        else if (error.code === "ECONNRESET") resolve({ status: 500, type: "", warning: "", body: NO_ANSWER });
+        else if (error.code === "ECONNRESET") resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });
         else reject(new Error(`${method} ${path} at port ${this.port}: ${error.message}`, { cause: error }));
       });
       call.end(sent);
@@ -53,7 +53,7 @@ export class Client {
   async ready(): Promise<void> {
     for (let attempt = 0; attempt < READY_ATTEMPTS_MAX; attempt++) {
       const status = await this.ask({ method: "GET", path: "/readyz" }).then(
-        (answer) => answer.status,
+        (reply) => reply.status,
         () => 0,
       );
       if (status === 200) return;

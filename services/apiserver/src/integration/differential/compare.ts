@@ -2,7 +2,7 @@
  * A response in a form that can be compared. Values that each server
  * chooses itself, such as UIDs and times, are replaced by names.
  */
-export interface Answer {
+export interface ApiResponse {
   status: number;
   type: string;
   warning: string;
@@ -63,7 +63,7 @@ export function normal(value: unknown, key = ""): unknown {
 }
 
 /** Returns a line for each difference, such as `.spec.replicas: theirs=1 ours=2`. */
-export function differences(theirs: Answer, ours: Answer): string[] {
+export function differences(theirs: ApiResponse, ours: ApiResponse): string[] {
   const found: string[] = [];
   walk(normal(theirs), normal(ours), "", found);
   return found;

@@ -1,12 +1,12 @@
 import type { Client } from "./client.ts";
-import type { Answer } from "./compare.ts";
+import type { ApiResponse } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
 /**
  * Sends the requests of one case to a server. They may refer to earlier responses: `<version>` in a path or in the metadata of a body
  * stands for the resourceVersion of the created object, and `<continue>` for the token of the next page.
  */
-export class Dialogue {
+export class CaseRunner {
   private readonly server: Pick<Client, "ask">;
   private version = "";
   private next = "";
@@ -15,17 +15,17 @@ export class Dialogue {
     this.server = server;
   }
 
-  async ask(step: Step): Promise<Answer> {
+  async ask(step: Step): Promise<ApiResponse> {
     const path = step.path.replaceAll("<version>", this.version).replaceAll("<continue>", encodeURIComponent(this.next));
     const sent = step.body as { metadata?: { resourceVersion?: unknown } } | null | undefined;
     const body = sent?.metadata?.resourceVersion === "<version>" && {
       ...sent,
       metadata: { ...sent.metadata, resourceVersion: this.version },
     };
-    const answer = await this.server.ask({ ...step, path, ...(body && { body }) });
-    const { metadata } = (answer.body ?? {}) as { metadata?: { resourceVersion?: string; continue?: string } };
+    const reply = await this.server.ask({ ...step, path, ...(body && { body }) });
+    const { metadata } = (reply.body ?? {}) as { metadata?: { resourceVersion?: string; continue?: string } };
     this.version ||= metadata?.resourceVersion ?? "";
     this.next = metadata?.continue ?? this.next;
-    return answer;
+    return reply;
   }
 }

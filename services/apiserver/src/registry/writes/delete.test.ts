@@ -36,13 +36,13 @@ test("the option that ignores read errors needs its own permission, and never de
     await ask("DELETE", `${SECRETS}/bad`, { ...IGNORE, gracePeriodSeconds: 0 }),
     /cannot be set together with .gracePeriodSeconds/,
   );
-  const asked: string[] = [];
+  const requested: string[] = [];
   kernel.authorizer.authorize = ({ verb }) => {
-    asked.push(verb);
+    requested.push(verb);
     return { allowed: false, denied: false, reason: "no" };
   };
   assert.match(await ask("DELETE", `${SECRETS}/bad`, IGNORE), /^Forbidden: .*not permitted to do "unsafe-delete-ignore-read-errors"/);
-  assert.deepEqual(asked, ["unsafe-delete-ignore-read-errors"]);
+  assert.deepEqual(requested, ["unsafe-delete-ignore-read-errors"]);
 });
 
 test("a collection is deleted in one namespace, never in all of them", async () => {

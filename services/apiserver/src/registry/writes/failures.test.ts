@@ -18,9 +18,9 @@ const service = (name: string, spec: object = {}, metadata: object = {}) => ({
 });
 
 /** A namespace with the Services `one`, which has the node port 30001, and `two`, which gets more ports from the requests below. */
-async function world() {
+async function setup() {
   const late = { name: "Late", refuses: false };
-  const refuse = () => {
+  const reject = () => {
     if (late.refuses) throw apiError("Forbidden", "a webhook refuses");
   };
   const rig = servicesRig({
@@ -28,19 +28,19 @@ async function world() {
     hard: { services: "9", "services.nodeports": "999" },
     cidr: "10.96.0.0/24",
     ports: { first: 30_000, last: 30_999, reserved: 0 },
-    after: [{ name: late.name, validate: refuse }],
+    after: [{ name: late.name, validate: reject }],
   });
   await rig.ask("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
   await rig.ask("POST", SERVICES, service("two", { ports: portsOf(1) }));
   return { ...rig, late };
 }
 
-type World = Awaited<ReturnType<typeof world>>;
+type Setup = Awaited<ReturnType<typeof setup>>;
 
 const isService = (key: string) => key.includes("/services/");
 
 /** Runs `change` just before the server writes the Service, as another client might. */
-const meanwhile = (change: (w: World) => void) => (w: World) => {
+const beforeWrite = (change: (w: Setup) => void) => (w: Setup) => {
   w.store.faults = (key) => {
     if (!isService(key)) return undefined;
     w.store.faults = () => undefined;
@@ -49,16 +49,16 @@ const meanwhile = (change: (w: World) => void) => (w: World) => {
   };
 };
 
-const notWritten = (w: World) => {
+const notWritten = (w: Setup) => {
   w.store.faults = (key) => (isService(key) ? "not written" : undefined);
 };
 /** Another API server always wins the race for one of the chosen ports. */
-const alwaysSlower = ({ store }: World) => {
+const alwaysSlower = ({ store }: Setup) => {
   const { swap } = store;
   store.swap = async (key, revision, ...rest) =>
     isService(key) ? { ok: false, current: store.cache("services").get(key) } : swap.call(store, key, revision, ...rest);
 };
-const lateRefusal = ({ late }: World) => {
+const lateRejection = ({ late }: Setup) => {
   late.refuses = true;
 };
 const nothing = () => {};
@@ -70,9 +70,9 @@ const GROWN = service("two", { ports: portsOf(3) });
 const GREEDY = service("two", { ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }] });
 const RIVAL = { ...service("three", { clusterIP: "None", type: "ClusterIP" }) };
 
-const FAILURES: [what: string, method: string, uri: string, body: object, type: string, arrange: (w: World) => void, error: RegExp][] = [
+const FAILURES: [what: string, method: string, uri: string, body: object, type: string, arrange: (w: Setup) => void, error: RegExp][] = [
   ["create: it is invalid", "POST", SERVICES, service("three", { ports: [{}] }), "", nothing, /^Invalid/],
-  ["create: a plugin rejects it after it was charged", "POST", SERVICES, THREE, "", lateRefusal, /^Forbidden/],
+  ["create: a plugin rejects it after it was charged", "POST", SERVICES, THREE, "", lateRejection, /^Forbidden/],
   ["create: its port belongs to another Service", "POST", SERVICES, TAKEN, "", nothing, /already allocated/],
   ["create: the name is taken", "POST", SERVICES, service("one"), "", nothing, /^AlreadyExists/],
   [
@@ -81,13 +81,13 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
     SERVICES,
     THREE,
     "",
-    meanwhile(({ store }) => store.seed("services", RIVAL)),
+    beforeWrite(({ store }) => store.seed("services", RIVAL)),
     /^AlreadyExists/,
   ],
   ["create: etcd fails", "POST", SERVICES, THREE, "", notWritten, /etcd is unavailable/],
   ["create: etcd fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /etcd is unavailable/],
   ["create: others are faster until the server gives up", "POST", SERVICES, THREE, "", alwaysSlower, /^ServerTimeout/],
-  ["update: a plugin rejects it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRefusal, /^Forbidden/],
+  ["update: a plugin rejects it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRejection, /^Forbidden/],
   ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, GREEDY, "", nothing, /already allocated/],
   ["update: etcd fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /etcd is unavailable/],
   ["update: others are faster until the server gives up", "PUT", `${SERVICES}/two`, GROWN, "", alwaysSlower, /^ServerTimeout/],
@@ -95,13 +95,13 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
   ["patch: etcd fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /etcd is unavailable/],
   ["apply: its port belongs to another Service", "PATCH", `${SERVICES}/three?fieldManager=m`, TAKEN, APPLY, nothing, /already allocated/],
   ["apply: etcd fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /etcd is unavailable/],
-  ["delete: a plugin rejects it", "DELETE", `${SERVICES}/two`, {}, "", lateRefusal, /^Forbidden/],
+  ["delete: a plugin rejects it", "DELETE", `${SERVICES}/two`, {}, "", lateRejection, /^Forbidden/],
   ["delete: etcd fails", "DELETE", `${SERVICES}/two`, {}, "", notWritten, /etcd is unavailable/],
 ];
 
 for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
   test(`nothing stays reserved after a failed ${what}`, async () => {
-    const w = await world();
+    const w = await setup();
     const before = w.reserved();
     arrange(w);
     const answer = await w
@@ -113,25 +113,25 @@ for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
 }
 
 test("a conflict releases what was reserved for the old version", async () => {
-  const w = await world();
+  const w = await setup();
   const two = await w.ask("GET", `${SERVICES}/two`);
   const before = w.reserved();
-  meanwhile(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
+  beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
   assert.match(await w.ask("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }), /^Conflict/);
   assert.deepEqual(w.reserved(), before);
 });
 
 test("a write that is retried after a conflict is charged once", async () => {
-  const w = await world();
+  const w = await setup();
   const two = await w.ask("GET", `${SERVICES}/two`);
-  meanwhile(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
+  beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
   assert.equal((await w.ask("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports.length, 3);
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "2", "services.nodeports": "4" }, 4]);
 });
 
 test("a dry run reserves nothing, whatever it would write", async () => {
-  const w = await world();
+  const w = await setup();
   const before = w.reserved();
   for (const [method, uri, body, type] of [
     ["POST", SERVICES, THREE],
@@ -146,7 +146,7 @@ test("a dry run reserves nothing, whatever it would write", async () => {
 });
 
 test("creating a Service with very many ports a second time leaves the first one its ports", async () => {
-  const w = await world();
+  const w = await setup();
   const ports = LARGE.spec.ports.map((port, i) => ({ ...port, nodePort: 30_100 + i }));
   const large = service("three", { ports });
   assert.equal((await w.ask("POST", SERVICES, large)).spec.ports.length, 150);
@@ -156,7 +156,7 @@ test("creating a Service with very many ports a second time leaves the first one
 });
 
 test("reservations are kept if the write may have succeeded and only the response was lost", async () => {
-  const w = await world();
+  const w = await setup();
   w.store.faults = (key) => (isService(key) ? "no response" : undefined);
   await assert.rejects(w.ask("POST", SERVICES, LARGE), /the response was lost/);
   const { quota, ports } = w.reserved();

@@ -14,10 +14,10 @@ const REQUESTS = 25;
 const SEEDS = 40;
 
 /** A cluster with few addresses, ports and quota, in which any step of a write can fail. */
-function world(seed: number) {
+function setup(seed: number) {
   const random = seededRandom(seed);
   const happens = (chance: number) => random.next() < chance;
-  const moody = {
+  const flaky = {
     name: "Moody",
     validate() {
       if (happens(0.1)) throw apiError("Forbidden", "a webhook refuses");
@@ -28,8 +28,8 @@ function world(seed: number) {
     hard: { services: "1k", "services.nodeports": "10k" },
     cidr: "10.96.0.0/29",
     ports: { first: 30_000, last: 30_011, reserved: 2 },
-    before: [moody],
-    after: [{ ...moody, name: "MoodyAfterQuota" }],
+    before: [flaky],
+    after: [{ ...flaky, name: "MoodyAfterQuota" }],
   });
   const { store } = api;
   const hard = { "services.loadbalancers": "0" };
@@ -47,7 +47,7 @@ function world(seed: number) {
   return { ...api, random, happens, pick, released };
 }
 
-type World = ReturnType<typeof world>;
+type Setup = ReturnType<typeof setup>;
 
 /** How many node ports quota counts for a Service. */
 const exposed = (object: KubeObject): number => {
@@ -55,7 +55,7 @@ const exposed = (object: KubeObject): number => {
   return type === "NodePort" ? ports.length : 0;
 };
 
-function service({ happens, random, pick }: World) {
+function service({ happens, random, pick }: Setup) {
   const ports = Array.from({ length: 1 + randomInt(random, 3) }, (_, i) => ({
     name: `p${i}`,
     port: i + 1,
@@ -67,7 +67,7 @@ function service({ happens, random, pick }: World) {
   return { kind: "Service", apiVersion: "v1", metadata: { name: pick(NAMES), namespace: "ns" }, spec };
 }
 
-async function client(w: World): Promise<void> {
+async function client(w: Setup): Promise<void> {
   for (let i = 0; i < REQUESTS; i++) {
     const wanted = service(w);
     const uri = `${SERVICES}/${wanted.metadata.name}`;
@@ -87,7 +87,7 @@ async function client(w: World): Promise<void> {
 }
 
 /** Checks that exactly what the Services have is reserved and charged. */
-function check({ store, released, reserved }: World, seed: number): void {
+function check({ store, released, reserved }: Setup, seed: number): void {
   const services = cachedObjects(store, "services", "ns") as KubeObject[];
   const ports = services.flatMap(portsOf).map(String).sort();
   const { quota, ...records } = reserved();
@@ -102,7 +102,7 @@ function check({ store, released, reserved }: World, seed: number): void {
 test("whatever fails, addresses and ports belong to the Services that exist, and quota is charged for them", async () => {
   let deleted = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const w = world(seed);
+    const w = setup(seed);
     await Promise.all(Array.from({ length: CLIENTS }, () => client(w)));
     check(w, seed);
     deleted += w.released.services;

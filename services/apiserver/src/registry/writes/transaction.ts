@@ -2,7 +2,7 @@ import { apiError, type KubeObject, type ResourceDefinition } from "@flotilla/ap
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { isOutcomeUnknown, isTooLarge } from "../../storage/etcd/client.ts";
-import type { Companion, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
+import type { CompanionWrite, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
 import { storedBytes } from "../../storage/views.ts";
@@ -44,7 +44,7 @@ export async function writeObject(
     const { object: complete, companions } = draft ?? (hook?.beforeWrite ? await draftOf(hook, object, old) : { object, companions: [] });
     draft = undefined;
     const bytes = await storedBytes(def, complete);
-    const write = (together: readonly Companion[]) => store.swap(key, revision, bytes, lease, together);
+    const write = (together: readonly CompanionWrite[]) => store.swap(key, revision, bytes, lease, together);
     return withCompanions(store, companions, (together) => (reservation ? confirming(reservation, write(together)) : write(together)));
   };
   try {
@@ -111,8 +111,8 @@ async function confirming<T extends Outcome>(reservation: Reservation, write: Pr
  */
 async function withCompanions<T extends Outcome>(
   store: EtcdStore,
-  companions: readonly Companion[],
-  write: (together: readonly Companion[]) => Promise<T>,
+  companions: readonly CompanionWrite[],
+  write: (together: readonly CompanionWrite[]) => Promise<T>,
 ): Promise<T | undefined> {
   if (companions.length <= COMPANIONS_MAX) return write(companions);
   const others = companions.slice(COMPANIONS_MAX);

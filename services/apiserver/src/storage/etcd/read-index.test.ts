@@ -3,19 +3,19 @@ import { test } from "node:test";
 import { ReadIndex } from "./read-index.ts";
 
 test("reads that arrive while a request to etcd is running share the next one", async () => {
-  const asked: (() => void)[] = [];
-  const index = new ReadIndex(() => new Promise((resolve) => asked.push(resolve)));
+  const requests: (() => void)[] = [];
+  const index = new ReadIndex(() => new Promise((resolve) => requests.push(resolve)));
   const order: string[] = [];
   const read = (name: string) => index.fresh().then(() => order.push(name));
   const first = read("first");
   const later = [read("second"), read("third")];
-  assert.equal(asked.length, 1, "one question for the first; the others may not rely on it");
-  asked[0]!();
+  assert.equal(requests.length, 1, "one question for the first; the others may not rely on it");
+  requests[0]!();
   await first;
   await Promise.resolve();
-  assert.equal(asked.length, 2);
+  assert.equal(requests.length, 2);
   assert.deepEqual(order, ["first"]);
-  asked[1]!();
+  requests[1]!();
   await Promise.all(later);
   assert.deepEqual(order, ["first", "second", "third"]);
 });
