@@ -34,10 +34,10 @@ interface NodeState {
 export class UsageCollector {
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly kubelets: Pick<KubeletClient, "ask">;
+  private readonly kubelets: Pick<KubeletClient, "request">;
   private readonly known = new Map<string, NodeState>();
 
-  constructor(clock: Clock, log: Logger, kubelets: Pick<KubeletClient, "ask">) {
+  constructor(clock: Clock, log: Logger, kubelets: Pick<KubeletClient, "request">) {
     this.clock = clock;
     this.log = log;
     this.kubelets = kubelets;
