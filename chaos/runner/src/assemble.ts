@@ -137,7 +137,7 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
     deps.exit(EXIT_CODES.aborted);
   });
   return {
-    tellsStop: true,
+    reportsShutdown: true,
     async stop() {
       // The leading newline terminates the line on which the terminal echoed ^C.
       print("\nInterrupted: healing the injected faults before exiting.\n");

@@ -33,7 +33,7 @@ export async function createClassroomService(deps: BaseDeps & { client: ApiClien
   const controller = startClassroomController({ ...deps, informers, recorder, namespace, template, key });
   const locator = new ClusterLocator(informers, namespace, key);
   const fetchResults = fetchLabResults.bind(undefined, clock);
-  const collector = new ResultsCollector({ clock, log, client, informers, places: locator, ask: fetchResults }, namespace, key);
+  const collector = new ResultsCollector({ clock, log, client, informers, locator, fetchResults }, namespace, key);
   manager.add("classroom", (signal) => {
     controller.start(signal);
     const collecting = collector.run(signal);

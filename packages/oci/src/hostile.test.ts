@@ -36,10 +36,10 @@ beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "flotilla-hostile-"));
   outside = join(dir, "outside");
   mkdirSync(join(dir, "layer"));
-  mkdirSync(join(outside, "folder"), { recursive: true });
+  mkdirSync(join(outside, "dir"), { recursive: true });
   writeFileSync(join(outside, "victim"), "safe", { mode: 0o600 });
   writeFileSync(join(outside, "program"), "safe", { mode: 0o755 });
-  chmodSync(join(outside, "folder"), 0o700);
+  chmodSync(join(outside, "dir"), 0o700);
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 

@@ -7,7 +7,7 @@ import { ImageError } from "./errors.ts";
 export type EntryRole =
   | { kind: "file"; path: string }
   | { kind: "whiteout"; path: string }
-  | { kind: "opaque"; folder: string }
+  | { kind: "opaque"; dir: string }
   | { kind: "ignored" };
 
 const WHITEOUT = ".wh.";
@@ -21,7 +21,7 @@ export function roleOf(name: string): EntryRole {
   const at = path.lastIndexOf("/");
   const base = path.slice(at + 1);
   if (!base.startsWith(WHITEOUT)) return { kind: "file", path };
-  if (base === OPAQUE) return { kind: "opaque", folder: path.slice(0, at) || "/" };
+  if (base === OPAQUE) return { kind: "opaque", dir: path.slice(0, at) || "/" };
   if (base.startsWith(`${WHITEOUT}${WHITEOUT}`)) return { kind: "ignored" }; // metadata of the file system aufs
   const removed = base.slice(WHITEOUT.length);
   if (removed === "" || removed === "." || removed === "..") throw new ImageError("invalid", `invalid whiteout name: "${name}"`);

@@ -70,7 +70,7 @@ test("a hostile layer can't write outside its directory or create devices", { sk
     [[["../evil"]], /outside of the image/],
     [[[{ name: "x", type: "link", linkname: "../../outside/victim" }]], /outside of the image/],
     [[[{ name: "x", type: "link", linkname: "out/victim2" }]], /which its layer does not have/],
-    [[["f"], ["f/below"]], /no folder/],
+    [[["f"], ["f/below"]], /not a directory/],
     [[[{ name: "l", type: "symlink", linkname: "l" }], ["l/x"]], /too many symbolic links/],
   ] as [TestEntry[], RegExp][]) {
     await assert.rejects(unpack(entries), { message: why });

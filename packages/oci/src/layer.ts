@@ -65,7 +65,7 @@ class Unpacker {
   private readonly root: string;
   private readonly limits: UnpackLimits;
   private readonly linkOf: (path: string) => string | undefined;
-  private readonly folders = new Map<string, Header>();
+  private readonly dirs = new Map<string, Header>();
   private readonly opaque = new Set<string>();
   /** File capabilities to set. Each entry is the text for setcap(8) and the path. */
   private readonly capabilities: [text: string, path: string][] = [];
@@ -91,7 +91,7 @@ class Unpacker {
     if (++this.entries > this.limits.entries_max) throw new ImageError("invalid", `a layer has more than ${this.limits.entries_max} files`);
     this.checkSpace(0);
     const role = roleOf(header.name);
-    if (role.kind === "opaque") this.opaque.add(this.resolve(role.folder));
+    if (role.kind === "opaque") this.opaque.add(this.resolve(role.dir));
     if (role.kind === "whiteout") this.addWhiteout(role.path);
     if (role.kind === "file") await this.addFile(role.path, header, entry);
     entry.resume();
@@ -101,7 +101,7 @@ class Unpacker {
     rmSync(this.whiteout, { force: true });
     const isReal = realDirChecker(this.root);
     const isInRealDir = (full: string) => isReal(dirname(full.slice(this.root.length)));
-    const dirs = [...this.folders].filter(([path]) => isReal(path));
+    const dirs = [...this.dirs].filter(([path]) => isReal(path));
     const binaries = this.capabilities.filter(([, full]) => isInRealDir(full) && lstatIfExists(full)?.isFile());
     for (const [path, header] of dirs.reverse()) {
       this.owners.set(this.at(path), header);
@@ -130,7 +130,7 @@ class Unpacker {
   }
 
   /** Resolves the symlinks in a path's parent directories, and creates the parent if it is missing. */
-  private place(path: string): string {
+  private resolveParent(path: string): string {
     const given = dirname(path);
     if (given !== this.parent.given) {
       const real = this.resolve(given);
@@ -168,7 +168,7 @@ class Unpacker {
   }
 
   private addWhiteout(path: string): void {
-    const real = this.place(path);
+    const real = this.resolveParent(path);
     const existing = lstatIfExists(this.at(real));
     // Whiteouts only delete files of the layers below, whatever the order of the entries. Files of this layer stay.
     if (existing?.isDirectory()) this.opaque.add(real);
@@ -181,8 +181,8 @@ class Unpacker {
   }
 
   private async addFile(path: string, header: Header, entry: Entry): Promise<void> {
-    if (path === "/") return void (header.type === "directory" && this.folders.set("/", header));
-    const real = this.place(path);
+    if (path === "/") return void (header.type === "directory" && this.dirs.set("/", header));
+    const real = this.resolveParent(path);
     const full = this.at(real);
     const existing = lstatIfExists(full);
     if (existing && !(existing.isDirectory() && header.type === "directory")) {
@@ -193,8 +193,8 @@ class Unpacker {
     switch (header.type) {
       case "directory":
         mkdirSync(full, { recursive: true });
-        this.folders.delete(real);
-        this.folders.set(real, header);
+        this.dirs.delete(real);
+        this.dirs.set(real, header);
         return;
       case "symlink":
         symlinkSync(header.linkname || ".", full);

@@ -38,8 +38,8 @@ test("paths in a layer stay inside of the image, and whiteouts are recognized", 
     ["a/../b", { kind: "file", path: "/b" }],
     ["a/.wh.b", { kind: "whiteout", path: "/a/b" }],
     [".wh.b", { kind: "whiteout", path: "/b" }],
-    ["a/b/.wh..wh..opq", { kind: "opaque", folder: "/a/b" }],
-    [".wh..wh..opq", { kind: "opaque", folder: "/" }],
+    ["a/b/.wh..wh..opq", { kind: "opaque", dir: "/a/b" }],
+    [".wh..wh..opq", { kind: "opaque", dir: "/" }],
     [".wh..wh.plnk", { kind: "ignored" }],
   ] as const) {
     assert.deepEqual(roleOf(name), role, name);

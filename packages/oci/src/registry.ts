@@ -29,7 +29,7 @@ export class Repository {
   /** Fetches a manifest or an index by its tag or digest. @throws ImageError */
   async manifest(tagOrDigest: string): Promise<{ text: string; digest: string }> {
     const reply = await this.get(`manifests/${tagOrDigest}`, { accept: ACCEPTED });
-    if (reply.status !== 200) throw await this.refusal(reply);
+    if (reply.status !== 200) throw await this.errorFor(reply);
     const text = await textOf(reply);
     const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest) {
@@ -44,7 +44,7 @@ export class Repository {
    */
   async blob(digest: string, offset: number): Promise<HttpResponse> {
     const reply = await this.get(`blobs/${digest}`, offset > 0 ? { range: `bytes=${offset}-` } : {});
-    if (reply.status !== 200 && reply.status !== 206 && reply.status !== 416) throw await this.refusal(reply);
+    if (reply.status !== 200 && reply.status !== 206 && reply.status !== 416) throw await this.errorFor(reply);
     return reply;
   }
 
@@ -58,7 +58,7 @@ export class Repository {
     // Another host to which the registry has redirected us doesn't get the credentials (CVE-2020-15157).
     if (reply.status !== 401 || reply.url.origin !== url.origin) return reply;
     const challenge = String(reply.headers["www-authenticate"] ?? "");
-    const authorization = await this.answer(challenge);
+    const authorization = await this.authorize(challenge);
     if (!authorization || authorization === this.authorization) return reply;
     reply.body.destroy();
     this.authorization = authorization;
@@ -77,18 +77,18 @@ export class Repository {
       url = new URL(reply.headers.location, url);
       if (url.protocol !== "https:" && url.protocol !== "http:")
         throw new ImageError("invalid", `the registry redirects to ${url.protocol}`);
-      this.refuseLocal(url);
+      this.rejectLocal(url);
     }
     throw new ImageError("unavailable", `${first.origin}${first.pathname}: stopped after ${REDIRECTS_MAX} redirects`);
   }
 
-  private refuseLocal(url: URL): void {
+  private rejectLocal(url: URL): void {
     if (!isLocal(url) || isLocal(new URL(this.endpoint.url))) return;
     throw new ImageError("invalid", `the registry ${this.endpoint.url} redirects to ${url.origin}, which is a local address`);
   }
 
   /** Returns the Authorization header for a challenge, or undefined if there are no credentials for it. */
-  private async answer(header: string): Promise<string | undefined> {
+  private async authorize(header: string): Promise<string | undefined> {
     const { credentials } = this.endpoint;
     const challenges = parseChallenges(header);
     const bearer = challenges.find(({ scheme }) => scheme === "bearer");
@@ -107,7 +107,7 @@ export class Repository {
   private async token({ realm = "", service = "", scope }: Record<string, string>): Promise<string> {
     if (!URL.canParse(realm)) throw new ImageError("denied", `failed to authorize: the registry names no token server`);
     const url = new URL(realm);
-    this.refuseLocal(url);
+    this.rejectLocal(url);
     const { credentials, tls } = this.endpoint;
     const wanted = scope ?? `repository:${this.name}:pull`;
     // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an attacker who tampers with the challenge
@@ -140,7 +140,7 @@ export class Repository {
   }
 
   /** Converts an unexpected response to an error with containerd's message. */
-  private async refusal(reply: HttpResponse): Promise<Error> {
+  private async errorFor(reply: HttpResponse): Promise<Error> {
     const text = await textOf(reply).catch(() => ""); // the status is reported even without a body
     const [first] = (parseJson(text) as { errors?: { code?: string; message?: string }[] }).errors ?? [];
     const serverMessage = first ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}` : "";

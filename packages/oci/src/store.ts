@@ -128,10 +128,10 @@ export class ImageStore {
   /** Makes sure that a layer exists. It is unpacked by `unpack`, unless another process has done this first. */
   async ensureLayer(diffId: string, unpack: (dir: string) => Promise<Unpacked>): Promise<void> {
     if (this.hasLayer(diffId)) return;
-    const release = await waitForLock(this.clock, this.folder("locks", layerDirName(diffId)), "exclusive");
+    const release = await waitForLock(this.clock, this.ensurePath("locks", layerDirName(diffId)), "exclusive");
     try {
       if (this.hasLayer(diffId)) return;
-      const dir = this.folder("layers", layerDirName(diffId));
+      const dir = this.ensurePath("layers", layerDirName(diffId));
       const fresh = `${dir}.new`;
       for (const left of [dir, fresh, `${fresh}.whiteout`]) await removeTree(left);
       mkdirSync(fresh, { mode: 0o755 });
@@ -168,12 +168,12 @@ export class ImageStore {
 
   /** Returns a stable path for a download, so that it can be resumed. */
   partialFile(digest: string, diffId: string): string {
-    return this.folder("partial", `${layerDirName(diffId)}${layerDirName(digest)}`);
+    return this.ensurePath("partial", `${layerDirName(diffId)}${layerDirName(digest)}`);
   }
 
   /** Pins the image's layers as long as `stateDir` exists. Returns false if the image was removed in the meantime. */
   use(containerId: string, image: StoredImage, stateDir: string): boolean {
-    this.write(this.folder("uses", `${containerId}.json`), { id: image.id, stack: image.stack, stateDir } satisfies Use);
+    this.write(this.ensurePath("uses", `${containerId}.json`), { id: image.id, stack: image.stack, stateDir } satisfies Use);
     const file = this.fileOf(image.name);
     if (!existsSync(file) || !this.isComplete(image)) {
       this.release(containerId);
@@ -201,7 +201,7 @@ export class ImageStore {
 
   /** Prevents the removal of layers until the returned lock is released. */
   holdLayers(): Promise<() => void> {
-    return waitForLock(this.clock, this.folder("locks", "pulls"), "shared");
+    return waitForLock(this.clock, this.ensurePath("locks", "pulls"), "shared");
   }
 
   /**
@@ -210,11 +210,11 @@ export class ImageStore {
    */
   async collect(): Promise<number> {
     if (!existsSync(this.dir)) return 0;
-    const release = tryLock(this.folder("locks", "pulls"), "exclusive");
+    const release = tryLock(this.ensurePath("locks", "pulls"), "exclusive");
     if (!release) return 0;
     try {
       const needed = new Set([...this.list(), ...this.uses()].flatMap(({ stack }) => stack));
-      const layers = this.folder("layers");
+      const layers = this.ensurePath("layers");
       chmodSync(layers, PRIVATE); // earlier versions made it world-readable
       const freed_bytes = await removeLayers(layers, needed);
       await removeLeftovers(this.dir, this.clock.now());
@@ -231,7 +231,7 @@ export class ImageStore {
 
   private mask(below: readonly string[], { diffId, opaque }: LayerRecord): string | undefined {
     const name = layerDirName(hashOf([diffId, ...below].join()));
-    const dir = this.folder("layers", name);
+    const dir = this.ensurePath("layers", name);
     if (existsSync(`${dir}.json`)) return name;
     const fresh = `${dir}.${process.pid}.new`;
     const whiteout = `${fresh}.whiteout`;
@@ -270,7 +270,7 @@ export class ImageStore {
     return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(dir, name));
   }
 
-  private folder(kind: "layers" | "locks" | "partial" | "uses", name = ""): string {
+  private ensurePath(kind: "layers" | "locks" | "partial" | "uses", name = ""): string {
     mkdirSync(join(this.dir, kind), { recursive: true, mode: PRIVATE });
     return join(this.dir, kind, name);
   }

@@ -21,7 +21,7 @@ async function otherHolder(t: TestContext, path: string, kind: LockKind) {
   const script = `
     const { FileLock } = await import(${JSON.stringify(module)});
     globalThis.lock = new FileLock(${JSON.stringify(path)}); // a lock that nothing refers to is freed by the garbage collector
-    console.log(lock.tryTake("${kind}"));
+    console.log(lock.tryAcquire("${kind}"));
     setInterval(() => {}, 1000);`;
   const other = spawn(process.execPath, ["--input-type=module", "-e", script], { stdio: ["ignore", "pipe", "inherit"] });
   t.after(() => other.kill("SIGKILL"));
@@ -35,14 +35,14 @@ test("only one process holds a lock, and the kernel releases it when that proces
   const other = await otherHolder(t, path, "exclusive");
   const lock = new FileLock(path);
   t.after(() => lock.close());
-  assert.equal(lock.tryTake(), false);
-  assert.equal(lock.tryTake("shared"), false);
+  assert.equal(lock.tryAcquire(), false);
+  assert.equal(lock.tryAcquire("shared"), false);
   other.kill("SIGKILL");
   await once(other, "exit");
-  assert.equal(lock.tryTake(), true);
-  assert.equal(lock.tryTake(), false, "it is taken already");
+  assert.equal(lock.tryAcquire(), true);
+  assert.equal(lock.tryAcquire(), false, "it is taken already");
   lock.free();
-  assert.equal(lock.tryTake(), true);
+  assert.equal(lock.tryAcquire(), true);
   assert.deepEqual([readdirSync(join(path, "..")), statSync(path).size], [["0"], 0]);
 });
 

@@ -31,7 +31,7 @@ export class FileLock {
   }
 
   /** Acquires the lock without blocking. Returns whether it succeeded. @throws Error if the file can't be locked */
-  tryTake(kind: LockKind = "exclusive"): boolean {
+  tryAcquire(kind: LockKind = "exclusive"): boolean {
     if (this.held) return false;
     try {
       this.database.exec(`PRAGMA journal_mode = MEMORY; ${ACQUIRE[kind]}`);
@@ -61,7 +61,7 @@ export class FileLock {
  */
 export function tryLock(path: string, kind: LockKind): (() => void) | undefined {
   const lock = new FileLock(path);
-  if (lock.tryTake(kind)) return () => lock.close();
+  if (lock.tryAcquire(kind)) return () => lock.close();
   lock.close();
   return undefined;
 }
@@ -70,7 +70,7 @@ export function tryLock(path: string, kind: LockKind): (() => void) | undefined 
 export async function waitForLock(clock: Clock, path: string, kind: LockKind): Promise<() => void> {
   const lock = new FileLock(path);
   try {
-    while (!lock.tryTake(kind)) await sleep(clock, POLL_INTERVAL_MS);
+    while (!lock.tryAcquire(kind)) await sleep(clock, POLL_INTERVAL_MS);
   } catch (error) {
     lock.close();
     throw error;

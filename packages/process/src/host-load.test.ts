@@ -5,10 +5,10 @@ import { HostLoad, hostCpus } from "./host-load.ts";
 
 function setUp(last_ms?: number) {
   const clock = new FakeClock();
-  const processors = { cores: 2, now: 1, wanting: () => processors.now };
-  const load = new HostLoad(clock, processors, last_ms);
+  const cpus = { cores: 2, now: 1, wanting: () => cpus.now };
+  const load = new HostLoad(clock, cpus, last_ms);
   const pass = (seconds: number, wanting: number) => {
-    processors.now = wanting;
+    cpus.now = wanting;
     for (let i = 0; i < seconds * 5; i++) clock.advance(200);
   };
   return { load, pass };

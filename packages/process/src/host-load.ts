@@ -38,33 +38,33 @@ export const hostCpus: CpuStats = {
 /** Samples the host's CPU load from construction until `stop`. */
 export class HostLoad {
   private readonly clock: Clock;
-  private readonly processors: CpuStats;
+  private readonly cpus: CpuStats;
   private readonly samplesMax: number;
   private readonly samples: { perCore: number; late_ms: number }[] = [];
   private timer: Timer;
   /** The number of active `suspend` calls. */
-  private causes = 0;
+  private suspensions = 0;
 
   /** @param last_ms the length of a sliding window; by default all samples count */
   constructor(clock: Clock, cpus: CpuStats = hostCpus, last_ms = Number.POSITIVE_INFINITY) {
     this.samplesMax = last_ms / SAMPLE_MS;
     this.clock = clock;
-    this.processors = cpus;
+    this.cpus = cpus;
     this.timer = this.next();
   }
 
   /** Suspends sampling until the returned function is called, while the measurement itself needs the CPU. */
   leaveOut(): () => void {
-    this.causes++;
+    this.suspensions++;
     let isOver = false;
     return () => {
-      if (!isOver) this.causes--;
+      if (!isOver) this.suspensions--;
       isOver = true;
     };
   }
 
   summary(): LoadSummary {
-    const { cores } = this.processors;
+    const { cores } = this.cpus;
     const sorted = this.samples.map(({ perCore }) => perCore).sort((a, b) => a - b);
     const perCore = sorted[sorted.length >> 1] ?? 0;
     const late_ms = Math.max(0, ...this.samples.map((sample) => sample.late_ms));
@@ -79,7 +79,7 @@ export class HostLoad {
     const due_ms = this.clock.monotonic() + SAMPLE_MS;
     return this.clock.setTimeout(() => {
       const late_ms = Math.max(0, this.clock.monotonic() - due_ms);
-      if (this.causes === 0) this.samples.push({ perCore: this.processors.wanting() / this.processors.cores, late_ms });
+      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.wanting() / this.cpus.cores, late_ms });
       if (this.samples.length > this.samplesMax) this.samples.shift();
       this.timer = this.next();
     }, SAMPLE_MS);

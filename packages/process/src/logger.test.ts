@@ -49,8 +49,8 @@ test("a reader that is busy for a moment gets every line", () => {
     text += Buffer.from(data).toString();
     return data.length;
   });
-  log.info("patience");
-  assert.equal(JSON.parse(text).msg, "patience");
+  log.info("hello");
+  assert.equal(JSON.parse(text).msg, "hello");
 });
 
 test("a logged error mentions its cause once", () => {

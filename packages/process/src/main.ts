@@ -24,7 +24,7 @@ export interface Component {
   /** Resolves when everything is closed. Called once, on SIGTERM or SIGINT. */
   stop(): Promise<void>;
   /** Set if `stop` itself tells the user about the shutdown. Otherwise it is logged. */
-  readonly tellsStop?: boolean;
+  readonly reportsShutdown?: boolean;
 }
 
 const COMMON = {
@@ -96,7 +96,7 @@ function stopOnSignal(component: Component, log: Logger): void {
   const stop = (signal: string) => {
     if (stopping) return;
     stopping = true;
-    if (!component.tellsStop) log.info("stopping", { signal });
+    if (!component.reportsShutdown) log.info("stopping", { signal });
     setTimeout(() => process.exit(1), SHUTDOWN_TIMEOUT_MS).unref();
     component.stop().then(
       () => process.exit(0),

@@ -25,10 +25,10 @@ export interface TimerDeps {
 export class SharedIntervals {
   private readonly intervals = new Set<Interval>();
   private timer: { readonly due_ms: number; cancel(): void } | undefined;
-  private readonly ports: TimerDeps;
+  private readonly deps: TimerDeps;
 
   constructor(deps: TimerDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /** @param period_ms a multiple of `GRID_MS` */
@@ -48,13 +48,13 @@ export class SharedIntervals {
   /** Returns the most recent grid point for this period. All periods with an even number of seconds fire in the same second. */
   private lastGrid_ms(period_ms: number): number {
     const grid_ms = period_ms % (2 * GRID_MS) === 0 ? 2 * GRID_MS : GRID_MS;
-    return Math.floor(this.ports.now_ms() / grid_ms) * grid_ms;
+    return Math.floor(this.deps.now_ms() / grid_ms) * grid_ms;
   }
 
   private wakeAt(due_ms: number): void {
     if (this.timer && this.timer.due_ms <= due_ms) return;
     this.stop();
-    const timer = this.ports.setTimeout(() => this.runDue(), Math.max(0, Math.ceil(due_ms - this.ports.now_ms())));
+    const timer = this.deps.setTimeout(() => this.runDue(), Math.max(0, Math.ceil(due_ms - this.deps.now_ms())));
     this.timer = { due_ms, cancel: () => timer.cancel() };
   }
 
@@ -65,7 +65,7 @@ export class SharedIntervals {
 
   private runDue(): void {
     this.timer = undefined;
-    const now_ms = this.ports.now_ms();
+    const now_ms = this.deps.now_ms();
     const due = [...this.intervals].filter((interval) => interval.due_ms <= now_ms);
     try {
       for (const interval of due) {

@@ -31,12 +31,12 @@ export class ZPages {
    * @param paths all paths that this component serves
    */
   page(path: string, accept: string | undefined, paths: readonly string[]): Page | undefined {
-    if (path === "/flagz") return this.answer("Flagz", accept, () => this.flagsText(), { flags: this.flags });
+    if (path === "/flagz") return this.respond("Flagz", accept, () => this.flagsText(), { flags: this.flags });
     if (path !== "/statusz") return undefined;
     const listed = [...new Set(paths.map((each) => each.split("/")[1] ?? ""))].filter((name) => !NOT_LISTED.has(name));
     const shown = listed.sort().map((name) => `/${name}`);
     const uptimeSeconds = Math.floor((this.clock.now() - this.started_ms) / 1000);
-    return this.answer("Statusz", accept, () => this.statusText(uptimeSeconds, shown), {
+    return this.respond("Statusz", accept, () => this.statusText(uptimeSeconds, shown), {
       startTime: rfc3339(this.started_ms),
       uptimeSeconds,
       goVersion: "", // as in /version: this is not a Go binary
@@ -46,7 +46,7 @@ export class ZPages {
     });
   }
 
-  private answer(kind: string, accept: string | undefined, text: () => string, fields: object): Page {
+  private respond(kind: string, accept: string | undefined, text: () => string, fields: object): Page {
     const format = formatFor(kind, accept);
     if (format === "text") return { code: 200, body: text() };
     if (format === undefined) {

@@ -51,7 +51,7 @@ function seen(outside: string): unknown {
 async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Promise<void> {
   const dir = join(runtime.dir, name);
   const places = { outside: join(dir, "outside"), volume: join(dir, "volume") };
-  for (const directory of [join(places.outside, "folder"), join(places.volume, "sub")]) mkdirSync(directory, { recursive: true });
+  for (const directory of [join(places.outside, "dir"), join(places.volume, "sub")]) mkdirSync(directory, { recursive: true });
   writeFileSync(join(places.outside, "secret"), "the machine's secret", { mode: 0o600 });
   writeFileSync(join(places.outside, "program"), `#!/bin/sh\necho > ${places.outside}/ran\n`, { mode: 0o755 });
   writeFileSync(join(places.volume, "file"), "from the volume");

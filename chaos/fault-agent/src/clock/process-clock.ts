@@ -68,9 +68,9 @@ export function restoreClock(id: ProcessId, owner: bigint): void {
 function withPatchSite({ pid }: ProcessId, use: (site: PatchSite) => void): void {
   const memory = openSync(`/proc/${pid}/mem`, "r+");
   try {
-    const { address, functions, room } = readVdso(pid, memory);
-    const start = Math.ceil(room.start / ALIGNMENT) * ALIGNMENT;
-    if (start + PROGRAM_BYTES > room.end) throw new Error(NO_SPACE);
+    const { address, functions, free } = readVdso(pid, memory);
+    const start = Math.ceil(free.start / ALIGNMENT) * ALIGNMENT;
+    if (start + PROGRAM_BYTES > free.end) throw new Error(NO_SPACE);
     const program = address + start;
     const jumps = Object.entries(REPLACED).map(([name, at]) => {
       const from = functions.get(name);

@@ -11,7 +11,7 @@ export interface Vdso {
   /** The offsets of its functions, by name. */
   functions: ReadonlyMap<string, number>;
   /** The unused space in its last page, after the library. */
-  room: { start: number; end: number };
+  free: { start: number; end: number };
 }
 
 const ELF_64 = 2;
@@ -36,7 +36,7 @@ export function readVdso(pid: number, memory: number): Vdso {
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
   if (image[4] !== ELF_64) throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
-  return { address, functions: functionsOf(image), room: { start: lengthOf(image), end: image.length } };
+  return { address, functions: functionsOf(image), free: { start: lengthOf(image), end: image.length } };
 }
 
 const offset = (image: Buffer, at: number): number => Number(image.readBigUInt64LE(at));

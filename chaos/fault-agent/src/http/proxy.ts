@@ -139,11 +139,11 @@ export class HttpProxy {
     });
     const reply = new Promise<IncomingMessage>((resolve, reject) => upstream.once("response", resolve).once("error", reject));
     outgoing.once("close", () => upstream.destroy());
-    await Promise.all([pipeline(body, upstream), reply.then((response) => this.answer(response, outgoing, matching))]);
+    await Promise.all([pipeline(body, upstream), reply.then((response) => this.forwardResponse(response, outgoing, matching))]);
   }
 
   /** @param matching the faults that the request has matched */
-  private async answer(response: IncomingMessage, outgoing: ServerResponse, matching: readonly AppliedFault[]): Promise<void> {
+  private async forwardResponse(response: IncomingMessage, outgoing: ServerResponse, matching: readonly AppliedFault[]): Promise<void> {
     const { statusCode = 200, statusMessage } = response;
     const active = matching.filter((applied) => this.faults.has(applied));
     const hits = active.filter(({ fault }) => fault.responses && matchesResponse(fault, statusCode, response.headers));

@@ -85,7 +85,7 @@ export class EmulatedLink {
       }
       const at_ms = this.arrival(leaves_ms, struck);
       if (at_ms > now_ms) struck("delayed");
-      return [{ at_ms, frame: corrupted ? this.damage(copy) : copy }];
+      return [{ at_ms, frame: corrupted ? this.corrupt(copy) : copy }];
     });
   }
 
@@ -104,7 +104,7 @@ export class EmulatedLink {
   }
 
   /** Flips one bit, which the receiver detects by the checksum. */
-  private damage(frame: Buffer): Buffer {
+  private corrupt(frame: Buffer): Buffer {
     const copy = Buffer.from(frame);
     const at = Math.min(copy.length - 1, HEADER_BYTES + Math.floor(this.random.next() * (copy.length - HEADER_BYTES)));
     copy[at] = copy.readUInt8(at) ^ (1 << Math.floor(this.random.next() * 8));

@@ -14,10 +14,10 @@ export class Worker {
   private readonly start: () => ChildProcess;
   private readonly load: number;
   private process: ChildProcess;
-  private again: Timer | undefined;
-  private rest: Timer | undefined;
+  private restartTimer: Timer | undefined;
+  private pauseTimer: Timer | undefined;
   private readonly period: Timer | undefined;
-  private isOver = false;
+  private isStopped = false;
   /** The CPU time of previous processes, and the last reading for the current one. */
   private before_ticks = 0;
   private now_ticks = 0;
@@ -28,7 +28,7 @@ export class Worker {
     this.start = start;
     this.load = load;
     this.process = this.begin();
-    if (load < 1) this.period = clock.setInterval(() => this.beat(), PERIOD_MS);
+    if (load < 1) this.period = clock.setInterval(() => this.runDutyCycle(), PERIOD_MS);
   }
 
   usage(): { cpu_ticks: number; memory_pages: number } {
@@ -38,8 +38,8 @@ export class Worker {
   }
 
   stop(): void {
-    this.isOver = true;
-    for (const timer of [this.again, this.rest, this.period]) timer?.cancel();
+    this.isStopped = true;
+    for (const timer of [this.restartTimer, this.pauseTimer, this.period]) timer?.cancel();
     this.process.kill("SIGKILL");
   }
 
@@ -47,19 +47,19 @@ export class Worker {
     const child = this.start();
     child.once("error", () => {}); // no `exit` event follows; the fault then reports no effect
     child.once("exit", () => {
-      if (this.isOver) return;
+      if (this.isStopped) return;
       this.kills += 1;
       this.before_ticks += this.now_ticks;
       this.now_ticks = 0;
-      this.again = this.clock.setTimeout(() => {
+      this.restartTimer = this.clock.setTimeout(() => {
         this.process = this.begin();
       }, RESTART_DELAY_MS);
     });
     return child;
   }
 
-  private beat(): void {
+  private runDutyCycle(): void {
     if (this.load > 0) this.process.kill("SIGCONT");
-    this.rest = this.clock.setTimeout(() => this.process.kill("SIGSTOP"), PERIOD_MS * this.load);
+    this.pauseTimer = this.clock.setTimeout(() => this.process.kill("SIGSTOP"), PERIOD_MS * this.load);
   }
 }

@@ -27,8 +27,8 @@ class Play {
         const deadline_ms = deadline ? this.now + Number.parseInt(deadline, 10) : undefined;
         steps.push({ name, uid: name, template, type, children, deadline_ms, end: undefined });
       }
-      for (const { name } of plan.start) work.set(name, { isThere: true });
-      for (const { name } of plan.stop) work.get(name)!.isThere = false;
+      for (const { name } of plan.start) work.set(name, { needsCleanup: true });
+      for (const { name } of plan.stop) work.get(name)!.needsCleanup = false;
       const ended = plan.steps.filter(({ step, end }) => end && !step.end);
       for (const { step, end } of ended) step.end = end;
       if (plan.begin.length + plan.start.length + plan.stop.length + ended.length === 0) return this;
@@ -46,7 +46,7 @@ class Play {
 
   /** The number of active faults. */
   get faults(): number {
-    return [...this.work.values()].filter(({ isThere }) => isThere).length;
+    return [...this.work.values()].filter(({ needsCleanup: isThere }) => isThere).length;
   }
 
   get end(): End | undefined {

@@ -23,7 +23,7 @@ export interface Step {
 /** What a step does apart from containing others: a fault, a schedule, a status check or a task. */
 export interface Work {
   /** Whether anything remains to be cleaned up when the step ends. */
-  isThere: boolean;
+  needsCleanup: boolean;
   /** Set if the work has completed on its own. "Aborted" aborts the whole workflow. */
   end?: "Accomplished" | "Aborted";
   /** The templates that follow a task, which are known when it has ended. */
@@ -84,7 +84,7 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
     const end = step.end ?? above ?? (allEnd ? "Aborted" : endOf(step, own, children, now_ms));
     plan.steps.push({ step, children, end });
     if (end) {
-      if (own?.isThere) plan.stop.push(step);
+      if (own?.needsCleanup) plan.stop.push(step);
     } else {
       if (step.deadline_ms !== undefined) plan.next_ms = Math.min(plan.next_ms ?? step.deadline_ms, step.deadline_ms);
       if (!own && hasWork(step)) plan.start.push(step);

@@ -49,10 +49,10 @@ export function advance(
   check: { outcome: Outcome; started_ms: number } | undefined,
   now_ms: number,
 ): StatusCheckStatus {
-  const made = check ? [{ startTime: rfc3339(check.started_ms), outcome: check.outcome }] : [];
+  const created = check ? [{ startTime: rfc3339(check.started_ms), outcome: check.outcome }] : [];
   // The thresholds apply to the latest records, so keep at least that many.
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
-  const records = [...status.records, ...made].slice(-kept);
+  const records = [...status.records, ...created].slice(-kept);
   const inRow = (outcome: Outcome, wanted: number) =>
     records.length >= wanted && records.slice(-wanted).every((record) => record.outcome === outcome);
   const over = now_ms >= durationEnd_ms(spec, status);
@@ -75,7 +75,7 @@ export function advance(
   return {
     startTime: status.startTime,
     ...(completed ? { completionTime: status.completionTime ?? now } : {}),
-    count: status.count + made.length,
+    count: status.count + created.length,
     records,
     conditions: [
       condition("Completed", completed, why),

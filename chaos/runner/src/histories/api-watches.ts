@@ -52,7 +52,7 @@ export class ApiWatches {
       log: this.log,
     });
     for (let i = 0; i < WATCHERS; i++) this.streams.push([]);
-    this.running = [this.etcd.run(), ...this.streams.map((streams, i) => this.follow(`API watch ${i + 1}`, streams))];
+    this.running = [this.etcd.run(), ...this.streams.map((streams, i) => this.watchLoop(`API watch ${i + 1}`, streams))];
   }
 
   /** Call after all writes have stopped. */
@@ -76,7 +76,7 @@ export class ApiWatches {
   }
 
   /** Resumes the watch from its last resourceVersion, and only relists if that has expired. */
-  private async follow(name: string, streams: WatchStream[]): Promise<void> {
+  private async watchLoop(name: string, streams: WatchStream[]): Promise<void> {
     const { signal } = this.stopped;
     const options = { namespace: NAMESPACE, labelSelector: this.labelSelector, signal };
     let next: number | undefined;

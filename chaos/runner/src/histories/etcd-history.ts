@@ -45,7 +45,7 @@ export class EtcdHistory {
 
   /** Starts watching the keys on different members. */
   async start(): Promise<void> {
-    const first = await this.untilAnswered((member) => this.once({ kind: "get", key: this.prefix }, member));
+    const first = await this.withRetries((member) => this.once({ kind: "get", key: this.prefix }, member));
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: first.revision! + 1, connect: this.members.connect };
     for (let i = 0; i < Math.min(WATCHERS_MAX, this.members.count); i++) {
       this.watchers.push(new EtcdWatcher(this.clock, this.recording, { ...range, name: `watch ${i + 1}`, first: i, log: this.log }));
@@ -109,7 +109,7 @@ export class EtcdHistory {
 
   /** Its revision marks the end of the history. */
   private async lastWrite(): Promise<number> {
-    const last = await this.untilAnswered((n) => {
+    const last = await this.withRetries((n) => {
       const input = { kind: "put", key: `${this.prefix}end`, value: `end.${n}` } as const;
       return this.recording.operate("final read", input, () => this.once(input, n));
     });
@@ -117,7 +117,7 @@ export class EtcdHistory {
   }
 
   /** Retries on each member in turn. @throws the last error on timeout */
-  private untilAnswered(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
+  private withRetries(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
     return retry(this.clock, { timeout_ms: RESPONSE_TIMEOUT_MS, interval_ms: RETRY_MS }, request);
   }
 

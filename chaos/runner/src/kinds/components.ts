@@ -67,7 +67,7 @@ export function ordinaryPods(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
   why: string,
-): { id: string; place: PodRef }[] {
+): { id: string; podRef: PodRef }[] {
   return runningTargets(targets, context).map(({ pod, component }) => {
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);

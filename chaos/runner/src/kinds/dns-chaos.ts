@@ -30,11 +30,11 @@ export const dnsChaos: FaultKind<DnsChaos> = {
   ),
   isInstant: () => false,
   strikes: ({ action, patterns = [], ...targets }, context) =>
-    ordinaryPods(targets, context, "control plane components do not use cluster DNS").map(({ id, place }) => ({
+    ordinaryPods(targets, context, "control plane components do not use cluster DNS").map(({ id, podRef }) => ({
       id,
       what: `DNS of ${id}`,
       hits: NOTHING_HIT,
       kind: "lasting",
-      fault: { kind: { $case: "dns", value: { pod: place, random: action === "random", patterns } } },
+      fault: { kind: { $case: "dns", value: { pod: podRef, random: action === "random", patterns } } },
     })),
 };

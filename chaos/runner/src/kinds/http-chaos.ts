@@ -122,12 +122,12 @@ export const httpChaos: FaultKind<HttpChaos> = {
       spec,
       context,
       "HTTP faults cannot target control plane components, because their clients use HTTP/2 and their own certificates",
-    ).map(({ id, place }) => ({
+    ).map(({ id, podRef }) => ({
       id,
       what: `HTTP ${spec.target === "Request" ? "requests to" : "responses of"} ${id}`,
       hits: NOTHING_HIT,
       kind: "lasting",
-      fault: { kind: { $case: "http", value: { ...faultOf(spec), pod: place } } },
+      fault: { kind: { $case: "http", value: { ...faultOf(spec), pod: podRef } } },
     })),
 };
 

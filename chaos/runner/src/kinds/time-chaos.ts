@@ -58,6 +58,6 @@ function faultOf(pod: Stored<Pod>, component: Component | undefined, containers:
     return { kind: { $case: "etcd", value: { machine: component.machine, faults } } };
   }
   const target = component ? targetOf(component) : "";
-  const place = component ? undefined : locatePod(pod);
-  return { kind: { $case: "clock", value: { target, pod: place, containers, offsetMs } } };
+  const podRef = component ? undefined : locatePod(pod);
+  return { kind: { $case: "clock", value: { target, pod: podRef, containers, offsetMs } } };
 }

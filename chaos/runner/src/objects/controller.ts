@@ -138,8 +138,8 @@ export class FaultController {
         await write(before);
       }
     } else if (desired.phase === "Run" && before?.some(isPending)) found = await this.find(object, injections, before);
-    const after = before && (await this.bringAll(object, injections, desired, before, found));
-    this.tell(object, before, after);
+    const after = before && (await this.syncTargets(object, injections, desired, before, found));
+    this.recordEvents(object, before, after);
     await write(after);
     if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
       await this.patch(object, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
@@ -175,7 +175,7 @@ export class FaultController {
   }
 
   /** The pods of `target` have no faults of their own, so their records follow those of the sources. */
-  private async bringAll(
+  private async syncTargets(
     object: ChaosObject,
     injections: Injections,
     desired: DesiredState,
@@ -183,7 +183,9 @@ export class FaultController {
     found: Found,
   ) {
     const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
-    const sources = await Promise.all(records.filter(isSource).map((record) => this.bring(object, injections, desired, record, found)));
+    const sources = await Promise.all(
+      records.filter(isSource).map((record) => this.syncTarget(object, injections, desired, record, found)),
+    );
     const isInjected = sources.some(({ phase }) => phase === "Injected");
     const follow = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
@@ -194,7 +196,7 @@ export class FaultController {
   }
 
   /** Moves one target to the desired phase. */
-  private async bring(
+  private async syncTarget(
     object: ChaosObject,
     injections: Injections,
     desired: DesiredState,
@@ -261,7 +263,7 @@ export class FaultController {
   }
 
   /** Records events for the records that have changed. */
-  private tell(object: ChaosObject, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
+  private recordEvents(object: ChaosObject, before: readonly TargetRecord[] = [], after: readonly TargetRecord[] = []): void {
     const known = new Set(before.map(({ events }) => events.at(-1)));
     for (const { id, events } of after) {
       const last = events.at(-1);

@@ -31,7 +31,7 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
       deps.print(`  ${((at_ms - began_ms) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
     const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
-    runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), say: progress }).finally(() => lines.flush()));
+    runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
   }
   return { experiment, runs, ...overall(runs.map((run) => judge(run, spec.expect))) };
 }

@@ -27,7 +27,7 @@ export interface RunDeps {
   /** Measures the host's CPU load. */
   processors: CpuStats;
   /** Reports progress to the user. `at_ms` is on the monotonic clock. */
-  say: (text: string, at_ms: number) => void;
+  progress: (text: string, at_ms: number) => void;
   /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
@@ -54,14 +54,14 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const events: Run["events"] = [];
   const note = (mark: boolean) => (text: string, at_ms: number) => {
     events.push({ at_ms, text, mark });
-    deps.say(text, at_ms);
+    deps.progress(text, at_ms);
   };
   const progress = (text: string, at_ms = clock.monotonic()) => note(true)(text, at_ms);
   const over = new AbortController();
   const probeRunner = new ProbeRunner({ ...deps, onChange: note(false) });
   const view = new ClusterView(deps);
   const etcdLeader = () => control.leader("etcd");
-  const observer = new RecoveryObserver({ clock, log: deps.log, view, storeLeader: etcdLeader, say: progress, over: over.signal });
+  const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: over.signal });
   const load = new HostLoad(clock, deps.processors);
   const context = () => readContext(deps, "default", watchedObjects(view));
   const { series } = probeRunner;
@@ -93,7 +93,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     probeRunner.faultsEnded();
     const limit_ms = durationToMs(spec.expect.recovery);
     // Recovery and the steady state share one timeout.
-    await Promise.race([observer.settled(), sleep(clock, limit_ms, signal, over.signal)]);
+    await Promise.race([observer.results(), sleep(clock, limit_ms, signal, over.signal)]);
     const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
     const unrecovered = await poll(decide, clock, signal);
     stuck = observer.stuck();
@@ -116,7 +116,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     end_ms,
     series,
     oldest_ms: probeRunner.oldestAnswer(struck_ms ?? end_ms),
-    ...(await observer.settled()),
+    ...(await observer.results()),
   };
   const histories = await probeRunner.judge();
   findings.push(...brokenContinuous(series, observations.struck_ms));

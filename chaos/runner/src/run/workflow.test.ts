@@ -64,7 +64,7 @@ async function play(templates: Template[], ended?: "lost" | "healed") {
       control,
       context,
       onStrike: async () => ({ struck: () => clock.monotonic(), healed: () => {} }),
-      say: () => {},
+      progress: () => {},
       report: () => {},
       signal: new AbortController().signal,
       owner: "a test",

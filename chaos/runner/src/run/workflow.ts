@@ -58,7 +58,7 @@ class WorkflowRun {
         this.reportSkipped(plan);
         break;
       }
-      if (!this.carryOut(plan)) await this.pause(plan.next_ms);
+      if (!this.applyPlan(plan)) await this.pause(plan.next_ms);
     }
     signal.removeEventListener("abort", wake);
     return { proofs: this.proofs, failure: this.failure };
@@ -78,13 +78,14 @@ class WorkflowRun {
   }
 
   /** Returns whether steps have begun or ended, so that the workflow needs a new plan at once. */
-  private carryOut(plan: WorkflowPlan): boolean {
+  private applyPlan(plan: WorkflowPlan): boolean {
     for (const slot of plan.begin) this.begin(slot);
     for (const step of plan.start) this.start(step);
     for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
     const over = plan.steps.toReversed().filter(({ step, children, end }) => {
-      if (!end || step.end || this.jobs.get(step.name)?.isThere || children.some((child) => child.step && !child.step.end)) return false;
+      if (!end || step.end || this.jobs.get(step.name)?.needsCleanup || children.some((child) => child.step && !child.step.end))
+        return false;
       step.end = end;
       return true;
     });
@@ -92,7 +93,7 @@ class WorkflowRun {
   }
 
   private begin({ name, template }: StepSlot): void {
-    const { clock, say: progress } = this.deps;
+    const { clock, progress } = this.deps;
     const { templateType: type, children = [], deadline } = this.template(template);
     // The deadline of a fault says how long its effect lasts, so `runFault` waits for it.
     const ownDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
@@ -102,7 +103,7 @@ class WorkflowRun {
   }
 
   private start({ name, template }: Step): void {
-    const job: Job = { isThere: true, stop: new AbortController() };
+    const job: Job = { needsCleanup: true, stop: new AbortController() };
     this.jobs.set(name, job);
     const done = this.work(this.template(template), { ...this.deps, signal: job.stop.signal });
     void done
@@ -113,7 +114,7 @@ class WorkflowRun {
         },
       )
       .finally(() => {
-        job.isThere = false;
+        job.needsCleanup = false;
         this.wake();
       });
   }

@@ -20,7 +20,7 @@ export async function checkHttp({ http, timeoutSeconds }: StatusCheckSpec, clock
   const headers = Object.fromEntries(Object.entries(http.headers ?? {}).map(([name, values]) => [name, values.join(", ")]));
   const attempt = async (signal: AbortSignal) => {
     const call = httpCaller(
-      { place: await reachableUrl(url, deps, signal), method, headers, ...(body === undefined ? {} : { body }) },
+      { destination: await reachableUrl(url, deps, signal), method, headers, ...(body === undefined ? {} : { body }) },
       deps,
     );
     const { status, text } = await call(signal);

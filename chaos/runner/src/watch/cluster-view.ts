@@ -43,7 +43,7 @@ export class ClusterView {
   }
 
   /** Reevaluates all conditions of `when`. Call after a change that no informer reports. */
-  lookAgain(): void {
+  recheck(): void {
     for (const check of [...this.conditions]) check();
   }
 

@@ -10,7 +10,7 @@ const BODY_BYTES_MAX = 8 * 1024 * 1024;
 const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
 
 export interface HttpCall {
-  place: Destination;
+  destination: Destination;
   method: "GET" | "POST";
   headers: Record<string, string>;
   body?: string;
@@ -63,7 +63,7 @@ export async function targetUrl(
 
 /** Repeats the same request over the same connection. Resolves to the status and the body. */
 export function httpCaller(
-  { place: { url, socketPath }, method, headers, body }: HttpCall,
+  { destination: { url, socketPath }, method, headers, body }: HttpCall,
   { connectHttp }: RequestDeps,
 ): (signal: AbortSignal) => Promise<{ status: number; text: string }> {
   const http = connectHttp(url.origin, {}, socketPath);
@@ -82,7 +82,7 @@ export function httpCaller(
 }
 
 export async function httpAttempt(target: HttpTarget, deps: RequestDeps): Promise<Attempt> {
-  const call = httpCaller({ place: await targetUrl(target, deps), method: "GET", headers: {} }, deps);
+  const call = httpCaller({ destination: await targetUrl(target, deps), method: "GET", headers: {} }, deps);
   return async (signal) => {
     const { status, text } = await call(signal);
     if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);

@@ -14,11 +14,11 @@ export interface LeaderDeps {
   log: Logger;
   view: ClusterView;
   /** Returns an identity for the current etcd leader that differs after each election, or "" if there is none. */
-  storeLeader: () => Promise<string>;
+  etcdLeader: () => Promise<string>;
 }
 
 /** Returns the identity of a component's leader, or "" if there is none. */
-export async function leaderOf(component: string, { view, storeLeader: etcdLeader }: LeaderDeps): Promise<string> {
+export async function leaderOf(component: string, { view, etcdLeader }: LeaderDeps): Promise<string> {
   return component === "etcd" ? etcdLeader() : holderOf(component, view);
 }
 
@@ -37,7 +37,7 @@ export async function nextLeader(component: string, old: string, deps: LeaderDep
   // A request to a hung member may block while the others elect a leader, so polls don't wait for each other.
   const found = Promise.withResolvers<NextLeader>();
   const poll = async () => {
-    const identity = await deps.storeLeader().catch((error) => {
+    const identity = await deps.etcdLeader().catch((error) => {
       deps.log.debug("failed to get the etcd leader", { error: errorMessage(error) });
       return "";
     });

@@ -27,7 +27,7 @@ export async function prometheusAttempt(probe: PrometheusProbe, deps: RequestDep
   const { query, criteria, value } = probe;
   const base = await targetUrl(probe, deps);
   const url = new URL(`${base.url.pathname.replace(/\/$/, "")}/api/v1/query?query=${encodeURIComponent(query)}`, base.url);
-  const call = httpCaller({ place: { ...base, url }, method: "GET", headers: {} }, deps);
+  const call = httpCaller({ destination: { ...base, url }, method: "GET", headers: {} }, deps);
   return async (signal) => {
     const { status, text } = await call(signal);
     if (!text.startsWith("{")) throw new Error(`HTTP ${status} without a Prometheus response`);

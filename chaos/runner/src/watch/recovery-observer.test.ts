@@ -20,7 +20,14 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
   await api.patch(Pods, "web-1", { type: "merge", body: { status: ready } }, { namespace: "default", subresource: "status" });
   await view.start(over.signal);
-  const observer = new RecoveryObserver({ clock, log: silentLogger, view, storeLeader: async () => "", say: () => {}, over: over.signal });
+  const observer = new RecoveryObserver({
+    clock,
+    log: silentLogger,
+    view,
+    etcdLeader: async () => "",
+    progress: () => {},
+    over: over.signal,
+  });
   const hits = { leaders: [], machines: ["worker1"], pods: [] };
   const watched = await observer.expect({
     id: "worker1",
@@ -32,6 +39,6 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   watched.struck(clock.now());
   clock.advance(5000);
   watched.healed();
-  const { rescheduled_ms } = await observer.settled();
+  const { rescheduled_ms } = await observer.results();
   assert.equal(rescheduled_ms, clock.monotonic());
 });

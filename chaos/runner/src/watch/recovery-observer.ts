@@ -10,8 +10,8 @@ export interface RecoveryObserverDeps {
   clock: Clock;
   log: Logger;
   view: ClusterView;
-  storeLeader: () => Promise<string>;
-  say: (text: string, at_ms: number) => void;
+  etcdLeader: () => Promise<string>;
+  progress: (text: string, at_ms: number) => void;
   /** Aborts at the end of the run. What hasn't happened by then never did. */
   over: AbortSignal;
 }
@@ -60,7 +60,7 @@ export class RecoveryObserver {
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
       if (!areUnlisted())
         this.unlistings.push(this.moment("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
-      if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areThere(pods()), over));
+      if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areReady(pods()), over));
     }
     if (hits.machines.length > 0) {
       const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
@@ -82,14 +82,14 @@ export class RecoveryObserver {
       },
       healed: () => {
         healed.abort();
-        this.replacements.returned(hits.machines);
-        view.lookAgain(); // the pods on these nodes may be ready already
+        this.replacements.nodesRecovered(hits.machines);
+        view.recheck(); // the pods on these nodes may be ready already
       },
     };
   }
 
   /** Resolves when all elections are over and all pods replaced, or at the end of the run. */
-  async settled(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms" | "waited_ms">> {
+  async results(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms" | "waited_ms">> {
     const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
     const [detected_ms, unlisted_ms] = [latest(await Promise.all(this.detections)), latest(await Promise.all(this.unlistings))];
     const rescheduled_ms = latest(await Promise.all(this.reschedulings));
@@ -105,7 +105,7 @@ export class RecoveryObserver {
   private async moment(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<Moment> {
     const at_ms = await happened;
     if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.struck_ms);
-    this.deps.say(what, at_ms);
+    this.deps.progress(what, at_ms);
     return at_ms;
   }
 
@@ -125,7 +125,7 @@ export class RecoveryObserver {
     const hit_ms = await struck;
     if (hit_ms === undefined) return undefined;
     if (next === "never") return this.deps.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
-    this.deps.say(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
+    this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
     return { component, hit_ms, elected_ms: next.at_ms };
   }
 }

@@ -16,9 +16,9 @@ test("deleted pods are replaced when as many others are ready", () => {
   const replacements = new Replacements();
   const [a, b] = [pod("a", "worker1"), pod("b", "worker2")];
   replacements.expect([a, b], { ...NOTHING_HIT, pods: ["a"] });
-  assert.equal(replacements.areThere([a, b]), false);
-  assert.equal(replacements.areThere([b, pod("c", "worker1", false)]), false);
-  assert.equal(replacements.areThere([b, pod("c", "worker1")]), true);
+  assert.equal(replacements.areReady([a, b]), false);
+  assert.equal(replacements.areReady([b, pod("c", "worker1", false)]), false);
+  assert.equal(replacements.areReady([b, pod("c", "worker1")]), true);
 });
 
 test("the pods that aren't ready are named, with the reason", () => {
@@ -36,9 +36,9 @@ test("pods on a failed node count again once it recovers", () => {
   const replacements = new Replacements();
   const pods = [pod("a", "worker1"), pod("b", "worker2")];
   replacements.expect(pods, { ...NOTHING_HIT, machines: ["worker1"] });
-  assert.equal(replacements.areThere(pods), false);
-  replacements.returned(["worker1"]);
-  assert.equal(replacements.areThere(pods), true);
+  assert.equal(replacements.areReady(pods), false);
+  replacements.nodesRecovered(["worker1"]);
+  assert.equal(replacements.areReady(pods), true);
 });
 
 test("DaemonSet pods are not expected to be replaced", () => {

@@ -38,7 +38,7 @@ export class Replacements {
   }
 
   /** Counts the pods on these recovered nodes again. */
-  returned(machines: readonly string[]): void {
+  nodesRecovered(machines: readonly string[]): void {
     for (const machine of machines) this.machines.delete(machine);
   }
 
@@ -46,7 +46,7 @@ export class Replacements {
     return this.wanted.size > 0;
   }
 
-  areThere(pods: readonly Pod[]): boolean {
+  areReady(pods: readonly Pod[]): boolean {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
     return [...this.wanted].every(([owner, count]) => (ready.get(owner) ?? 0) >= count);
   }

@@ -35,7 +35,7 @@ before(async () => {
     tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
     serverOf: () => (isRunning ? `${address}:${pageAt.port}` : undefined),
   };
-  proxy = await new DashboardProxy(locator, { note: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
+  proxy = await new DashboardProxy(locator, { record: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
 });
 after(() => {
   proxy.close();

@@ -34,19 +34,19 @@ const TEXT = { "content-type": "text/plain; charset=utf-8" };
  * a paused cluster resumes it while the browser waits. Requests must carry the token of the current link, or its session cookie.
  */
 export class DashboardProxy {
-  private readonly places: Pick<ClusterLocator, "tokenOf" | "serverOf">;
+  private readonly locator: Pick<ClusterLocator, "tokenOf" | "serverOf">;
   private readonly usage: Pick<UsageRecorder, "note">;
   private readonly log: Logger;
   private readonly connections = new Map<string, number>();
 
   constructor(locator: Pick<ClusterLocator, "tokenOf" | "serverOf">, usage: Pick<UsageRecorder, "note">, log: Logger) {
-    this.places = locator;
+    this.locator = locator;
     this.usage = usage;
     this.log = log;
   }
 
   listen(address: string | undefined, port: number): Promise<Listening> {
-    const server = createServer((request, response) => void this.answer(request, response));
+    const server = createServer((request, response) => void this.handle(request, response));
     server.on("upgrade", (request, socket, head) => void this.upgrade(request, socket, head));
     return listenOn(server, address, port);
   }
@@ -54,7 +54,7 @@ export class DashboardProxy {
   /** Returns the reason if a request is rejected. Otherwise it counts against the cluster's connection limit until `client` closes. */
   private admit(request: IncomingMessage, client: ServerResponse | Duplex): { code: number; message: string } | undefined {
     const cluster = clusterOf(request);
-    const token = this.places.tokenOf(cluster);
+    const token = this.locator.tokenOf(cluster);
     if (token === undefined) return { code: 404, message: "There is no student's cluster at this address\n" };
     if (!isAuthenticated(request, token)) return { code: 401, message: "Open the current link that you got from your teacher\n" };
     const open = this.connections.get(cluster) ?? 0;
@@ -68,12 +68,12 @@ export class DashboardProxy {
     return undefined;
   }
 
-  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const rejection = this.admit(request, response);
     if (rejection) return void response.writeHead(rejection.code, TEXT).end(rejection.message);
     const cluster = clusterOf(request);
-    if (isUse(request)) this.usage.note(cluster);
-    const server = this.places.serverOf(cluster);
+    if (isUse(request)) this.usage.record(cluster);
+    const server = this.locator.serverOf(cluster);
     if (!server) return unavailable(request, response);
     try {
       const outgoing = requestTo(server, request, forwardedHeaders(request));
@@ -97,15 +97,15 @@ export class DashboardProxy {
     const rejection = this.admit(request, socket);
     if (rejection) return rejectUpgrade(socket, rejection.code);
     const cluster = clusterOf(request);
-    const server = this.places.serverOf(cluster);
+    const server = this.locator.serverOf(cluster);
     if (!server) return rejectUpgrade(socket, 503);
     try {
       const outgoing = requestTo(server, request, request.headers);
-      const token = this.places.tokenOf(cluster);
+      const token = this.locator.tokenOf(cluster);
       const isInteractive = INTERACTIVE_PATH.test(request.url ?? "");
       socket.on("data", () => {
-        if (this.places.tokenOf(cluster) === token) {
-          if (isInteractive) this.usage.note(cluster);
+        if (this.locator.tokenOf(cluster) === token) {
+          if (isInteractive) this.usage.record(cluster);
           return;
         }
         // The link has been revoked. Closing the pod's side too keeps this input from reaching it.

@@ -14,7 +14,7 @@ export interface ClusterObjects {
   name: string;
   objects: KubeObject[];
   /** Hash of the objects, excluding the replica count. */
-  madeFrom: string;
+  hash: string;
 }
 
 /** The objects of one cluster as rendered by the Helm chart, with placeholders for its name and token. */
@@ -40,9 +40,9 @@ export function clusterRenderer(template: ClusterTemplate, key: string, classroo
     const version = versions.get(student) ?? 0;
     const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, dashboardToken(key, name, version)));
     const objects = own.map((object) => prepare(object, classroom, labels, version));
-    const madeFrom = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
-    for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: madeFrom };
-    return { name, objects, madeFrom };
+    const hash = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
+    for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: hash };
+    return { name, objects, hash };
   };
 }
 

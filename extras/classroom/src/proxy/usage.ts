@@ -16,23 +16,23 @@ export const isUse = (request: IncomingMessage): boolean => isVisit(request) || 
 
 /** Records in an annotation when each cluster was last used. The controller resumes and pauses clusters based on it. */
 export class UsageRecorder {
-  private readonly ports: { client: ApiClient; clock: Clock; log: Logger };
+  private readonly deps: { client: ApiClient; clock: Clock; log: Logger };
   private readonly namespace: string;
-  private readonly noted = new Map<string, number>();
+  private readonly recorded_ms = new Map<string, number>();
 
   constructor(deps: { client: ApiClient; clock: Clock; log: Logger }, namespace: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.namespace = namespace;
   }
 
-  note(cluster: string): void {
-    const now_ms = this.ports.clock.now();
-    if (now_ms - (this.noted.get(cluster) ?? Number.NEGATIVE_INFINITY) < PRECISION_MS) return;
-    this.noted.set(cluster, now_ms);
+  record(cluster: string): void {
+    const now_ms = this.deps.clock.now();
+    if (now_ms - (this.recorded_ms.get(cluster) ?? Number.NEGATIVE_INFINITY) < PRECISION_MS) return;
+    this.recorded_ms.set(cluster, now_ms);
     const body = { metadata: { annotations: { [LAST_USED]: rfc3339(now_ms) } } };
-    this.ports.client.patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace }).catch((error) => {
-      this.noted.delete(cluster);
-      this.ports.log.warn("failed to record a cluster's last use", { cluster, error });
+    this.deps.client.patch(StatefulSets, cluster, { type: "merge", body }, { namespace: this.namespace }).catch((error) => {
+      this.recorded_ms.delete(cluster);
+      this.deps.log.warn("failed to record a cluster's last use", { cluster, error });
     });
   }
 }

@@ -32,7 +32,7 @@ test("results of running clusters are saved, and those of other clusters are ret
     return { classroom: { student, labs: rows }, results: "{}" };
   };
   const locator = { serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`) } as unknown as ClusterLocator;
-  const collecting = new ResultsCollector({ ...deps, informers, places: locator, ask }, NAMESPACE, KEY).run(stop.signal);
+  const collecting = new ResultsCollector({ ...deps, informers, locator, fetchResults: ask }, NAMESPACE, KEY).run(stop.signal);
   informers.start(stop.signal);
   await clock.advanceAsync(130_000);
   assert.deepEqual(asked[0], ["math-ana:7069", dashboardToken(KEY, "math-ana"), "ana"]);

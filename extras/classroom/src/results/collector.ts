@@ -13,9 +13,9 @@ export interface CollectorDeps {
   log: Logger;
   client: ApiClient;
   informers: InformerFactory;
-  places: ClusterLocator;
+  locator: ClusterLocator;
   /** Fetches the lab results from the dashboard at this address. */
-  ask(server: string, token: string, student: string): Promise<LabResults>;
+  fetchResults(server: string, token: string, student: string): Promise<LabResults>;
 }
 
 /** How often each cluster is polled. This is shorter than the minimum idle timeout, so results are collected before a cluster is paused. */
@@ -26,28 +26,29 @@ const MANAGER = "flotilla-classroom-results";
 
 /** Saves the students' lab results in ConfigMaps, which teachers can read while the clusters are paused. */
 export class ResultsCollector {
-  private readonly ports: CollectorDeps;
+  private readonly deps: CollectorDeps;
   private readonly namespace: string;
   private readonly key: string;
   /** When each address last responded. A resumed cluster has a new address. */
-  private readonly answered = new Map<string, number>();
+  private readonly lastResponse_ms = new Map<string, number>();
 
   constructor(deps: CollectorDeps, namespace: string, key: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.namespace = namespace;
     this.key = key;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, informers, places: locator } = this.ports;
+    const { clock, informers, locator } = this.deps;
     const sets = informers.informer(StatefulSets, { namespace: this.namespace });
     while (!signal.aborted) {
       const running = sets.lister.list({ namespace: this.namespace }).flatMap((set) => {
         const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
-      for (const server of this.answered.keys()) if (!running.some((one) => one.server === server)) this.answered.delete(server);
-      const isDue = (server: string) => clock.now() - (this.answered.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
+      for (const server of this.lastResponse_ms.keys())
+        if (!running.some((one) => one.server === server)) this.lastResponse_ms.delete(server);
+      const isDue = (server: string) => clock.now() - (this.lastResponse_ms.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
       await Promise.all(running.filter(({ server }) => isDue(server)).map(({ set, server }) => this.collect(set, server)));
       await sleep(clock, POLL_INTERVAL_MS, signal);
     }
@@ -55,13 +56,13 @@ export class ResultsCollector {
 
   /** Collects from one cluster. Failures are retried in the next round. */
   private async collect(set: Stored<StatefulSet>, server: string): Promise<void> {
-    const { client, clock, informers, log } = this.ports;
+    const { client, clock, informers, log } = this.deps;
     const { name, labels, ownerReferences } = set.metadata;
     const student = labels?.[STUDENT];
     if (!student) return;
     try {
-      const { classroom, results } = await this.ports.ask(server, tokenOf(this.key, set), student);
-      this.answered.set(server, clock.now());
+      const { classroom, results } = await this.deps.fetchResults(server, tokenOf(this.key, set), student);
+      this.lastResponse_ms.set(server, clock.now());
       if (results === undefined) return;
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(progressOf(classroom.labs)) };
       const target = `${name}-results`;

@@ -56,16 +56,16 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
 }
 
 class Autoscaler {
-  private readonly ports: AutoscalerDeps;
+  private readonly deps: AutoscalerDeps;
   private readonly config: AutoscalerConfig;
   private readonly recorder: EventRecorder;
   private readonly queue: WorkQueue;
-  private grown_ms = Number.NEGATIVE_INFINITY;
+  private lastScaleUp_ms = Number.NEGATIVE_INFINITY;
   /** Since when each node has been unneeded, on the monotonic clock. */
   private unneeded = new Map<string | undefined, number>();
 
   constructor(deps: AutoscalerDeps, config: AutoscalerConfig, recorder: EventRecorder, queue: WorkQueue) {
-    this.ports = deps;
+    this.deps = deps;
     this.config = config;
     this.recorder = recorder;
     this.queue = queue;
@@ -74,49 +74,49 @@ class Autoscaler {
   async round(view: View): Promise<void> {
     await this.scaleUp(view);
     if (!this.config.scaleDownEnabled) return;
-    for (const node of view.nodes.filter(isMarkedForDeletion)) await this.empty(node, view);
+    for (const node of view.nodes.filter(isMarkedForDeletion)) await this.drain(node, view);
     await this.scaleDown(view);
   }
 
   private async scaleUp(view: View): Promise<void> {
-    const { scaleUp, hopeless: unhelped } = planScaleUp(view);
+    const { scaleUp, unhelped } = planScaleUp(view);
     for (const { pod, why } of unhelped) {
       this.recorder.event(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
     }
     if (!scaleUp) return;
     const { group, delta, pods } = scaleUp;
-    await this.ports.provider.grow(group.id, delta);
-    this.grown_ms = this.ports.clock.monotonic();
-    this.ports.log.info("scaling up node group", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
+    await this.deps.provider.increaseSize(group.id, delta);
+    this.lastScaleUp_ms = this.deps.clock.monotonic();
+    this.deps.log.info("scaling up node group", { group: group.id, from: group.target, to: group.target + delta, pods: pods.length });
     const change = `{${group.id} ${group.target}->${group.target + delta} (max: ${group.max})}`;
     for (const pod of pods) this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
   }
 
   /** Taints one node that has been unneeded for long enough. Later rounds drain and delete it. */
   private async scaleDown(view: View): Promise<void> {
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     const found = unneededNodes(view, this.config.scaleDownUtilizationThreshold);
     this.unneeded = new Map(found.map(({ node: { metadata } }) => [metadata.uid, this.unneeded.get(metadata.uid) ?? now_ms]));
-    if (now_ms - this.grown_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isMarkedForDeletion)) return;
+    if (now_ms - this.lastScaleUp_ms < this.config.scaleDownDelayAfterAdd_ms || view.nodes.some(isMarkedForDeletion)) return;
     const due = found.find(({ node }) => now_ms - (this.unneeded.get(node.metadata.uid) ?? now_ms) >= this.config.scaleDownUnneededTime_ms);
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
-    const mark = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.ports.clock.now() / 1000)), effect: "NoSchedule" };
+    const mark = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.deps.clock.now() / 1000)), effect: "NoSchedule" };
     const taints = [...(due.node.spec?.taints ?? []), mark];
-    await this.ports.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
-    this.ports.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
+    await this.deps.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
+    this.deps.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
     this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
     this.queue.addAfter(ROUND, 1_000);
   }
 
   /** Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider deletes it. */
-  private async empty(node: Node, { pods, groups }: View): Promise<void> {
+  private async drain(node: Node, { pods, groups }: View): Promise<void> {
     const group = groupOf(node, groups);
     if (!group) return; // its instance has already been deleted
     const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);
     if (left.length > 0) return void this.queue.addAfter(ROUND, 1_000);
-    await this.ports.provider.remove(group.id, [node]);
+    await this.deps.provider.remove(group.id, [node]);
     this.recorder.event(node, "Normal", "ScaleDown", "node removed by cluster autoscaler");
   }
 
@@ -124,7 +124,7 @@ class Autoscaler {
     const { name, namespace } = pod.metadata;
     this.recorder.event(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
-    await this.ports.client.createSubresource(Pods, name!, "eviction", body, { namespace }).catch((error) => {
+    await this.deps.client.createSubresource(Pods, name!, "eviction", body, { namespace }).catch((error) => {
       // A PodDisruptionBudget may block the eviction. The next round retries.
       if (!isNotFound(error) && !isApiError(error, "TooManyRequests")) throw error;
     });

@@ -23,7 +23,7 @@ function plan(view: Omit<View, "listers">) {
 
 test("scale-up chooses the group that fits the most pods on the fewest nodes", () => {
   const pods = [pod("a", "800m"), pod("b", "800m"), pod("c", "800m")];
-  const { scaleUp, hopeless: unhelped } = plan({
+  const { scaleUp, unhelped } = plan({
     nodes: [],
     pods,
     groups: [group("small", 0, 5), group("large", 0, 5, "4"), group("full", 1, 1, "8")],
@@ -44,7 +44,7 @@ test("pods that fit on an existing or upcoming node trigger no scale-up", () => 
 test("a pod that fits no node group is reported with the reason", () => {
   const tooLarge = plan({ nodes: [], pods: [pod("a", "3")], groups: [group("pool", 0, 5)] });
   assert.deepEqual(
-    tooLarge.hopeless.map(({ why }) => why),
+    tooLarge.unhelped.map(({ why }) => why),
     ["no node group has nodes on which it would fit"],
   );
   const full = plan({
@@ -53,7 +53,7 @@ test("a pod that fits no node group is reported with the reason", () => {
     groups: [group("pool", 1, 1)],
   });
   assert.deepEqual(
-    full.hopeless.map(({ why }) => why),
+    full.unhelped.map(({ why }) => why),
     ["1 max node group size reached"],
   );
 });

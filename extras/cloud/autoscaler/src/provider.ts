@@ -9,7 +9,7 @@ import type { Group } from "./view.ts";
 /** A cloud provider that creates and deletes nodes. */
 export interface Provider {
   groups(): Promise<Group[]>;
-  grow(group: string, delta: number): Promise<void>;
+  increaseSize(group: string, delta: number): Promise<void>;
   remove(group: string, nodes: readonly Node[]): Promise<void>;
   close(): void;
 }
@@ -50,7 +50,7 @@ export function connectProvider(file: string, clock: Clock): Provider {
         }),
       );
     },
-    async grow(id, delta) {
+    async increaseSize(id, delta) {
       await channel.call(CloudProviderService.nodeGroupIncreaseSize, { id, delta }, options);
     },
     async remove(id, nodes) {

@@ -14,7 +14,7 @@ export interface ScaleUp {
 export interface ScaleUpPlan {
   scaleUp: ScaleUp | undefined;
   /** Pods that the scale-up doesn't help, with the reason. */
-  hopeless: { pod: Pod; why: string }[];
+  unhelped: { pod: Pod; why: string }[];
 }
 
 /** Whether the scheduler has marked a pod unschedulable. DaemonSet pods are tied to one node, so a new node doesn't help them. */
@@ -38,12 +38,12 @@ export function planScaleUp(view: View): ScaleUpPlan {
   });
   const candidates = [...usable, ...upcoming];
   const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
-  if (waiting.length === 0) return { scaleUp: undefined, hopeless: [] };
+  if (waiting.length === 0) return { scaleUp: undefined, unhelped: [] };
   const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;
   const why = full > 0 ? `${full} max node group size reached` : "no node group has nodes on which it would fit";
-  return { scaleUp, hopeless: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])) };
+  return { scaleUp, unhelped: waiting.flatMap((pod) => (scaleUp?.pods.includes(pod) ? [] : [{ pod, why }])) };
 }
 
 /** Estimates how many nodes a group needs to fit as many of these pods as possible. Undefined if none fits. */

@@ -59,12 +59,12 @@ export async function createCloud(deps: CloudDeps, config: CloudConfig): Promise
     try {
       await balancers.publish();
       await routes.apply();
-      await volumes.settle();
+      await volumes.finishDetaching();
     } catch (error) {
       log.debug("failed to resync instances", { error });
     }
   };
-  const api = await serveApi(resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }), () => faults.refuses(), {
+  const api = await serveApi(resourcesOf({ zones, instances, groups, balancers, routes, volumes, faults }), () => faults.throttle(), {
     address,
     port: config.port,
     token: config.token,

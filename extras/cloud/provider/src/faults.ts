@@ -8,7 +8,7 @@ export class Faults {
   private readonly clock: Clock;
   private readonly faults = new Map<string, CloudFault>();
   /** When the requests of the last minute were admitted, on the monotonic clock. */
-  private answered_ms: number[] = [];
+  private admitted_ms: number[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -37,20 +37,20 @@ export class Faults {
   }
 
   /** Counts a request. Returns the limit per minute if the request exceeds it, or undefined if it is admitted. */
-  refuses(): number | undefined {
+  throttle(): number | undefined {
     const throttles = this.list().flatMap((fault) => (fault.kind === "throttled" ? [fault] : []));
     if (throttles.length === 0) {
-      this.answered_ms = [];
+      this.admitted_ms = [];
       return undefined;
     }
     const now_ms = this.clock.monotonic();
-    this.answered_ms = this.answered_ms.filter((at_ms) => now_ms - at_ms < MINUTE_MS);
+    this.admitted_ms = this.admitted_ms.filter((at_ms) => now_ms - at_ms < MINUTE_MS);
     const limit = Math.min(...throttles.map(({ requestsPerMinute }) => requestsPerMinute));
-    if (this.answered_ms.length >= limit) {
+    if (this.admitted_ms.length >= limit) {
       for (const fault of throttles) fault.hits += 1;
       return limit;
     }
-    this.answered_ms.push(now_ms);
+    this.admitted_ms.push(now_ms);
     return undefined;
   }
 }

@@ -17,21 +17,21 @@ const NAME = /^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$/;
 
 /** The virtual machines of the cloud. */
 export class Instances {
-  private readonly ports: InstanceDeps;
+  private readonly deps: InstanceDeps;
   private readonly zones: readonly Zone[];
   /** Instances being created, which flotillad may not list yet. */
-  private readonly making = new Set<string>();
+  private readonly creating = new Set<string>();
 
   constructor(deps: InstanceDeps, zones: readonly Zone[]) {
-    this.ports = deps;
+    this.deps = deps;
     this.zones = zones;
   }
 
   async list(): Promise<Instance[]> {
-    const { machines, store } = this.ports;
+    const { machines, store } = this.deps;
     const present = await machines.list();
     const { instances } = store.records;
-    const waiting = [...this.making].filter((name) => !present.some((machine) => machine.name === name));
+    const waiting = [...this.creating].filter((name) => !present.some((machine) => machine.name === name));
     const pending = waiting.map((name): Machine => ({ name, isControlPlane: false, isOn: false, addresses: [], labels: {} }));
     const adopted = adopt(instances, [...present, ...pending], this.zones, () => this.newId());
     if (adopted) {
@@ -43,7 +43,7 @@ export class Instances {
 
   /** Creates an instance and resolves when it is powered on. */
   async create({ name, zone, type = "host" }: NewInstance, group = ""): Promise<Instance> {
-    const { machines, store, random } = this.ports;
+    const { machines, store, random } = this.deps;
     const capacity = INSTANCE_TYPES[type];
     if (!capacity) throw new CloudError("BadRequest", `there is no type "${type}"; there are ${Object.keys(INSTANCE_TYPES).join(", ")}`);
     if (zone !== undefined && !this.zones.some(({ id }) => id === zone)) {
@@ -55,13 +55,13 @@ export class Instances {
       throw new CloudError("BadRequest", `"${chosen}" can't be the name of an instance: it must match ${NAME.source}`);
     if (others.some((other) => other.name === chosen)) throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
     const like = Object.values(store.records.instances).filter((other) => other.group === group);
-    this.making.add(chosen);
+    this.creating.add(chosen);
     store.records.instances[chosen] = { id: this.newId(), zone: zone ?? emptiestZone(this.zones, like), type, group };
     store.save();
     try {
       await machines.create(chosen, capacity);
     } finally {
-      this.making.delete(chosen);
+      this.creating.delete(chosen);
     }
     return this.find(chosen);
   }
@@ -69,25 +69,25 @@ export class Instances {
   /** Deletes an instance and its data, but not its Node object. */
   async remove(id: string): Promise<void> {
     const { name } = await this.find(id);
-    const machine = (await this.ports.machines.list()).find((each) => each.name === name);
+    const machine = (await this.deps.machines.list()).find((each) => each.name === name);
     if (machine?.isControlPlane) {
       throw new CloudError("Conflict", `${name} is a control plane node and runs an etcd member. Stop it instead`);
     }
-    await this.ports.machines.remove(name);
+    await this.deps.machines.remove(name);
     await this.list();
   }
 
   async stop(id: string): Promise<Instance> {
-    await this.ports.machines.stop((await this.find(id)).name);
+    await this.deps.machines.stop((await this.find(id)).name);
     return this.find(id);
   }
 
   async start(id: string): Promise<Instance> {
     const instance = await this.find(id);
     // Waiting until the node is Ready would exceed the client's timeout.
-    this.ports.machines
+    this.deps.machines
       .start(instance.name)
-      .catch((error) => this.ports.log.warn("could not start an instance", { name: instance.name, error }));
+      .catch((error) => this.deps.log.warn("could not start an instance", { name: instance.name, error }));
     return instance;
   }
 
@@ -98,7 +98,7 @@ export class Instances {
   }
 
   private newId(): string {
-    return `i-${Buffer.from(this.ports.random.bytes(4)).toString("hex")}`;
+    return `i-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
   }
 
   private describe({ name, addresses, isOn }: Machine, { id, zone, type, group }: InstanceRecord): Instance {

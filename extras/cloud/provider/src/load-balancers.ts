@@ -23,39 +23,39 @@ interface Deps {
 
 /** The control plane of the cloud's load balancers. The relay forwards the connections and runs the health checks. */
 export class LoadBalancers {
-  private readonly ports: Deps;
+  private readonly deps: Deps;
   private readonly config: LoadBalancerConfig;
 
   constructor(deps: Deps, config: LoadBalancerConfig) {
-    this.ports = deps;
+    this.deps = deps;
     this.config = config;
   }
 
-  list = (): LoadBalancer[] => Object.values(this.ports.store.records.loadBalancers);
+  list = (): LoadBalancer[] => Object.values(this.deps.store.records.loadBalancers);
 
   /** Creates or updates a load balancer. An update keeps its addresses. */
   async put(id: string, spec: LoadBalancerSpec): Promise<LoadBalancer> {
-    const { loadBalancers } = this.ports.store.records;
+    const { loadBalancers } = this.deps.store.records;
     const taken = new Set(this.list().flatMap((other) => (other.id === id ? [] : other.addresses)));
     const addresses = chooseAddresses(spec, loadBalancers[id]?.addresses ?? [], taken, this.config.pool);
     loadBalancers[id] = { ...spec, id, addresses };
-    this.ports.store.save();
+    this.deps.store.save();
     await this.publish();
     return loadBalancers[id];
   }
 
   async remove(id: string): Promise<void> {
-    const { loadBalancers } = this.ports.store.records;
+    const { loadBalancers } = this.deps.store.records;
     if (!loadBalancers[id]) throw new CloudError("NotFound", `there is no load balancer "${id}"`);
     delete loadBalancers[id];
-    this.ports.store.save();
+    this.deps.store.save();
     await this.publish();
   }
 
   /** Must be called when instances may have been added or removed. */
   async publish(): Promise<void> {
-    const instances = await this.ports.instances.list();
-    this.ports.publish(this.list().flatMap((balancer) => rulesOf(balancer, instances, this.config.visible)));
+    const instances = await this.deps.instances.list();
+    this.deps.publish(this.list().flatMap((balancer) => rulesOf(balancer, instances, this.config.visible)));
   }
 }
 

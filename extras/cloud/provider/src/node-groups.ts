@@ -20,19 +20,19 @@ export function parseGroup(text: string): GroupConfig {
 /** The cloud's node groups. A loop creates instances until each group reaches its target size. */
 export class NodeGroups {
   private readonly groups: readonly GroupConfig[];
-  private readonly ports: { instances: Instances; store: RecordStore; clock: Clock; log: Logger };
+  private readonly deps: { instances: Instances; store: RecordStore; clock: Clock; log: Logger };
   private readonly stopped = new AbortController();
   private filling: Promise<void> | undefined;
   /** The error of the last failed instance creation, by group. */
   readonly failures = new Map<string, string>();
 
-  constructor(groups: readonly GroupConfig[], deps: NodeGroups["ports"]) {
+  constructor(groups: readonly GroupConfig[], deps: NodeGroups["deps"]) {
     this.groups = groups;
-    this.ports = deps;
+    this.deps = deps;
   }
 
   list(): NodeGroup[] {
-    const { targets } = this.ports.store.records;
+    const { targets } = this.deps.store.records;
     return this.groups.map((group) => ({ ...group, target: targets[group.id] ?? group.min }));
   }
 
@@ -43,7 +43,7 @@ export class NodeGroups {
   }
 
   async members(id: string): Promise<Instance[]> {
-    return (await this.ports.instances.list()).filter(({ group }) => group === id);
+    return (await this.deps.instances.list()).filter(({ group }) => group === id);
   }
 
   /** Sets a group's target size. It never deletes instances. */
@@ -73,7 +73,7 @@ export class NodeGroups {
     if (target - leaving.length < min) throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
     for (const member of leaving) {
       this.save(id, this.find(id).target - 1);
-      await this.ports.instances.remove(member.id);
+      await this.deps.instances.remove(member.id);
     }
   }
 
@@ -90,12 +90,12 @@ export class NodeGroups {
   }
 
   private save(id: string, target: number): void {
-    this.ports.store.records.targets[id] = target;
-    this.ports.store.save();
+    this.deps.store.records.targets[id] = target;
+    this.deps.store.save();
   }
 
   private async run(): Promise<void> {
-    const { clock, instances, log } = this.ports;
+    const { clock, instances, log } = this.deps;
     while (!this.stopped.signal.aborted) {
       let missing = 0;
       let failed = false;

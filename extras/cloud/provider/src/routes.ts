@@ -12,39 +12,39 @@ interface Deps {
 
 /** The cloud's routing table, which routes each pod CIDR to its instance. */
 export class Routes {
-  private readonly ports: Deps;
+  private readonly deps: Deps;
 
   constructor(deps: Deps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
-  list = (): Route[] => Object.values(this.ports.store.records.routes);
+  list = (): Route[] => Object.values(this.deps.store.records.routes);
 
   async create({ instance, destination }: Pick<Route, "instance" | "destination">): Promise<Route> {
     if (!parseCidr(destination ?? "")) throw new CloudError("BadRequest", `"${destination}" is not a valid CIDR`);
-    const { id: owner } = await this.ports.instances.find(instance);
+    const { id: owner } = await this.deps.instances.find(instance);
     const other = this.list().find((route) => route.destination === destination && route.instance !== owner);
     if (other) throw new CloudError("Conflict", `${destination} is already routed to ${other.instance}`);
     const id = `${owner}-${destination.replace(/[/:]/g, "-")}`;
     const route = { id, instance: owner, destination };
-    this.ports.store.records.routes[id] = route;
-    this.ports.store.save();
+    this.deps.store.records.routes[id] = route;
+    this.deps.store.save();
     await this.apply();
     return route;
   }
 
   async remove(id: string): Promise<void> {
-    if (!this.ports.store.records.routes[id]) throw new CloudError("NotFound", `there is no route "${id}"`);
-    delete this.ports.store.records.routes[id];
-    this.ports.store.save();
+    if (!this.deps.store.records.routes[id]) throw new CloudError("NotFound", `there is no route "${id}"`);
+    delete this.deps.store.records.routes[id];
+    this.deps.store.save();
     await this.apply();
   }
 
   /** Must be called when instances may have been deleted. */
   async apply(): Promise<void> {
-    const addresses = new Map((await this.ports.instances.list()).map(({ id, addresses }) => [id, addresses]));
+    const addresses = new Map((await this.deps.instances.list()).map(({ id, addresses }) => [id, addresses]));
     const isSame = (cidr: string) => (address: string) => address.includes(":") === cidr.includes(":");
-    await this.ports.apply(
+    await this.deps.apply(
       new Map(
         this.list().flatMap(({ destination, instance }) => {
           const via = addresses.get(instance)?.find(isSame(destination));

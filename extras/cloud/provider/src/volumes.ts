@@ -26,15 +26,15 @@ const GIB = 2 ** 30;
 
 /** The disks of the cloud. Invariant: a volume is attached to one instance at most. */
 export class Volumes {
-  private readonly ports: Deps;
+  private readonly deps: Deps;
   private readonly defaultZone: string;
 
   constructor(deps: Deps, defaultZone: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.defaultZone = defaultZone;
   }
 
-  list = (): Volume[] => Object.values(this.ports.store.records.volumes);
+  list = (): Volume[] => Object.values(this.deps.store.records.volumes);
 
   find(id: string): Volume {
     const volume = this.list().find((each) => each.id === id);
@@ -51,21 +51,21 @@ export class Volumes {
       throw new CloudError("Conflict", `there is a volume "${name}" of ${same.size_bytes} bytes in ${same.zone}`);
     }
     if (same) return same;
-    const id = `vol-${Buffer.from(this.ports.random.bytes(4)).toString("hex")}`;
-    await this.ports.disks.create(id);
+    const id = `vol-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
+    await this.deps.disks.create(id);
     return this.save({ id, name, size_bytes: Math.ceil(size_bytes / GIB) * GIB, zone, state: "available", instance: "" });
   }
 
   async remove(id: string): Promise<void> {
     const volume = this.find(id);
     if (volume.state !== "available") throw new CloudError("Conflict", `the volume ${id} is ${volume.state} (${volume.instance})`);
-    delete this.ports.store.records.volumes[id];
-    this.ports.store.save();
-    await this.ports.disks.remove(id);
+    delete this.deps.store.records.volumes[id];
+    this.deps.store.save();
+    await this.deps.disks.remove(id);
   }
 
   async attach(id: string, to: string): Promise<Volume> {
-    const instance = await this.ports.instances.find(to);
+    const instance = await this.deps.instances.find(to);
     const volume = this.find(id);
     const isHere = volume.state === "attached" && volume.instance === instance.id;
     if (volume.state !== "available" && !isHere) {
@@ -82,7 +82,7 @@ export class Volumes {
     }
     // A retry also completes an attach that failed halfway.
     const attached = isHere ? volume : this.save({ ...volume, state: "attached", instance: instance.id });
-    await this.ports.disks.plug(id, instance.name);
+    await this.deps.disks.plug(id, instance.name);
     return attached;
   }
 
@@ -91,25 +91,25 @@ export class Volumes {
     const volume = this.find(id);
     if (volume.state === "available") return volume;
     this.save({ ...volume, state: "detaching" });
-    await this.settle();
+    await this.finishDetaching();
     return this.find(id);
   }
 
   /** Finishes detaching volumes, including those whose instance was deleted. */
-  async settle(): Promise<void> {
-    const instances = await this.ports.instances.list();
+  async finishDetaching(): Promise<void> {
+    const instances = await this.deps.instances.list();
     for (const volume of this.list()) {
       if (volume.state === "available") continue;
       const owner = instances.find(({ id }) => id === volume.instance);
-      if (owner && (volume.state === "attached" || this.ports.faults.detachIsStuck(volume.id))) continue;
-      if (owner) await this.ports.disks.unplug(volume.id, owner.name);
+      if (owner && (volume.state === "attached" || this.deps.faults.detachIsStuck(volume.id))) continue;
+      if (owner) await this.deps.disks.unplug(volume.id, owner.name);
       this.save({ ...volume, state: "available", instance: "" });
     }
   }
 
   private save(volume: Volume): Volume {
-    this.ports.store.records.volumes[volume.id] = volume;
-    this.ports.store.save();
+    this.deps.store.records.volumes[volume.id] = volume;
+    this.deps.store.save();
     return volume;
   }
 }

@@ -58,7 +58,7 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     return Number(BigInt.asIntN(64, this.big()));
   }
 
-  /** Reads a signed 64-bit integer exactly (see json/whole-number.ts). */
+  /** Reads a signed 64-bit integer exactly (see json/int64.ts). */
   long(): number | bigint {
     const from = this.at;
     const value = this.int();

@@ -45,7 +45,7 @@ test("a call can use the result of the one before", () => {
 });
 
 test("a failed call is reported with its step number and errno, unless it is marked mayFail", () => {
-  const missing = { call: "chdir", arguments: ["/no/such/folder"] };
+  const missing = { call: "chdir", arguments: ["/no/such/dir"] };
   const { status, report } = run([{ ...missing, mayFail: true }, missing, ...execute("/bin/sh", "")], "sh");
   assert.equal(status, 127);
   assert.deepEqual([report.readInt32LE(0), report.readInt32LE(4)], [1, constants.errno.ENOENT]);

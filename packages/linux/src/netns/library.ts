@@ -28,9 +28,9 @@ const HASHES = Buffer.from(Uint32Array.of(1, 1, 0, 0).buffer);
  */
 export function buildLibrary(arch: string, calls: readonly SystemCall[]): Buffer {
   const data = new Data(DATA_AT + 7 * ENTRY_BYTES);
-  const symbolsAt = data.place(SYMBOLS);
+  const symbolsAt = data.append(SYMBOLS);
   const dynamic = [
-    [DT_HASH, data.place(HASHES)],
+    [DT_HASH, data.append(HASHES)],
     [DT_STRTAB, symbolsAt],
     [DT_SYMTAB, symbolsAt],
     [DT_STRSZ, 1],
@@ -77,7 +77,7 @@ class Data {
     this.end = start;
   }
 
-  place(bytes: Uint8Array): number {
+  append(bytes: Uint8Array): number {
     const at = this.end;
     this.parts.push({ at, bytes });
     this.end += bytes.length + (-bytes.length & 7);
@@ -110,7 +110,7 @@ function x64(calls: readonly SystemCall[], numbers: Numbers, data: Data): Uint8A
       if (!register) throw new Error("too many system call arguments");
       if (value === "@first") code.push(...register.first);
       else if (typeof value === "number") code.push(...register.number, ...u32(value));
-      else code.push(...register.pointer, ...u32(data.place(value) - (CODE_AT + code.length + 7)));
+      else code.push(...register.pointer, ...u32(data.append(value) - (CODE_AT + code.length + 7)));
     }
     code.push(0xb8, ...u32(syscallNumber(numbers, call)), 0x0f, 0x05); // mov eax, number; syscall
     if (step === 0) code.push(0x49, 0x89, 0xc0); // mov r8, rax
@@ -130,7 +130,7 @@ function arm64(calls: readonly SystemCall[], numbers: Numbers, data: Data): Uint
         words.push(0xaa0903e0 | register); // mov register, x9
       else if (typeof value === "number") words.push(...number(register, value));
       else {
-        const distance = data.place(value) - (CODE_AT + 4 * words.length);
+        const distance = data.append(value) - (CODE_AT + 4 * words.length);
         words.push(0x10000000 | ((distance & 3) << 29) | ((distance >> 2) << 5) | register); // adr register, distance
       }
     }

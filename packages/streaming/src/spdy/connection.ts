@@ -136,11 +136,11 @@ export class SpdyConnection {
 
   private chunk(chunk: Buffer): void {
     this.received = this.received.length === 0 ? chunk : Buffer.concat([this.received, chunk]);
-    while (!this.socket.destroyed && (this.openFrame ? this.cutData(this.openFrame) : this.cutFrame()));
+    while (!this.socket.destroyed && (this.openFrame ? this.parseData(this.openFrame) : this.parseFrame()));
   }
 
   /** Handles the next frame if it has arrived completely. Returns false if more data is needed. */
-  private cutFrame(): boolean {
+  private parseFrame(): boolean {
     if (this.received.length < HEADER_BYTES) return false;
     const first = this.received.readUInt32BE(0);
     const second = this.received.readUInt32BE(4);
@@ -162,7 +162,7 @@ export class SpdyConnection {
     return true;
   }
 
-  private cutData(frame: OpenFrame): boolean {
+  private parseData(frame: OpenFrame): boolean {
     if (this.received.length === 0 && frame.left_bytes > 0) return false;
     const piece = this.received.subarray(0, frame.left_bytes);
     this.received = this.received.subarray(piece.length);

@@ -62,7 +62,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
   const p = await runPod(runtime, podConfig(runtime, { dnsConfig }), "docker");
   await p.run({ ...image, args: ["echo out; echo err >&2; while :; do echo hi | nc -l -p 8080; done"] });
   const other = await p.run({ ...image, command: ["sleep"], args: ["1000"] });
-  assert.equal(await eventually("the neighbour answers", () => sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")), "hi");
+  assert.equal(await eventually("the neighbor responds", () => sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")), "hi");
   assert.equal(await sh(other, "cat /etc/resolv.conf"), "search default.svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5");
   assert.equal(await sh(other, "hostname; echo $FROM_IMAGE"), `${p.config.hostname}\nyes`);
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });

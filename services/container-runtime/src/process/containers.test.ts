@@ -286,7 +286,7 @@ test("after its rotation a log continues in a new file", { skip }, async () => {
 });
 
 test("a missing hostPath directory is created, as in Docker and containerd", { skip }, async () => {
-  const hostPath = join(runtime.dir, "new/folder");
+  const hostPath = join(runtime.dir, "new/dir");
   const id = await (await host()).run({
     ...image,
     command: ["sh", "-c", "echo x > /data/file"],

@@ -48,7 +48,7 @@ async function limitedPod() {
   const limitFile = directories
     .flatMap((directory) => ["cpu.cfs_quota_us", "cpu.max"].map((file) => join(directory, file)))
     .find(existsSync);
-  return limitFile && { ...pod, folders: directories, quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10) };
+  return limitFile && { ...pod, directories, quota: () => Number.parseInt(readFileSync(limitFile, "utf8"), 10) };
 }
 
 test("a pod's CPU limit can be lowered below that of an exited container", { skip }, async (t) => {
@@ -62,7 +62,7 @@ test("a pod's CPU limit can be lowered below that of an exited container", { ski
 test("a pod in the host's network gets its limits back if a reboot has removed its cgroups", { skip }, async (t) => {
   const pod = await limitedPod();
   if (!pod) return t.skip("cgroups can't be written");
-  for (const directory of pod.folders) rmdirSync(directory);
+  for (const directory of pod.directories) rmdirSync(directory);
   await exited(runtime, await pod.run({ ...image, command: ["true"] }));
   assert.equal(pod.quota(), 50_000);
 });

@@ -54,7 +54,7 @@ export interface RootPlan {
    */
   lower: readonly string[];
   /** Node files and directories that are bind-mounted into the root directory. Both paths are node paths. */
-  pieces: readonly { source: string; target: string }[];
+  binds: readonly { source: string; target: string }[];
   /** Where the writable layer is: in the container's state directory, or in a tmpfs if that is part of the lower layer. */
   upper: "disk" | "tmpfs";
   upper_bytes_max: number;
@@ -62,7 +62,7 @@ export interface RootPlan {
   /** Whether device files that the container makes in its root can't be opened. */
   nodev: boolean;
   /** Directories to create in the container's root if they are missing. */
-  folders: readonly string[];
+  directories: readonly string[];
   /** Images that are mounted as volumes. They are mounted first, because `volumes` show them. */
   overlays: readonly Overlay[];
   kernel: readonly KernelMount[];

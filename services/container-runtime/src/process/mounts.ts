@@ -90,7 +90,7 @@ export function planRoot(input: RootInput): RootPlan {
   return {
     ...plan,
     lower: input.overlay ? tree : [],
-    pieces: isBuilt
+    binds: isBuilt
       ? bindTree(
           `${dir}/root`,
           volumes.map(({ at }) => at),
@@ -100,7 +100,7 @@ export function planRoot(input: RootInput): RootPlan {
     upper_bytes_max: input.upper_bytes_max,
     readonly: input.readonly && !isBuilt,
     nodev,
-    folders: isNodeRootfs(tree) ? [] : [resolveIn(tree, input.workdir)],
+    directories: isNodeRootfs(tree) ? [] : [resolveIn(tree, input.workdir)],
     overlays: input.overlays,
     kernel: [...sysMounts(input), ...deviceMounts(input, nodev)],
     proc: input.ownProc

@@ -63,7 +63,7 @@ function innerTests(rootless: boolean): void {
     const pod = await runPod(runtime, podConfig(runtime, { dnsConfig }));
     const server = await pod.run({ ...busybox, command: ["sh", "-c", "while :; do echo from-pod | nc -l -p 8080; done"] });
     const other = await pod.run({ ...busybox, command: ["sleep", "1000"] });
-    const answer = await eventually("the neighbour answers", async () => (await sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")).out);
+    const answer = await eventually("the neighbor responds", async () => (await sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")).out);
     assert.equal(answer, "from-pod");
     assert.equal((await sh(other, "hostname")).out, pod.config.hostname);
     assert.equal((await sh(other, "cat /etc/hostname")).out, pod.config.hostname);
@@ -93,12 +93,12 @@ function innerTests(rootless: boolean): void {
     const portMappings = [{ protocol: 0 as const, containerPort: 80, hostPort: 8180, hostIp: "" }];
     const pod = await runPod(runtime, podConfig(runtime, { portMappings }));
     await pod.run({ ...busybox, command: ["sh", "-c", "while :; do echo found | nc -l -p 80; done"] });
-    const neighbour = await (await runPod(runtime, podConfig(runtime))).run({ ...busybox, command: ["sleep", "1000"] });
+    const neighbor = await (await runPod(runtime, podConfig(runtime))).run({ ...busybox, command: ["sleep", "1000"] });
     const gateway = SUBNET.replace("0/24", "1");
     const fromHere = (address: string) => spawnSync("/bin/busybox", ["nc", "-w", "1", address, "8180"], { encoding: "utf8" }).stdout.trim();
     await eventually("the machine's address answers", async () => fromHere(gateway) === "found");
     await eventually("localhost answers", async () => fromHere("127.0.0.1") === "found");
-    await eventually("it answers a neighbour", async () => (await sh(neighbour, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found");
+    await eventually("it responds to a neighbor", async () => (await sh(neighbor, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found");
     await runtime.call("stopPodSandbox", { podSandboxId: pod.id });
     assert.doesNotMatch(execFileSync("iptables", ["-t", "nat", "-S"], { encoding: "utf8" }), /8180/);
   });

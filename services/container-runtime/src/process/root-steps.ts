@@ -64,7 +64,7 @@ export function makeRoot(plan: RootPlan, rootOptions: RootOptions): Step[] {
     ...(owner === 0
       ? []
       : [call("prctl", PR_SET_SECUREBITS, NO_SETUID_FIXUP, 0, 0, 0), tryCall("setfsgid", owner), tryCall("setfsuid", owner)]),
-    ...plan.folders.flatMap((directory) => makeDirectories(directory)),
+    ...plan.directories.flatMap((directory) => makeDirectories(directory)),
     ...plan.kernel.flatMap(mountKernel),
     ...plan.kernel.flatMap(({ at, sealed }) => (sealed ? [makeReadOnly(at)] : [])),
     ...volumes.flatMap(({ mount, stage }) => bindVolume(mount, stage)),
@@ -151,14 +151,14 @@ const makeReadOnly = (path: string): Step => call("mount", 0, path, 0, MS.REMOUN
 const readonlyPath = (path: string): Step[] => [call("mount", path, path, 0, MS.BIND | MS.REC, 0), makeReadOnly(path)];
 
 /** Makes the root without volumes at `<dir>/root`, which has to be a mount point. */
-function base({ lower, pieces, upper, upper_bytes_max, nodev }: RootPlan, { dir, owner }: RootOptions): Step[] {
+function base({ lower, binds, upper, upper_bytes_max, nodev }: RootPlan, { dir, owner }: RootOptions): Step[] {
   const root = `${dir}/root`;
   const flags = nodev ? MS.NODEV : 0;
   if (lower.length === 0) {
     return [
       call("mount", root, root, 0, MS.BIND, 0),
       ...(flags ? [call("mount", 0, root, 0, MS.REMOUNT | MS.BIND | flags, 0)] : []),
-      ...pieces.map(({ source, target }) => ({ ...call("mount", source, target, 0, MS.BIND | MS.REC, 0), what: `mount ${source}` })),
+      ...binds.map(({ source, target }) => ({ ...call("mount", source, target, 0, MS.BIND | MS.REC, 0), what: `mount ${source}` })),
     ];
   }
   const layer = `${dir}/layer`;

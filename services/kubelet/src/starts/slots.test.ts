@@ -11,17 +11,17 @@ test("kubelets with the same directory share its slots, and without a usable dir
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const slotCount = (dir: string) => sharedSlots(silentLogger, dir, 2);
   const [one, other] = [slotCount(join(root, "starts")), slotCount(join(root, "starts"))];
-  const release = one.tryTake()!;
-  assert.ok(other.tryTake());
-  assert.equal(other.tryTake(), undefined);
+  const release = one.tryAcquire()!;
+  assert.ok(other.tryAcquire());
+  assert.equal(other.tryAcquire(), undefined);
   release();
-  assert.ok(other.tryTake());
-  assert.equal(one.tryTake(), undefined);
+  assert.ok(other.tryAcquire());
+  assert.equal(one.tryAcquire(), undefined);
 
   writeFileSync(join(root, "file"), "");
   const local = slotCount(join(root, "file"));
-  assert.ok(local.tryTake() && local.tryTake());
-  assert.equal(local.tryTake(), undefined);
+  assert.ok(local.tryAcquire() && local.tryAcquire());
+  assert.equal(local.tryAcquire(), undefined);
 });
 
 test("spareOne leaves the last slot free, unless there is only one", (t) => {
@@ -29,11 +29,11 @@ test("spareOne leaves the last slot free, unless there is only one", (t) => {
   t.after(() => rmSync(root, { recursive: true, force: true }));
   for (const dir of ["", root]) {
     const two = sharedSlots(silentLogger, dir, 2);
-    const release = two.tryTake(true)!;
-    assert.equal(two.tryTake(true), undefined);
-    assert.ok(two.tryTake());
+    const release = two.tryAcquire(true)!;
+    assert.equal(two.tryAcquire(true), undefined);
+    assert.ok(two.tryAcquire());
     release();
   }
   const single = sharedSlots(silentLogger, "", 1);
-  assert.ok(single.tryTake(true));
+  assert.ok(single.tryAcquire(true));
 });

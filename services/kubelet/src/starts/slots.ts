@@ -9,7 +9,7 @@ export interface Slots {
    * Acquires a free slot. Returns a function that releases it, or undefined if all are taken.
    * @param spareOne leaves the last slot free, if there are several
    */
-  tryTake(spareOne?: boolean): (() => void) | undefined;
+  tryAcquire(spareOne?: boolean): (() => void) | undefined;
 }
 
 /**
@@ -22,7 +22,7 @@ export const startsFor = (cpus: number): number => Math.max(2, cpus);
 export function localSlots(count: number): Slots {
   let free = count;
   return {
-    tryTake(spareOne) {
+    tryAcquire(spareOne) {
       if (free === 0 || (spareOne && free === 1 && count > 1)) return undefined;
       free--;
       return () => void free++;
@@ -50,8 +50,8 @@ export function sharedSlots(log: Logger, dir: string, count: number): Slots {
 function lockedSlots(locks: readonly FileLock[]): Slots {
   const allButOne = locks.slice(0, Math.max(1, locks.length - 1));
   return {
-    tryTake(spareOne) {
-      const lock = (spareOne ? allButOne : locks).find((each) => each.tryTake());
+    tryAcquire(spareOne) {
+      const lock = (spareOne ? allButOne : locks).find((each) => each.tryAcquire());
       return lock && (() => lock.free());
     },
   };

@@ -106,7 +106,7 @@ export class StartQueue {
     this.polling = false;
     for (let next = this.next(); next; next = this.next()) {
       const starved = clock.monotonic() - this.served_ms >= STARVED_MS;
-      const slot = slots.tryTake(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ?? (starved ? () => {} : undefined);
+      const slot = slots.tryAcquire(next.urgency !== "remove" && this.waiting.size > BACKLOG_THRESHOLD) ?? (starved ? () => {} : undefined);
       if (!slot) {
         this.polling = true;
         clock.setTimeout(() => this.dispatch(), POLL_INTERVAL_MS_MIN + random.next() * (POLL_INTERVAL_MS_MAX - POLL_INTERVAL_MS_MIN));

@@ -48,8 +48,8 @@ const portsOf = (peer: Peer): readonly number[] =>
 export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
 /** The flows on a pod's interface to and from its peers. */
-export function podFlows({ place }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
-  return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({ pod: place, incoming, ...other }));
+export function podFlows({ podRef: podRef }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
+  return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({ pod: podRef, incoming, ...other }));
 }
 
 function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, direction: Direction): Flow[] {

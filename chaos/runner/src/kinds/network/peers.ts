@@ -5,7 +5,7 @@ import { resolveInCluster, type ServiceAddresses } from "../services.ts";
 
 /** One side of a connection. */
 export type Peer =
-  | { kind: "pod"; id: string; name: string; place: PodRef; addresses: readonly string[] }
+  | { kind: "pod"; id: string; name: string; podRef: PodRef; addresses: readonly string[] }
   | { kind: "component"; id: string; name: string; component: Component; addresses: readonly string[]; ports: readonly number[] }
   | { kind: "outside"; name: string; addresses: readonly string[]; ports: readonly number[] };
 
@@ -30,7 +30,7 @@ export function peerOf({ pod, component }: PodTarget, { machines }: FaultContext
   if (hostNetwork) throw new NoTargetError(`${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`);
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
   if (addresses.length === 0) throw new NoTargetError(`${id} has no IP address yet`);
-  return { kind: "pod", id, name, place: locatePod(pod), addresses };
+  return { kind: "pod", id, name, podRef: locatePod(pod), addresses };
 }
 
 /** Parses an entry of `externalTargets`: an IP address, CIDR or hostname, with an optional port. flotillad resolves external names. */

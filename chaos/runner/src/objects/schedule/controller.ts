@@ -32,7 +32,7 @@ export class ScheduleController {
   private readonly deps: ControllerDeps;
   private readonly own: MutationCache<ScheduleObject>;
   /** The start time of the last warning, by Schedule UID and reason, to deduplicate events. */
-  private readonly told = new Map<string, Map<string, number>>();
+  private readonly warned = new Map<string, Map<string, number>>();
 
   constructor(deps: ControllerDeps) {
     this.deps = deps;
@@ -54,7 +54,7 @@ export class ScheduleController {
       },
     });
     reconciler.watch(schedules, ownKey);
-    schedules.subscribe({ delete: ({ metadata }) => this.told.delete(metadata.uid) });
+    schedules.subscribe({ delete: ({ metadata }) => this.warned.delete(metadata.uid) });
     for (const child of children) reconciler.watch(child, controllerKey(Schedules));
     reconciler.start(signal);
     return reconciler;
@@ -90,10 +90,10 @@ export class ScheduleController {
     const { due_ms, late_ms, tooMany } = plan;
     const latest_ms = due_ms ?? late_ms;
     if (tooMany && latest_ms !== undefined)
-      this.tell(schedule, latest_ms, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
+      this.warnOnce(schedule, latest_ms, "MissSchedule", "more than 100 starts were missed; is a clock wrong?");
     if (late_ms !== undefined) {
       const limit = `${schedule.spec.startingDeadlineSeconds} s, the startingDeadlineSeconds`;
-      this.tell(
+      this.warnOnce(
         schedule,
         late_ms,
         "MissSchedule",
@@ -102,7 +102,7 @@ export class ScheduleController {
     }
     if (due_ms === undefined) return undefined;
     if (schedule.spec.concurrencyPolicy === "Forbid" && isNonEmpty(active)) {
-      this.tell(schedule, due_ms, "Forbid", `${active[0].metadata.name} is still running, so this run is skipped`);
+      this.warnOnce(schedule, due_ms, "Forbid", `${active[0].metadata.name} is still running, so this run is skipped`);
       return undefined;
     }
     return this.create(schedule, due_ms);
@@ -123,9 +123,9 @@ export class ScheduleController {
       spec: spec[fieldOf(spec.type)],
     } as Child;
     try {
-      const made = await api.create(typeOf(spec.type), object);
+      const created = await api.create(typeOf(spec.type), object);
       events.event(schedule, "Normal", "Spawned", `Create new object: ${name}`);
-      return made;
+      return created;
     } catch (error) {
       if (isAlreadyExists(error)) return api.get(typeOf(spec.type), name, { namespace: metadata.namespace });
       events.event(schedule, "Warning", "Failed", `Failed to create new object: ${(error as Error).message}`);
@@ -184,10 +184,10 @@ export class ScheduleController {
   }
 
   /** Records a warning event, once per scheduled time and reason. */
-  private tell(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
-    const told = this.told.get(schedule.metadata.uid) ?? new Map<string, number>();
+  private warnOnce(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
+    const told = this.warned.get(schedule.metadata.uid) ?? new Map<string, number>();
     if (told.get(reason) === start_ms) return;
-    this.told.set(schedule.metadata.uid, told.set(reason, start_ms));
+    this.warned.set(schedule.metadata.uid, told.set(reason, start_ms));
     this.deps.events.event(schedule, "Warning", reason, message);
   }
 }

@@ -96,13 +96,13 @@ export class WorkflowController {
     const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
     const list = <T>(type: ResourceType<T>) => informers.informer(type).lister.list({ namespace, selector });
     const pods = this.pods().lister.list({ namespace, selector });
-    const made = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels?.[CONTROLLED_BY], object as Stored]));
+    const created = new Map([...KINDS.flatMap(list), ...pods].map((object) => [object.metadata.labels?.[CONTROLLED_BY], object as Stored]));
     const hasAllResults = await this.readResults(pods);
     const states = new Map(
       list(WorkflowNodes).map((listed): [string, NodeState] => {
         const node = this.ownNodes.latest(listed);
         const nodeName = node.metadata.name;
-        return [nodeName, { node, made: made.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
+        return [nodeName, { node, created: created.get(nodeName), branches: branchesOf(node, this.results.get(nodeName)) }];
       }),
     );
     const plan = planWorkflow({
@@ -113,7 +113,7 @@ export class WorkflowController {
       isAborted: workflow.metadata.annotations?.[ABORT] === "true",
       now_ms: clock.now(),
     });
-    await this.carryOut(workflow, plan, states);
+    await this.applyPlan(workflow, plan, states);
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
     const status = statusOf(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
@@ -130,7 +130,7 @@ export class WorkflowController {
     await this.deps.api.patch(Workflows, name, { type: "merge", body }, { namespace }).catch(ignoreMissing);
   }
 
-  private async carryOut(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, states: ReadonlyMap<string, NodeState>): Promise<void> {
+  private async applyPlan(workflow: Stored<WorkflowObject>, plan: WorkflowPlan, states: ReadonlyMap<string, NodeState>): Promise<void> {
     const { api, clock } = this.deps;
     const stateOf = ({ name }: Step) => states.get(name)!;
     for (const planned of plan.steps) {
@@ -146,18 +146,18 @@ export class WorkflowController {
       const spec = nodeSpec(workflow.spec, workflow.metadata.name, slot, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
-    for (const step of plan.start) await this.make(workflow, stateOf(step).node);
+    for (const step of plan.start) await this.createWork(workflow, stateOf(step).node);
     for (const step of plan.stop) {
-      const { node, made } = stateOf(step);
-      if (!made) continue;
-      const { kind, metadata } = made;
+      const { node, created } = stateOf(step);
+      if (!created) continue;
+      const { kind, metadata } = created;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
       if (!metadata.deletionTimestamp) await api.delete(type, metadata.name, { namespace: metadata.namespace }).catch(ignoreMissing);
     }
   }
 
   /** Creates the fault, schedule, status check or pod of a node. It has the name of the node, so that there is only one. */
-  private async make(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
+  private async createWork(workflow: Stored<WorkflowObject>, node: Stored<WorkflowNodeObject>): Promise<void> {
     const { api, events } = this.deps;
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;

@@ -29,22 +29,22 @@ type Branches = NonNullable<WorkflowNodeStatus["conditionalBranchesStatus"]>;
 export interface NodeState {
   node: Stored<WorkflowNodeObject>;
   /** The fault, schedule, status check or pod that the node has created, if it still exists. */
-  made: Stored | undefined;
+  created: Stored | undefined;
   /** Which steps follow a task. It is known when the task has ended. */
   branches: Branches | undefined;
 }
 
 /** Returns the state of a node's work. */
-export function workOf({ node: { spec, status }, made, branches }: NodeState): Work | undefined {
-  if (!made && !status?.chaosResource && !branches) return undefined;
+export function workOf({ node: { spec, status }, created, branches }: NodeState): Work | undefined {
+  if (!created && !status?.chaosResource && !branches) return undefined;
   if (spec.type === "Task") {
     const next = branches?.branches.flatMap(({ target, evaluationResult }) => (evaluationResult === "True" ? [target] : []));
     // The pod stays, so that its log can be read.
-    return { isThere: false, ...(next ? { end: "Accomplished", next } : {}) };
+    return { needsCleanup: false, ...(next ? { end: "Accomplished", next } : {}) };
   }
-  const { completed, failed } = outcomeOf(spec.type === "StatusCheck" ? (made as StatusCheckObject) : undefined);
+  const { completed, failed } = outcomeOf(spec.type === "StatusCheck" ? (created as StatusCheckObject) : undefined);
   const end = failed && spec.abortWithStatusCheck ? "Aborted" : "Accomplished";
-  return { isThere: made !== undefined, ...(completed ? { end } : {}) };
+  return { needsCleanup: created !== undefined, ...(completed ? { end } : {}) };
 }
 
 function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; failed: boolean } {
@@ -65,7 +65,7 @@ export function branchesOf({ spec, status }: WorkflowNodeObject, result: TaskRes
 
 /** The status of a node, as Chaos Mesh writes it. */
 export function nodeStatus(
-  { node: { spec, status }, made, branches }: NodeState,
+  { node: { spec, status }, created, branches }: NodeState,
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
 ): WorkflowNodeStatus {
   const names = (ended: boolean) => children.flatMap(({ name, step }) => (step && (step.end !== undefined) === ended ? [{ name }] : []));
@@ -73,7 +73,7 @@ export function nodeStatus(
     ...status,
     ...(children.length > 0 ? { activeChildren: names(false), finishedChildren: names(true) } : {}),
     ...(branches ? { conditionalBranchesStatus: branches } : {}),
-    conditions: withEnd(conditionsOf(spec, end, made), end),
+    conditions: withEnd(conditionsOf(spec, end, created), end),
   };
 }
 
@@ -83,7 +83,7 @@ const condition = (type: NodeCondition["type"], holds: boolean, reason = ""): No
   reason: holds ? reason : "",
 });
 
-function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"], end: End | undefined, made: KubeObject | undefined) {
+function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"], end: End | undefined, created: KubeObject | undefined) {
   switch (type) {
     case "Serial":
     case "Parallel":
@@ -92,12 +92,12 @@ function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"]
     case "Suspend":
       return [];
     case "StatusCheck": {
-      const { completed, failed } = outcomeOf(made as StatusCheckObject | undefined);
+      const { completed, failed } = outcomeOf(created as StatusCheckObject | undefined);
       const aborted = abortWithStatusCheck ? [condition("Aborted", failed, "StatusCheckNotExceedSuccessThreshold")] : [];
       return [condition("Accomplished", completed, "StatusCheckCompleted"), ...aborted];
     }
     default: {
-      const injected = (made as ChaosObject | undefined)?.status?.conditions?.find((each) => each.type === "AllInjected");
+      const injected = (created as ChaosObject | undefined)?.status?.conditions?.find((each) => each.type === "AllInjected");
       return [condition("ChaosInjected", injected?.status === "True", "ChaosCRCreated")];
     }
   }

@@ -16,7 +16,7 @@ export interface StepDeps {
   /** Called before a target is hit. */
   onStrike: (strike: Strike) => Promise<Watched>;
   /** Reports progress to the user. */
-  say: (text: string, at_ms?: number) => void;
+  progress: (text: string, at_ms?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
   report: (finding: Finding) => void;
   /** Aborts when the step has to end, with an `End` as its reason. The step then heals its faults. */

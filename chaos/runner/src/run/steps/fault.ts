@@ -47,7 +47,7 @@ interface Begun {
 
 /** Hits one target. @param start_ms when the step began */
 async function begin(strike: Strike, start_ms: number, deps: StepDeps): Promise<Begun> {
-  const { control, clock, owner, say: progress } = deps;
+  const { control, clock, owner, progress } = deps;
   const { what } = strike;
   const watched = await deps.onStrike(strike);
   if (strike.kind === "once") {

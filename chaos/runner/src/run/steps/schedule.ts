@@ -8,7 +8,7 @@ import { runFault } from "./fault.ts";
 
 /** Injects a fault on a schedule until the step ends. Resolves to the proofs of all injections. */
 export async function runSchedule(spec: ScheduleSpec, deadline: string | undefined, deps: StepDeps): Promise<RunResult["proofs"]> {
-  const { clock, signal, say: progress } = deps;
+  const { clock, signal, progress } = deps;
   const kind = faultKind(spec.type);
   const { field } = kind;
   const { duration: ownDuration, ...fault } = spec[field] as { duration?: string };

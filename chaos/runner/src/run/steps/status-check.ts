@@ -9,7 +9,7 @@ import { hasTimedOut, type StepDeps } from "./deps.ts";
  * @throws Error if it completed without success and has `abortWithStatusCheck`. As in Chaos Mesh, a deadline never aborts the workflow
  */
 export async function runStatusCheck({ name, statusCheck: spec, abortWithStatusCheck }: Template, deps: StepDeps): Promise<void> {
-  const { clock, signal, say: progress, report, requests } = deps;
+  const { clock, signal, progress, report, requests } = deps;
   assert(spec, "a validated step of type StatusCheck has a statusCheck");
   let status = begin(clock.now());
   const end_ms = durationEnd_ms(spec, status);

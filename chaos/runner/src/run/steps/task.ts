@@ -22,7 +22,7 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
  *  it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
  */
 export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, deps: StepDeps): Promise<string[]> {
-  const { requests, say: progress, report, clock, signal } = deps;
+  const { requests, progress, report, clock, signal } = deps;
   const pod = `chaos-task-${name}-${clock.now().toString(36)}`;
   assert(task, "a validated step of type Task has a task");
   const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };

@@ -41,27 +41,27 @@ export function startServiceController(context: CloudContext): Reconciler {
 
 /** Provisions load balancers and writes their addresses to the Service status. */
 class Balancers {
-  private readonly ports: Pick<CloudContext, "client" | "cloud">;
+  private readonly deps: Pick<CloudContext, "client" | "cloud">;
   private readonly recorder: EventRecorder;
   /** The spec last applied to the cloud, by Service key. */
-  private readonly told = new Map<string, LoadBalancerSpec>();
+  private readonly applied = new Map<string, LoadBalancerSpec>();
 
-  constructor(deps: Balancers["ports"], recorder: EventRecorder) {
-    this.ports = deps;
+  constructor(deps: Balancers["deps"], recorder: EventRecorder) {
+    this.deps = deps;
     this.recorder = recorder;
   }
 
   forget(key: string): void {
-    this.told.delete(key);
+    this.applied.delete(key);
   }
 
   async ensure(service: Stored<Service>, nodes: readonly Node[]): Promise<void> {
     const key = objectKey(service.metadata);
     const finalizers = service.metadata.finalizers ?? [];
     const isComplete = finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
-    await this.explained(service, "ensure", async () => {
+    await this.withFailureEvent(service, "ensure", async () => {
       const spec = balancerSpecOf(service, nodes);
-      const before = isComplete ? this.told.get(key) : undefined;
+      const before = isComplete ? this.applied.get(key) : undefined;
       if (jsonEqual(before, spec)) return;
       const isOnlyHosts = before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
       if (!isOnlyHosts) this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
@@ -69,11 +69,11 @@ class Balancers {
       if (!finalizers.includes(FINALIZER)) await this.setFinalizers(service, [...finalizers, FINALIZER]);
       // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
-      const { addresses } = await this.ports.cloud.put("load-balancers", balancerIdOf(service), spec);
+      const { addresses } = await this.deps.cloud.put("load-balancers", balancerIdOf(service), spec);
       // The load balancer terminates connections and opens new ones to the node ports, so the ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
       if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress)) await this.setIngress(service, ingress);
-      this.told.set(key, spec);
+      this.applied.set(key, spec);
       if (isOnlyHosts) this.recorder.event(service, "Normal", "UpdatedLoadBalancer", "Updated load balancer with new hosts");
       else this.recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
     });
@@ -81,7 +81,7 @@ class Balancers {
 
   async release(service: Stored<Service>): Promise<void> {
     this.recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
-    await this.explained(service, "delete", () => this.ports.cloud.delete("load-balancers", balancerIdOf(service)));
+    await this.withFailureEvent(service, "delete", () => this.deps.cloud.delete("load-balancers", balancerIdOf(service)));
     this.forget(objectKey(service.metadata));
     const current = service.status?.loadBalancer?.ingress ? await this.setIngress(service, null) : service;
     const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
@@ -90,7 +90,7 @@ class Balancers {
   }
 
   /** Runs `work`. On failure, records a warning event and rethrows, so that the Service is requeued. */
-  private async explained(service: Service, verb: "ensure" | "delete", work: () => Promise<void>): Promise<void> {
+  private async withFailureEvent(service: Service, verb: "ensure" | "delete", work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
@@ -103,12 +103,12 @@ class Balancers {
   private setFinalizers({ metadata }: Service, finalizers: string[]): Promise<Service> {
     const { name = "", namespace = "", resourceVersion } = metadata;
     const body = { metadata: { finalizers, resourceVersion } };
-    return this.ports.client.patch(Services, name, { type: "merge", body }, { namespace });
+    return this.deps.client.patch(Services, name, { type: "merge", body }, { namespace });
   }
 
   private setIngress({ metadata }: Service, ingress: object[] | null): Promise<Service> {
     const { name = "", namespace = "" } = metadata;
     const body = { status: { loadBalancer: { ingress } } };
-    return this.ports.client.patch(Services, name, { type: "merge", body }, { namespace, subresource: "status" });
+    return this.deps.client.patch(Services, name, { type: "merge", body }, { namespace, subresource: "status" });
   }
 }

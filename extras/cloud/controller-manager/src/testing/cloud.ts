@@ -14,10 +14,10 @@ export class FakeCloud implements Cloud {
   /** The number of upcoming requests to reject. */
   refuse = 0;
 
-  list = async (resource: ResourceName): Promise<any[]> => this.answer(() => [...this.objects[resource]]);
-  find = async (resource: ResourceName, id: string): Promise<any> => this.answer(() => this.objects[resource].find((one) => one.id === id));
+  list = async (resource: ResourceName): Promise<any[]> => this.handle(() => [...this.objects[resource]]);
+  find = async (resource: ResourceName, id: string): Promise<any> => this.handle(() => this.objects[resource].find((one) => one.id === id));
   create = async (resource: ResourceName, spec: any): Promise<any> =>
-    this.answer(() => {
+    this.handle(() => {
       // As in the cloud provider, creating a volume is idempotent.
       const same = resource === "volumes" && this.objects.volumes.find(({ name }) => name === spec.name);
       if (same) return same;
@@ -26,18 +26,18 @@ export class FakeCloud implements Cloud {
       return created;
     });
   put = async (resource: ResourceName, id: string, spec: any): Promise<any> =>
-    this.answer(() => {
+    this.handle(() => {
       const created = { ...spec, id, addresses: ["172.30.0.200"] };
       this.objects[resource] = [...this.objects[resource].filter((one) => one.id !== id), created];
       return created;
     });
   delete = async (resource: ResourceName, id: string): Promise<void> =>
-    this.answer(() => {
+    this.handle(() => {
       this.objects[resource] = this.objects[resource].filter((one) => one.id !== id);
     });
   act = async (resource: ResourceName, id: string, _action: string, _body: object = {}): Promise<any> => this.find(resource, id);
 
-  private answer<T>(work: () => T): T {
+  private handle<T>(work: () => T): T {
     if (this.refuse > 0) {
       this.refuse -= 1;
       throw new CloudError("Throttled", "Rate exceeded");

@@ -38,10 +38,10 @@ export function startDiskAttacher(context: CloudContext): Reconciler {
 
 /** Calls the cloud API and records the result in the VolumeAttachment's status. */
 class DiskAttacher {
-  private readonly ports: Pick<CloudContext, "client" | "clock" | "cloud">;
+  private readonly deps: Pick<CloudContext, "client" | "clock" | "cloud">;
 
-  constructor(deps: DiskAttacher["ports"]) {
-    this.ports = deps;
+  constructor(deps: DiskAttacher["deps"]) {
+    this.deps = deps;
   }
 
   /** @param instance undefined if the node is not a cloud instance */
@@ -50,9 +50,9 @@ class DiskAttacher {
     if (!finalizers.includes(FINALIZER)) await this.setFinalizers(attachment, [...finalizers, FINALIZER]);
     try {
       if (!instance) throw new Error(`the node ${attachment.spec.nodeName} is not an instance of this cloud`);
-      await this.ports.cloud.act("volumes", disk, "attach", { instance });
+      await this.deps.cloud.act("volumes", disk, "attach", { instance });
     } catch (error) {
-      await this.setStatus(attachment, { attached: false, attachError: this.problem(error) });
+      await this.setStatus(attachment, { attached: false, attachError: this.volumeError(error) });
       throw error;
     }
     await this.setStatus(attachment, { attached: true, attachError: null, attachmentMetadata: { instance } });
@@ -62,18 +62,18 @@ class DiskAttacher {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) return undefined;
     try {
-      const found = await this.ports.cloud.find("volumes", disk);
+      const found = await this.deps.cloud.find("volumes", disk);
       // The node may have been deleted, and the disk attached to another instance since.
       const isHere = found?.instance !== undefined && found.instance === attachment.status?.attachmentMetadata?.["instance"];
-      const after = isHere ? await this.ports.cloud.act("volumes", disk, "detach") : undefined;
+      const after = isHere ? await this.deps.cloud.act("volumes", disk, "detach") : undefined;
       if (after && after.state !== "available") {
         const message = `the volume ${disk} is still ${after.state} from ${after.instance}`;
         const isKnown = attachment.status?.detachError?.message === message;
-        if (!isKnown) await this.setStatus(attachment, { detachError: this.problem(new Error(message)) });
+        if (!isKnown) await this.setStatus(attachment, { detachError: this.volumeError(new Error(message)) });
         return { requeueAfter_ms: DETACH_POLL_INTERVAL_MS };
       }
     } catch (error) {
-      await this.setStatus(attachment, { detachError: this.problem(error) });
+      await this.setStatus(attachment, { detachError: this.volumeError(error) });
       throw error;
     }
     const others = finalizers.filter((one) => one !== FINALIZER);
@@ -81,17 +81,17 @@ class DiskAttacher {
     return undefined;
   }
 
-  private problem(error: unknown): { time: string; message: string } {
-    return { time: rfc3339(this.ports.clock.now()), message: (error as Error).message };
+  private volumeError(error: unknown): { time: string; message: string } {
+    return { time: rfc3339(this.deps.clock.now()), message: (error as Error).message };
   }
 
   private setFinalizers({ metadata }: Stored<VolumeAttachment>, finalizers: string[]): Promise<VolumeAttachment> {
     const body = { metadata: { finalizers, resourceVersion: metadata.resourceVersion } };
-    return this.ports.client.patch(VolumeAttachments, metadata.name, { type: "merge", body });
+    return this.deps.client.patch(VolumeAttachments, metadata.name, { type: "merge", body });
   }
 
   private setStatus({ metadata }: Stored<VolumeAttachment>, status: object): Promise<void> {
     const patch = { type: "merge", body: { status } } as const;
-    return tolerateNotFound(this.ports.client.patch(VolumeAttachments, metadata.name, patch, { subresource: "status" }));
+    return tolerateNotFound(this.deps.client.patch(VolumeAttachments, metadata.name, patch, { subresource: "status" }));
   }
 }

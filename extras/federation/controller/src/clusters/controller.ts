@@ -110,6 +110,6 @@ async function collectInventory(member: Member): Promise<ReturnType<typeof inven
   const { access, kinds, informers } = member;
   const nodes = informers.informer(Nodes);
   const pods = informers.informer(Pods);
-  const [version, served] = await Promise.all([access.version(), kinds.refresh(), member.filled([nodes, pods])]);
+  const [version, served] = await Promise.all([access.version(), kinds.refresh(), member.waitForCacheSync([nodes, pods])]);
   return inventory(version, served, nodes.lister.list(), pods.lister.list());
 }

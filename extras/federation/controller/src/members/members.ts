@@ -52,7 +52,7 @@ export class Member {
   }
 
   /** Waits for these caches to sync. @throws ApiError on timeout, for example if the cluster has just failed */
-  async filled(caches: readonly InformerSync[]): Promise<void> {
+  async waitForCacheSync(caches: readonly InformerSync[]): Promise<void> {
     const ended = new AbortController();
     await Promise.race([
       Promise.all(caches.map((cache) => cache.synced())),
@@ -74,12 +74,12 @@ type JoinListener = (member: Member) => void;
 
 /** Owns the connections to the members. The cluster controller opens and closes them. */
 export class Members {
-  private readonly ports: MemberDeps;
+  private readonly deps: MemberDeps;
   private readonly members = new Map<string, Member>();
   private readonly listeners: JoinListener[] = [];
 
   constructor(deps: MemberDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   get(name: string): Member | undefined {
@@ -102,7 +102,7 @@ export class Members {
   async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
     const name = metadata.name;
     if (!spec.apiEndpoint || !spec.secretRef) throw new Error("spec.apiEndpoint and spec.secretRef are needed");
-    const secret = await this.ports.client.get(Secrets, spec.secretRef.name, { namespace: spec.secretRef.namespace });
+    const secret = await this.deps.client.get(Secrets, spec.secretRef.name, { namespace: spec.secretRef.namespace });
     const read = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString("utf8");
     const token = read("token");
     if (!token) throw new Error(`Secret ${spec.secretRef.namespace}/${spec.secretRef.name} has no token`);
@@ -117,7 +117,7 @@ export class Members {
     const before = this.members.get(name);
     if (before?.identity === identity) return before;
     before?.close();
-    const member = new Member(this.ports, name, this.ports.connect(config), identity);
+    const member = new Member(this.deps, name, this.deps.connect(config), identity);
     this.members.set(name, member);
     for (const listener of this.listeners) listener(member);
     return member;

@@ -108,7 +108,7 @@ async function prepare({ client }: FederationContext, member: Member): Promise<v
       if (!isAlreadyExists(error)) throw error;
     });
   }
-  await member.filled(Object.values(cachesOf(member)));
+  await member.waitForCacheSync(Object.values(cachesOf(member)));
 }
 
 /** Enqueues a Service's key when the exported Service, its endpoints or the imported objects change. */

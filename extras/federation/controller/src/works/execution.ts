@@ -74,7 +74,7 @@ class Executor {
   /** The last apply, by Work key: the Work's generation and the resulting object's version. */
   private readonly applied = new Map<string, string>();
   /** The informers that already have an event handler that enqueues Works. */
-  private readonly followed = new WeakSet<object>();
+  private readonly subscribed = new WeakSet<object>();
 
   constructor(context: FederationContext) {
     this.context = context;
@@ -112,8 +112,8 @@ class Executor {
     const key = objectKey(metadata);
     const { name = "", namespace } = manifest.metadata;
     const informer = member.managed(type);
-    if (!this.followed.has(informer)) {
-      this.followed.add(informer);
+    if (!this.subscribed.has(informer)) {
+      this.subscribed.add(informer);
       const onEvent = (object: KubeObject) => {
         const { [WORK_NAME]: work, [WORK_NAMESPACE]: space } = object.metadata.annotations ?? {};
         if (work && space) enqueue(`${space}/${work}`);

@@ -37,7 +37,7 @@ export const simulatedHost = ({ node, disk, mounter, reach, runtime }: HostParts
   network: { problem: () => undefined, serves: () => true, async update() {} },
   restartFaults: { suspendsBackoff: () => false, holds: () => false, watch() {} },
   // Starting a container takes no CPU here, so any number can start at once.
-  startSlots: { tryTake: () => () => {} },
+  startSlots: { tryAcquire: () => () => {} },
   isStarved: async () => false,
   createDevices: () => NO_DEVICES,
   createPlugins: () => undefined,
