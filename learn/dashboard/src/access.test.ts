@@ -7,7 +7,7 @@ import { builtPage } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
-const FOLDER = builtPage();
+const DIR = builtPage();
 /** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
 
@@ -15,7 +15,7 @@ let browser: Browser;
 let pages: Pages;
 let server: FakeServer;
 before(async () => {
-  server = await serveFake(FOLDER, { controlPlanes: 3, workers: 3, podsPerWorker: 4 });
+  server = await serveFake(DIR, { controlPlanes: 3, workers: 3, podsPerWorker: 4 });
   browser = await launchBrowser();
   pages = new Pages(browser, { locale: "en-US", reducedMotion: "reduce" });
 });

@@ -1,49 +1,49 @@
 import { render } from "preact";
 import { useEffect } from "preact/hooks";
-import { Answer } from "./break/answer.tsx";
+import { ResultToast } from "./break/answer.tsx";
 import { Details } from "./details/details.tsx";
 import { Guide } from "./guide/guide.tsx";
 import { Header } from "./header/header.tsx";
-import { SiteLinks } from "./header/site-links.tsx";
+import { PlaygroundLinks } from "./header/site-links.tsx";
 import { Headline } from "./headline/headline.tsx";
 import { Machines } from "./machines/machines.tsx";
 import { Question } from "./share/question.tsx";
-import { PageContext, usePage, useSettings, useTexts } from "./state/context.ts";
-import { createPage } from "./state/page.ts";
-import type { Ports } from "./state/ports.ts";
+import { DashboardContext, useDashboard, useSettings, useTexts } from "./state/context.ts";
+import { createDashboard } from "./state/page.ts";
+import type { DashboardDeps } from "./state/ports.ts";
 import { Terminals } from "./terminal/terminals.tsx";
 import { createSettings } from "./text/settings.ts";
 import { Axis } from "./time/axis.tsx";
 
-export function showPage(root: HTMLElement, ports: Ports): void {
-  const given = { page: createPage(ports), settings: createSettings(ports) };
+export function renderDashboard(root: HTMLElement, deps: DashboardDeps): void {
+  const given = { page: createDashboard(deps), settings: createSettings(deps) };
   render(
-    <PageContext.Provider value={given}>
+    <DashboardContext.Provider value={given}>
       <App />
-    </PageContext.Provider>,
+    </DashboardContext.Provider>,
     root,
   );
 }
 
 function App() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { theme, language } = useSettings();
   const texts = useTexts();
-  const connection = page.connection.value;
+  const connection = dashboard.connection.value;
   useEffect(() => {
     document.documentElement.lang = language.value;
     document.documentElement.dataset["theme"] = theme.value;
   }, [language.value, theme.value]);
   return (
-    <div class="page" data-past={page.moment.value !== undefined} data-connection={connection} data-panel={page.panel.value}>
-      {page.ports.hasSite && <SiteLinks />}
+    <div class="page" data-past={dashboard.moment.value !== undefined} data-connection={connection} data-panel={dashboard.panel.value}>
+      {dashboard.deps.hasNavigation && <PlaygroundLinks />}
       <Header />
       {connection !== "open" && (
         <p class="lost" role="alert">
-          {connection === "lost" ? texts.page.lost : page.ports.tempo ? texts.page.startsHere : texts.page.connecting}
+          {connection === "lost" ? texts.page.lost : dashboard.deps.speedControl ? texts.page.startsHere : texts.page.connecting}
         </p>
       )}
-      {page.isGuided.value && <Guide />}
+      {dashboard.isGuided.value && <Guide />}
       <main>
         <Question />
         <Headline />
@@ -52,7 +52,7 @@ function App() {
       <Details />
       <Axis />
       <Terminals />
-      <Answer />
+      <ResultToast />
     </div>
   );
 }

@@ -1,7 +1,7 @@
-import type { Ports } from "./state/ports.ts";
+import type { DashboardDeps } from "./state/ports.ts";
 
 /** Some browsers deny localStorage in a cross-origin iframe. */
-function storage(): Ports["storage"] {
+function storage(): DashboardDeps["storage"] {
   try {
     return localStorage;
   } catch {
@@ -11,7 +11,7 @@ function storage(): Ports["storage"] {
 }
 
 /** The dependencies, implemented with the real browser APIs. */
-export const browser: Ports = {
+export const browser: DashboardDeps = {
   now: Date.now,
   after(ms, action) {
     const timer = setTimeout(action, ms);

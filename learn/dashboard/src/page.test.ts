@@ -13,7 +13,7 @@ import type { Browser, Page } from "playwright-core";
 import { FakeCluster } from "./testing/fake-cluster.ts";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
-const FOLDER = builtPage();
+const DIR = builtPage();
 const LIMIT_BYTES = 150_000;
 /** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
@@ -24,7 +24,7 @@ let browser: Browser;
 let pages: Record<Locale, Pages>;
 let server: FakeServer;
 before(async () => {
-  server = await serveFake(FOLDER, { controlPlanes: 3, workers: 3, podsPerWorker: 4 });
+  server = await serveFake(DIR, { controlPlanes: 3, workers: 3, podsPerWorker: 4 });
   browser = await launchBrowser();
   const pagesIn = (locale: Locale) => new Pages(browser, { locale, reducedMotion: "reduce" });
   pages = { "en-US": pagesIn("en-US"), "es-ES": pagesIn("es-ES") };
@@ -61,8 +61,8 @@ const shows = (page: Page, what: string, text: RegExp) =>
   eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), LIMIT_MS);
 
 test("without the terminal, the bundle is smaller than 150 KB", () => {
-  const files = readdirSync(join(FOLDER, "assets")).filter((name) => name.endsWith(".br"));
-  const bytes = files.map((name) => statSync(join(FOLDER, "assets", name)).size).sort((a, b) => a - b);
+  const files = readdirSync(join(DIR, "assets")).filter((name) => name.endsWith(".br"));
+  const bytes = files.map((name) => statSync(join(DIR, "assets", name)).size).sort((a, b) => a - b);
   // The largest file is xterm.js, which is loaded when a terminal is opened.
   const page = bytes.slice(0, -1).reduce((sum, size) => sum + size, 0);
   assert.ok(page < LIMIT_BYTES, `${page} bytes`);
@@ -282,9 +282,9 @@ test("the terminal types and prints, under the strict Content-Security-Policy", 
 test("when flotillad restarts, the dashboard shows a warning and reconnects", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /etcd leader: cp\d/);
-    const said = page.getByText("flotillad is not responding").waitFor();
+    const sentences = page.getByText("flotillad is not responding").waitFor();
     server.disconnect();
-    await said;
+    await sentences;
     await page.locator(".lost").waitFor({ state: "detached" });
   }));
 
@@ -299,10 +299,10 @@ test("a saved file shows the cluster at any moment, without a server", async () 
   }
   const events = frames.flatMap((frame) => frame.events);
   const excerpt: Excerpt = { from: start, to: end, frames, events, thinned: false, objects: [] };
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-file-"));
-  const file = join(folder, "saved.html");
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-file-"));
+  const file = join(dir, "saved.html");
   const recording = gzipSync(JSON.stringify(excerpt)).toString("base64");
-  writeFileSync(file, readFileSync(join(FOLDER, "recorded.html"), "utf8").replace("RECORDING", recording));
+  writeFileSync(file, readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording));
   const look = async (page: Page) => {
     await shows(page, "h1", /^etcd leader: cp[13]/);
     await shows(page, ".told", /etcd on cp2 was killed/);
@@ -318,7 +318,7 @@ test("a saved file shows the cluster at any moment, without a server", async () 
   try {
     await visit("en-US", look, undefined, pathToFileURL(file).href);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });
 

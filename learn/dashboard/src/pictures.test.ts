@@ -11,7 +11,7 @@ import { checkPicture } from "./testing/pictures/check.ts";
 import { useOwnFonts } from "./testing/pictures/fonts.ts";
 import { SCENES, type Scene } from "./testing/pictures/scenes.ts";
 
-const FOLDER = builtPage();
+const DIR = builtPage();
 const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 const SIZE = { controlPlanes: 3, workers: 3, podsPerWorker: 4 };
 const SCREEN = { width: 1200, height: 750 };
@@ -41,7 +41,7 @@ describe("each view matches its screenshot and has no accessibility violations",
 });
 
 async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }: Scene): Promise<void> {
-  const server = await serveFake(FOLDER, size, 0, START);
+  const server = await serveFake(DIR, size, 0, START);
   try {
     server.pass(20_000);
     server.cluster.act({ action: "kill", target: "etcd-leader" });

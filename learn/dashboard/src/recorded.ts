@@ -1,9 +1,9 @@
 // Entry point of a saved recording, which needs neither a server nor a cluster.
 import type { Excerpt } from "@flotilla/recording";
-import { showPage } from "./app.tsx";
+import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { unpacked } from "./unpacked.ts";
 
 const recorded = (await unpacked("#recording").json()) as Excerpt;
 
-showPage(document.body, { ...browser, now: () => recorded.to, recorded });
+renderDashboard(document.body, { ...browser, now: () => recorded.to, recorded });

@@ -1,7 +1,7 @@
 // Entry point of a saved playground cluster, which resumes from its saved state.
-import { showPage } from "./app.tsx";
+import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
-import { workerPorts } from "./in-browser/worker-ports.ts";
+import { workerDeps } from "./in-browser/worker-ports.ts";
 import { openScreen } from "./terminal/screen.ts";
 import { unpacked } from "./unpacked.ts";
 
@@ -13,9 +13,9 @@ const program = URL.createObjectURL(new Blob([await unpacked("#program").arrayBu
 const worker = new Worker(program);
 const labs = `data:application/json,${encodeURIComponent(await unpacked("#labs").text())}`;
 
-showPage(document.body, {
+renderDashboard(document.body, {
   ...browser,
-  ...workerPorts({
+  ...workerDeps({
     worker,
     real_ms: () => performance.now(),
     now: browser.now(),

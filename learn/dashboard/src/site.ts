@@ -1,9 +1,9 @@
 // Entry point of the playground, whose cluster runs in a Web Worker.
-import { showPage } from "./app.tsx";
+import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { firstFrame } from "./in-browser/first-frame.ts";
 import { addressOf } from "./in-browser/scenario-address.ts";
-import { workerPorts } from "./in-browser/worker-ports.ts";
+import { workerDeps } from "./in-browser/worker-ports.ts";
 
 /** By then, the cluster has usually started. */
 const STARTED_MS = 5000;
@@ -14,9 +14,9 @@ const { scenario, ...address } = addressOf(location, (to) => history.replaceStat
 const isPart = new URLSearchParams(location.search).has("part");
 document.documentElement.toggleAttribute("data-part", isPart);
 
-showPage(document.body, {
+renderDashboard(document.body, {
   ...browser,
-  ...workerPorts({
+  ...workerDeps({
     worker,
     real_ms: () => performance.now(),
     now: browser.now(),
@@ -26,7 +26,7 @@ showPage(document.body, {
     address: location.origin + location.pathname,
   }),
   address,
-  ...(isPart ? { wholePage: `${location.pathname}${location.hash}` } : { hasSite: true, hasGuide: scenario === undefined }),
+  ...(isPart ? { standaloneUrl: `${location.pathname}${location.hash}` } : { hasNavigation: true, hasGuide: scenario === undefined }),
   loadScreen: () => import("./terminal/screen.ts"),
 });
 // Cache the playground for offline use, after the cluster has started so as not to slow it down. If service workers are unavailable, it

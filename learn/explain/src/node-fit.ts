@@ -74,7 +74,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
 }
 
 /** Returns one finding per reason, listing the affected nodes. */
-export function tellObstacles(obstacles: readonly Obstacle[], weight: Weight): Finding[] {
+export function obstacleFindings(obstacles: readonly Obstacle[], weight: Weight): Finding[] {
   return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];

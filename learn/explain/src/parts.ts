@@ -4,7 +4,7 @@ import { type KubeObject, resourceType } from "@flotilla/api";
  * The state of a node or of a component process, such as a scheduler. This is not a Kubernetes resource. Callers may add these to the
  * snapshot to explain why nothing progresses although an API server responds.
  */
-export interface Part extends KubeObject {
+export interface ComponentState extends KubeObject {
   status: {
     /** For example "kube-scheduler". Empty for the node itself. */
     component: string;
@@ -13,4 +13,4 @@ export interface Part extends KubeObject {
     state: string;
   };
 }
-export const Parts = resourceType<Part>("flotilla.dev", "v1", "parts", "Part", false);
+export const ComponentStates = resourceType<ComponentState>("flotilla.dev", "v1", "parts", "Part", false);

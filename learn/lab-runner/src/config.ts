@@ -1,6 +1,6 @@
 import type { Language } from "@flotilla/labs";
 
-export interface TutorConfig {
+export interface LabRunnerConfig {
   /** The subcommand of `flotilla lab`, and its arguments. */
   command: string;
   args: string[];

@@ -1,2 +1,2 @@
-export { createTutor, type TutorPorts } from "./assemble.ts";
-export type { TutorConfig } from "./config.ts";
+export { createLabRunner, type LabRunnerDeps } from "./assemble.ts";
+export type { LabRunnerConfig } from "./config.ts";

@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runMain } from "@flotilla/process";
-import { createTutor } from "./assemble.ts";
+import { createLabRunner } from "./assemble.ts";
 
 const environment = Object.fromEntries(
   Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
@@ -26,10 +26,10 @@ await runMain(
     file: { type: "string", default: "", help: "with results: where to write them" },
     limit: { type: "duration", default: 60_000, help: "with test: how long a step may take after its solution" },
   },
-  async (flags, ports) =>
-    createTutor(
+  async (flags, deps) =>
+    createLabRunner(
       {
-        ...ports,
+        ...deps,
         print: (text) => void process.stdout.write(text),
         input: process.stdin,
         exit: (code) => process.exit(code),

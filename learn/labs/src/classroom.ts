@@ -30,7 +30,7 @@ export interface LabRow {
 }
 
 /** What `lab follow` prints: the state whenever it changes, and the result of each request to start, reset or stop a lab. */
-export type ClassroomNews =
+export type ClassroomUpdate =
   | { classroom: Classroom }
   | { done: "start" | "reset" | "stop"; command: string }
   /** A file that the learner hands in. */

@@ -1,5 +1,5 @@
 export { advance, type Missing, missingIn } from "./advance.ts";
-export type { Classroom, ClassroomNews, LabCommand, LabRow } from "./classroom.ts";
+export type { Classroom, ClassroomUpdate, LabCommand, LabRow } from "./classroom.ts";
 export { Expression, type Observation, type ProbeResult } from "./expression.ts";
 export { fill, type Guide, readGuide, type Section, shown } from "./guide.ts";
 export { type Entry, minutesOf, type Run, replay } from "./journal.ts";

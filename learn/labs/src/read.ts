@@ -100,13 +100,13 @@ export function readLab(source: string, file: string): Lab {
       ...(done !== undefined && { done: compile(done, `${path}.done`, spec.observe) }),
     };
   });
-  refuseSameNames(spec.steps, errors);
+  validateUniqueNames(spec.steps, errors);
   if (!errors.empty) throw new ConfigFileError(file, errors);
   return { name: metadata.name, spec: { ...spec, steps } };
 }
 
 /** Names must be unique among steps, among questions and among recorded facts. */
-function refuseSameNames(steps: readonly Step<string>[], errors: FieldErrors): void {
+function validateUniqueNames(steps: readonly Step<string>[], errors: FieldErrors): void {
   for (const names of [
     steps.map((step) => step.name),
     steps.flatMap((step) => [...step.predict, ...step.ask].map((question) => question.name)),

@@ -1,7 +1,7 @@
 import { isApiError, isPodReady, type KubeObject, matchesLabels, type Pod, Pods, type ResourceType, Services } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { ClusterSnapshot, missingKinds, NEEDED, type Part, Parts, type PodSocket, PodSockets } from "@flotilla/explain";
+import { ClusterSnapshot, type ComponentState, ComponentStates, missingKinds, NEEDED, type PodSocket, PodSockets } from "@flotilla/explain";
 import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { type Control, ControlError } from "../control.ts";
 
@@ -23,7 +23,7 @@ export async function readSnapshot(
   status: Pick<StatusReply, "machines" | "components">,
 ): Promise<ClusterSnapshot> {
   const kinds = await readKinds(api, clock, NEEDED);
-  kinds.set(Parts.kind, partsOf(status));
+  kinds.set(ComponentStates.kind, partsOf(status));
   kinds.set(PodSockets.kind, await socketsOf(new ClusterSnapshot(kinds, clock.now()), control));
   for (const [kind, objects] of await readKinds(api, clock, missingKinds(new ClusterSnapshot(kinds, clock.now()))))
     kinds.set(kind, objects);
@@ -67,7 +67,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
 }
 
 /** Components of a stopped node are omitted, since the node's state explains theirs. */
-function partsOf({ machines, components }: Pick<StatusReply, "machines" | "components">): Part[] {
+function partsOf({ machines, components }: Pick<StatusReply, "machines" | "components">): ComponentState[] {
   const running = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
   return [
     ...machines.map(({ name, state }) => part(name, "", name, state)),
@@ -77,8 +77,8 @@ function partsOf({ machines, components }: Pick<StatusReply, "machines" | "compo
   ];
 }
 
-const part = (name: string, component: string, machine: string, state: string): Part => ({
-  kind: Parts.kind,
+const part = (name: string, component: string, machine: string, state: string): ComponentState => ({
+  kind: ComponentStates.kind,
   metadata: { name },
   status: { component, machine, state },
 });

@@ -11,7 +11,7 @@ export interface Action {
 }
 
 /** Injected faults expire after this time, even if the dashboard is closed. */
-const LASTING_MS = 60_000;
+const FAULT_DURATION_MS = 60_000;
 
 /** Returns the actions available in the target's current state. Each has either an action request or a fault request. */
 export function actionsFor(selected: Selected, table: Table): Action[] {
@@ -52,17 +52,20 @@ function processActions(target: string, state: string): Action[] {
   const act = (action: ActionRequest["action"]): Action => ({ label: action, act: { action, target } });
   // An unreachable process may be paused.
   if (state === "paused" || state === "unreachable") return [act("resume"), act("kill")];
-  const down: Action = { label: "down", inject: { action: "down", targets: [target], durationMs: LASTING_MS } };
+  const down: Action = { label: "down", inject: { action: "down", targets: [target], durationMs: FAULT_DURATION_MS } };
   return state === "running" ? [act("kill"), act("pause"), act("restart"), down] : [down];
 }
 
 function memberActions(machine: string, state: string): Action[] {
-  const slow: Action = { label: "slowDisk", inject: { action: "slow-disk", targets: [machine], delayMs: 300, durationMs: LASTING_MS } };
+  const slow: Action = {
+    label: "slowDisk",
+    inject: { action: "slow-disk", targets: [machine], delayMs: 300, durationMs: FAULT_DURATION_MS },
+  };
   return [...processActions(`etcd@${machine}`, state), ...(state === "running" ? [slow] : [])];
 }
 
 function linkActions(targets: string[]): Action[] {
-  const fault = { targets, durationMs: LASTING_MS };
+  const fault = { targets, durationMs: FAULT_DURATION_MS };
   return [
     { label: "cut", inject: { ...fault, action: "cut" } },
     { label: "oneWay", inject: { ...fault, action: "cut", oneWay: true } },

@@ -1,16 +1,16 @@
 import { useEffect } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 const SHOWN_MS = 15_000;
 
 /** A toast with the result of the last action: the equivalent CLI command, or the error. */
-export function Answer() {
-  const page = usePage();
+export function ResultToast() {
+  const dashboard = useDashboard();
   const { page: words } = useTexts();
-  const answer = page.answer.value;
+  const answer = dashboard.answer.value;
   const command = answer?.ok ? answer.reply.command : "";
-  const close = () => (page.answer.value = undefined);
-  useEffect(() => (answer ? page.ports.after(SHOWN_MS, close) : undefined), [answer]);
+  const close = () => (dashboard.answer.value = undefined);
+  useEffect(() => (answer ? dashboard.deps.after(SHOWN_MS, close) : undefined), [answer]);
   return (
     <div class="answer" role="status" data-shown={answer !== undefined} data-ok={answer?.ok}>
       {answer && (
@@ -24,7 +24,7 @@ export function Answer() {
             )}
           </div>
           {command && (
-            <button type="button" onClick={() => page.ports.copy(command)}>
+            <button type="button" onClick={() => dashboard.deps.copy(command)}>
               {words.copy}
             </button>
           )}

@@ -1,5 +1,5 @@
 import { useComputed } from "@preact/signals";
-import { usePage, useSettings, useTexts } from "../state/context.ts";
+import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import { nameOf } from "../text/names.ts";
 import { differencesOf } from "./differences.ts";
 
@@ -7,14 +7,14 @@ const LIMIT = 200;
 
 /** The differences between the two compared times. */
 export function Compared() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const settings = useSettings();
   const texts = useTexts();
   const differences = useComputed(() => {
-    const { value: compared } = page.compared;
+    const { value: compared } = dashboard.compared;
     if (!compared) return undefined;
-    const earlier = (page.comparedMoment.value ?? 0) <= (page.moment.value ?? Number.POSITIVE_INFINITY);
-    const [before, after] = earlier ? [compared, page.table.value] : [page.table.value, compared];
+    const earlier = (dashboard.comparedMoment.value ?? 0) <= (dashboard.moment.value ?? Number.POSITIVE_INFINITY);
+    const [before, after] = earlier ? [compared, dashboard.table.value] : [dashboard.table.value, compared];
     return differencesOf(before, after, settings.texts.value);
   }).value;
   if (!differences) return null;
@@ -25,7 +25,7 @@ export function Compared() {
       <ul class="happened">
         {differences.slice(0, LIMIT).map(({ key, kind, changes }) => (
           <li key={key}>
-            <button type="button" onClick={() => (page.selected.value = key)}>
+            <button type="button" onClick={() => (dashboard.selected.value = key)}>
               <strong>{nameOf(key, texts)}</strong>{" "}
               {kind === "changed"
                 ? changes.map(({ label, before, after }) => `${label}: ${before} → ${after}`).join(", ")

@@ -1,14 +1,14 @@
 import { type Key, typeOf } from "@flotilla/recording";
-import { BreakIt } from "../break/break-it.tsx";
+import { FaultButtons } from "../break/break-it.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
 import { Labs } from "../labs/labs.tsx";
 import { Logs } from "../logs/logs.tsx";
 import { Objects } from "../objects/objects.tsx";
 import { OpenLinks } from "../open/open-links.tsx";
-import { AtHome } from "../panel/at-home.tsx";
+import { LocalClusterRequired } from "../panel/at-home.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { MakeLink } from "../share/make-link.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Panel, Selected } from "../state/page.ts";
 import { nameOf, partsOf } from "../text/names.ts";
 import { Why } from "../why/why.tsx";
@@ -27,42 +27,42 @@ const WITH_LOGS: string[] = ["process", "member", "pod"];
 
 /** The side panel: details of the selection, or an overview if nothing is selected. */
 export function Details() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   return (
     <aside class="details" aria-label={texts.details.title}>
-      {page.panel.value === undefined && <Why />}
+      {dashboard.panel.value === undefined && <Why />}
       <PickedEvent />
       <Compared />
-      <Open panel={page.panel.value} selected={page.selected.value} />
+      <Open panel={dashboard.panel.value} selected={dashboard.selected.value} />
     </aside>
   );
 }
 
 function Open({ panel, selected }: { panel: Panel | undefined; selected: Selected | undefined }) {
-  const { ports } = usePage();
+  const { deps } = useDashboard();
   if (panel === "objects") return <Objects />;
   if (panel === "link") return <MakeLink />;
-  if (ports.tempo && panel === "experiments") return <AtHome of={panel} />;
+  if (deps.speedControl && panel === "experiments") return <LocalClusterRequired of={panel} />;
   if (panel === "experiments") return <Experiments />;
   if (panel === "logs") return <Logs />;
   if (panel === "labs") return <Labs />;
-  return selected ? <Part selected={selected} /> : <Overview />;
+  return selected ? <SelectionDetails selected={selected} /> : <Overview />;
 }
 
-function Part({ selected }: { selected: Selected }) {
-  const page = usePage();
+function SelectionDetails({ selected }: { selected: Selected }) {
+  const dashboard = useDashboard();
   const texts = useTexts();
   const { details, machines } = texts;
   const [type, a = "", b = ""] = selected.split("/");
   const key = type === "link" ? undefined : (selected as Key);
   const object = key && objectOf(key);
-  const facts = key ? factsOf(key, page.table.value, texts) : [];
+  const facts = key ? factsOf(key, dashboard.table.value, texts) : [];
   return (
     <>
-      <PanelHeader title={key ? nameOf(key, texts) : machines.link(a, b)} close={() => (page.selected.value = undefined)} />
+      <PanelHeader title={key ? nameOf(key, texts) : machines.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
       {key && facts.length === 0 && <p class="note">{details.gone}</p>}
-      <BreakIt selected={selected} />
+      <FaultButtons selected={selected} />
       {facts.length > 0 && (
         <dl>
           {facts.map(([label, value]) => (
@@ -74,13 +74,13 @@ function Part({ selected }: { selected: Selected }) {
         </dl>
       )}
       {key && <OpenLinks of={key} />}
-      {(type === "machine" || type === "pod") && page.moment.value === undefined && <ShellButton selected={selected} />}
+      {(type === "machine" || type === "pod") && dashboard.moment.value === undefined && <ShellButton selected={selected} />}
       {type === "machine" && <PodList machine={a} />}
       {type === "machine" && <Links machine={a} />}
       {object && <Why of={object} />}
       {key && <ObjectText of={key} />}
       {key && WITH_LOGS.includes(typeOf(key)) && (
-        <TextOf title={details.logs} of={key} load={() => page.requests.logs(logKey(key))} none={details.noLogs} />
+        <TextOf title={details.logs} of={key} load={() => dashboard.requests.logs(logKey(key))} none={details.noLogs} />
       )}
       <Events selected={selected} />
     </>
@@ -91,11 +91,11 @@ function Part({ selected }: { selected: Selected }) {
 const logKey = (key: Key): Key => (typeOf(key) === "member" ? `process/${partsOf(key)[0]}/etcd` : key);
 
 function ShellButton({ selected }: { selected: Selected }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { details } = useTexts();
   const [type, ...names] = selected.split("/");
   const name = names.join("/");
-  const open = () => page.openTerminal(type === "machine" ? { machine: name } : { pod: name });
+  const open = () => dashboard.openTerminal(type === "machine" ? { machine: name } : { pod: name });
   return (
     <button type="button" class="shell" onClick={open}>
       {details.shell}

@@ -10,19 +10,19 @@ export interface Difference {
 }
 
 /** Entry types that change constantly, so that their differences are noise. */
-const RESTLESS: string[] = ["traffic", "cluster"];
+const VOLATILE_TYPES: string[] = ["traffic", "cluster"];
 /** Fields that change constantly. */
-const RESTLESS_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "hits"];
+const VOLATILE_FACTS: (keyof Texts["facts"])[] = ["last", "committed", "applied", "revision", "size", "cpu", "memory", "hits"];
 
 /** Returns the entries that differ between two tables. */
 export function differencesOf(before: Table, after: Table, texts: Texts): Difference[] {
-  const restless = new Set(RESTLESS_FACTS.map((name) => texts.facts[name]));
+  const volatile = new Set(VOLATILE_FACTS.map((name) => texts.facts[name]));
   const facts = (key: Key, table: Table) =>
-    new Map<string, string>(factsOf(key, table, texts).filter(([label]: Fact) => !restless.has(label)));
+    new Map<string, string>(factsOf(key, table, texts).filter(([label]: Fact) => !volatile.has(label)));
   const found: Difference[] = [];
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const [old, fresh] = [before.get(key), after.get(key)];
-    if (RESTLESS.includes(typeOf(key)) || sameEntry(old, fresh)) continue;
+    if (VOLATILE_TYPES.includes(typeOf(key)) || sameEntry(old, fresh)) continue;
     if (!old || !fresh) {
       found.push({ key, kind: old ? "gone" : "new", changes: [] });
       continue;

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Selected } from "../state/page.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
@@ -9,11 +9,11 @@ const LIMIT = 40;
 
 /** The selection's events, newest first. */
 export function Events({ selected }: { selected: Selected }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  void page.eventsVersion.value; // subscribe to new events
-  const until = page.moment.value ?? Number.POSITIVE_INFINITY;
-  const events = page.events.between(0, until + 1).filter((event) => isAbout(event, selected));
+  void dashboard.eventsVersion.value; // subscribe to new events
+  const until = dashboard.moment.value ?? Number.POSITIVE_INFINITY;
+  const events = dashboard.events.between(0, until + 1).filter((event) => isAbout(event, selected));
   return (
     <section>
       <h3>{texts.details.events}</h3>
@@ -24,13 +24,13 @@ export function Events({ selected }: { selected: Selected }) {
 }
 
 export function EventList({ events }: { events: readonly ClusterEvent[] }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   return (
     <ol class="happened">
       {events.map((event, at) => (
         <li key={`${event.at} ${event.type} ${at}`}>
-          <button type="button" onClick={() => (page.event.value = event)}>
+          <button type="button" onClick={() => (dashboard.event.value = event)}>
             <time>{clockTime(event.at, texts.locale)}</time> {eventSentence(event, texts)}
           </button>
         </li>

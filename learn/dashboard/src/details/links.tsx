@@ -1,4 +1,4 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { linkFaults } from "../state/links.ts";
 
 /** A large cluster has too many links to list. Links to control plane nodes and faulty links take priority. */
@@ -6,10 +6,10 @@ const LIMIT = 12;
 
 /** A node's network links, which can be selected to inject a fault. */
 export function Links({ machine }: { machine: string }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { details } = useTexts();
-  const { controlPlanes, workers } = page.fleet.value;
-  const faults = linkFaults(page.table.value);
+  const { controlPlanes, workers } = dashboard.fleet.value;
+  const faults = linkFaults(dashboard.table.value);
   const others = [...controlPlanes, ...workers].map(({ name }) => name).filter((name) => name !== machine);
   const actionTo = (other: string) => faults.find(({ a, b }) => (a === machine && b === other) || (a === other && b === machine))?.action;
   const shown = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
@@ -21,7 +21,7 @@ export function Links({ machine }: { machine: string }) {
           const [a, b] = [machine, other].sort() as [string, string];
           const action = actionTo(other);
           return (
-            <button key={other} type="button" class={action && "broken"} onClick={() => (page.selected.value = `link/${a}/${b}`)}>
+            <button key={other} type="button" class={action && "broken"} onClick={() => (dashboard.selected.value = `link/${a}/${b}`)}>
               {other}
               {action && `: ${action}`}
             </button>

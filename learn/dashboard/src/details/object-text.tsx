@@ -1,28 +1,28 @@
 import type { Key } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { objectOf } from "./object-of.ts";
 import { TextOf } from "./text-of.tsx";
 
 /** The selection's Kubernetes object at the displayed time. Editable in the live view. */
 export function ObjectText({ of }: { of: Key }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { details } = useTexts();
   const object = objectOf(of);
   if (!object) return null;
-  const moment = page.moment.value;
+  const moment = dashboard.moment.value;
   const edit = () => {
-    page.selected.value = undefined;
-    page.panel.value = "objects";
-    page.editor.open(object);
+    dashboard.selected.value = undefined;
+    dashboard.panel.value = "objects";
+    dashboard.editor.open(object);
   };
   const load = async () => {
-    const [found, { stringify }] = await Promise.all([page.requests.object(of, moment), import("yaml")]);
+    const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, moment), import("yaml")]);
     return stringify(found);
   };
   return (
     <>
       <TextOf title={details.object} of={`${of} ${moment}`} load={load} none={details.gone}>
-        {moment !== undefined && <p class="note">{page.end === undefined ? details.fixedPast : details.fixedFile}</p>}
+        {moment !== undefined && <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>}
       </TextOf>
       {moment === undefined && (
         <button type="button" class="shell" onClick={edit}>

@@ -1,6 +1,6 @@
 import { entriesOf } from "@flotilla/recording";
 import { Served } from "../open/open-links.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { incidentSentences } from "../story/sentences.ts";
 import { unbroken } from "../story/unbroken.tsx";
 import { clockTime } from "../text/clock-time.ts";
@@ -10,13 +10,13 @@ const LIMIT = 30;
 
 /** Shown while nothing is selected: active faults and recent incidents. */
 export function Overview() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const { details } = texts;
-  const faults = [...entriesOf(page.table.value, "fault")];
-  const incidents = page.incidents.value.slice(-LIMIT).reverse();
-  const live = page.moment.value === undefined;
-  const now = page.moment.value ?? page.ports.now();
+  const faults = [...entriesOf(dashboard.table.value, "fault")];
+  const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
+  const live = dashboard.moment.value === undefined;
+  const now = dashboard.moment.value ?? dashboard.deps.now();
   return (
     <>
       {faults.length > 0 && (
@@ -38,7 +38,7 @@ export function Overview() {
                   </small>
                 </span>
                 {live && (
-                  <button type="button" class="restore" onClick={() => page.heal(key)}>
+                  <button type="button" class="restore" onClick={() => dashboard.heal(key)}>
                     {details.restore}
                   </button>
                 )}
@@ -46,7 +46,7 @@ export function Overview() {
             ))}
           </ul>
           {live && faults.length > 1 && (
-            <button type="button" class="restore" onClick={() => page.heal()}>
+            <button type="button" class="restore" onClick={() => dashboard.heal()}>
               {details.healAll}
             </button>
           )}
@@ -59,7 +59,7 @@ export function Overview() {
         <ol class="happened">
           {incidents.map((incident) => (
             <li key={incident.at}>
-              <button type="button" title={details.goThere} onClick={() => (page.moment.value = incident.at)}>
+              <button type="button" title={details.goThere} onClick={() => (dashboard.moment.value = incident.at)}>
                 <time>{clockTime(incident.at, texts.locale)}</time> {unbroken(incidentSentences(incident, texts).join(" "))}
               </button>
             </li>

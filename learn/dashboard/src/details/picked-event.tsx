@@ -1,6 +1,6 @@
 import { useEffect } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
-import { partOf } from "../state/trace.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
+import { componentOfStep } from "../state/trace.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { nameOf } from "../text/names.ts";
@@ -10,23 +10,23 @@ const STEP_MS = 700;
 
 /** The event selected on the timeline. A request also shows its trace. */
 export function PickedEvent() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const event = page.event.value;
-  const trace = page.trace.value;
+  const event = dashboard.event.value;
+  const trace = dashboard.trace.value;
   // Highlights the components in the order of the trace, or all at once with prefers-reduced-motion.
   useEffect(() => {
     if (!trace) return;
-    const parts = trace.steps.map((step) => partOf(step, page.table.peek()));
+    const parts = trace.steps.map((step) => componentOfStep(step, dashboard.table.peek()));
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) {
-      page.marked.value = new Set(parts.filter((part) => part !== undefined));
-      return () => (page.marked.value = new Set());
+      dashboard.marked.value = new Set(parts.filter((part) => part !== undefined));
+      return () => (dashboard.marked.value = new Set());
     }
-    const stops = parts.map((part, at) => page.ports.after(at * STEP_MS, () => (page.marked.value = new Set(part && [part]))));
-    stops.push(page.ports.after(parts.length * STEP_MS, () => (page.marked.value = new Set())));
+    const stops = parts.map((part, at) => dashboard.deps.after(at * STEP_MS, () => (dashboard.marked.value = new Set(part && [part]))));
+    stops.push(dashboard.deps.after(parts.length * STEP_MS, () => (dashboard.marked.value = new Set())));
     return () => {
       for (const stop of stops) stop();
-      page.marked.value = new Set();
+      dashboard.marked.value = new Set();
     };
   }, [trace]);
   if (!event) return null;
@@ -34,14 +34,14 @@ export function PickedEvent() {
   const whole = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
   return (
     <section class="picked">
-      <button type="button" class="close" aria-label={texts.page.close} onClick={() => (page.event.value = undefined)}>
+      <button type="button" class="close" aria-label={texts.page.close} onClick={() => (dashboard.event.value = undefined)}>
         ✕
       </button>
       <p>
         <time>{clockTime(event.at, texts.locale)}</time>
         <strong>{eventSentence(event, texts)}</strong>
       </p>
-      <button type="button" onClick={() => (page.moment.value = event.at)}>
+      <button type="button" onClick={() => (dashboard.moment.value = event.at)}>
         {texts.details.goThere}
       </button>
       {event.type === "request" && <h2>{texts.details.trace}</h2>}
@@ -49,10 +49,10 @@ export function PickedEvent() {
       {trace && (
         <ol class="trace">
           {trace.steps.map((step, at) => {
-            const part = partOf(step, page.table.value);
+            const part = componentOfStep(step, dashboard.table.value);
             const previous = trace.steps[at - 1];
             return (
-              <li key={`${step.at} ${step.what} ${step.subject}`} data-marked={part !== undefined && page.marked.value.has(part)}>
+              <li key={`${step.at} ${step.what} ${step.subject}`} data-marked={part !== undefined && dashboard.marked.value.has(part)}>
                 <i style={{ marginLeft: `${((step.at - first) / whole) * 100}%` }} />
                 <b>{previous ? `+${texts.duration(step.at - previous.at)}` : ""}</b>
                 <span>

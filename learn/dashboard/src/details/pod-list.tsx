@@ -1,11 +1,11 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { partsOf } from "../text/names.ts";
 
 /** A node's pods by name. In a large cluster, this is how keyboard and screen reader users reach them. */
 export function PodList({ machine }: { machine: string }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { details } = useTexts();
-  const { controlPlanes, workers } = page.fleet.value;
+  const { controlPlanes, workers } = dashboard.fleet.value;
   const pods = [...controlPlanes, ...workers].find(({ name }) => name === machine)?.pods ?? [];
   if (pods.length === 0) return null;
   return (
@@ -14,7 +14,7 @@ export function PodList({ machine }: { machine: string }) {
       <ul class="happened">
         {pods.map(({ key, entry }) => (
           <li key={key}>
-            <button type="button" onClick={() => (page.selected.value = key)}>
+            <button type="button" onClick={() => (dashboard.selected.value = key)}>
               {partsOf(key)[1]} <small>{entry.status}</small>
             </button>
           </li>

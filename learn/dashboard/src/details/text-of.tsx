@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { Loaded } from "../panel/loaded.tsx";
 
-interface TextGiven {
+interface TextProps {
   title: string;
   of: string;
   /** Returns undefined if there is no text. */
@@ -12,7 +12,7 @@ interface TextGiven {
 }
 
 /** A collapsible text that is loaded when expanded. */
-export const TextOf = ({ none, ...given }: TextGiven) => (
+export const TextOf = ({ none, ...given }: TextProps) => (
   <Loaded
     {...given}
     show={(text) => (

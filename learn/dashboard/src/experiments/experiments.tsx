@@ -1,15 +1,15 @@
 import type { ExperimentFile, ExperimentReport, ExperimentRun } from "@flotilla/recording";
 import { useEffect, useState } from "preact/hooks";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { Reports } from "./reports.tsx";
 import { Run } from "./run.tsx";
 
-const LOOK_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /** The available experiments, the latest run, and past reports. */
 export function Experiments() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const { experiments: words } = texts;
   const [files, setFiles] = useState<readonly ExperimentFile[]>();
@@ -17,25 +17,25 @@ export function Experiments() {
   const [run, setRun] = useState<ExperimentRun>({ text: "" });
   const isRunning = run.running !== undefined;
   // Ignore errors and keep the last state: the dashboard already shows when flotillad is unreachable.
-  const keep = () => {};
-  useEffect(() => void page.requests.experiments().then(setFiles, keep), []);
+  const ignore = () => {};
+  useEffect(() => void dashboard.requests.experiments().then(setFiles, ignore), []);
   useEffect(() => {
-    if (!isRunning) page.requests.reports().then(setReports, keep);
+    if (!isRunning) dashboard.requests.reports().then(setReports, ignore);
   }, [isRunning]);
   useEffect(() => {
     let wanted = true;
     let cancel = () => {};
-    const look = async () => {
-      await page.requests.experiment().then((found) => wanted && setRun(found), keep);
-      if (wanted) cancel = page.ports.after(LOOK_MS, look);
+    const poll = async () => {
+      await dashboard.requests.experiment().then((found) => wanted && setRun(found), ignore);
+      if (wanted) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
-    void look();
+    void poll();
     return () => {
       wanted = false;
       cancel();
     };
   }, []);
-  const isLive = page.moment.value === undefined;
+  const isLive = dashboard.moment.value === undefined;
   return (
     <>
       <PanelHeader title={texts.page.experiments} />
@@ -55,7 +55,7 @@ export function Experiments() {
                   type="button"
                   disabled={isRunning}
                   aria-label={`${words.start}: ${name}`}
-                  onClick={() => page.startExperiment({ file })}
+                  onClick={() => dashboard.startExperiment({ file })}
                 >
                   {words.start}
                 </button>
@@ -70,7 +70,7 @@ export function Experiments() {
               disabled={isRunning}
               onChange={async ({ currentTarget: field }) => {
                 const [file] = field.files ?? [];
-                if (file) await page.startExperiment({ text: await file.text() });
+                if (file) await dashboard.startExperiment({ text: await file.text() });
                 field.value = ""; // without this, choosing the same file again would be no change
               }}
             />

@@ -1,12 +1,12 @@
 import type { ExperimentRun } from "@flotilla/recording";
 import { useEffect, useRef } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { outcomeOf } from "./outcome.ts";
 import { ReportLink, Verdict } from "./reports.tsx";
 
 /** The running or most recent experiment: its output so far, then its verdict. */
 export function Run({ run: { running, text } }: { run: ExperimentRun }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { experiments: words, details } = useTexts();
   const section = useRef<HTMLElement>(null);
   const output = useRef<HTMLPreElement>(null);
@@ -30,7 +30,7 @@ export function Run({ run: { running, text } }: { run: ExperimentRun }) {
       </pre>
       <div class="actions">
         {running && (
-          <button type="button" class="broken" onClick={() => page.stopExperiment()}>
+          <button type="button" class="broken" onClick={() => dashboard.stopExperiment()}>
             {words.stop}
           </button>
         )}

@@ -46,9 +46,9 @@ export function drawField(
       context.fillText(machine.name, x + 4, y + 3, layout.width_px - 8);
     }
     machine.pods.forEach((pod, index) => {
-      const place = podAt(layout, index);
+      const position = podAt(layout, index);
       context.fillStyle = pod.key === marked.selected || pod.entry.owner === marked.selected ? select : colors[podState(pod)];
-      context.fillRect(x + place.x, y + place.y, side, side);
+      context.fillRect(x + position.x, y + position.y, side, side);
     });
   });
 }

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { usePage, useSettings, useTexts } from "../state/context.ts";
+import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Machine } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
 import { drawField } from "./draw.ts";
@@ -7,7 +7,7 @@ import { fieldLayout, hitAt } from "./layout.ts";
 
 /** The workers of a large cluster as a grid: a cell for each node, with a dot for each pod. */
 export function Field({ machines }: { machines: readonly Machine[] }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
   const canvas = useRef<HTMLCanvasElement>(null);
@@ -17,7 +17,7 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
   const [isDark, setDark] = useState(() => matchMedia("(prefers-color-scheme: dark)").matches);
   const maxPods = Math.max(1, ...machines.map(({ pods }) => pods.length));
   const layout = fieldLayout({ machines: machines.length, maxPods, width_px, height_px: Math.max(320, innerHeight - 460) });
-  const selected = page.selected.value;
+  const selected = dashboard.selected.value;
 
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => entry && setWidth(entry.contentRect.width));
@@ -64,14 +64,14 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
         }}
         onClick={(event) => {
           const { machine, pod } = find(event);
-          if (machine) page.selected.value = pod?.key ?? machine.key;
+          if (machine) dashboard.selected.value = pod?.key ?? machine.key;
         }}
         onKeyDown={(event) => {
           const step = steps[event.key];
           if (step !== undefined) {
             event.preventDefault();
             setCursor(Math.min(machines.length - 1, Math.max(0, cursor + step)));
-          } else if (event.key === "Enter" && machines[cursor]) page.selected.value = machines[cursor].key;
+          } else if (event.key === "Enter" && machines[cursor]) dashboard.selected.value = machines[cursor].key;
         }}
       />
     </div>

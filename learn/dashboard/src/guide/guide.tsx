@@ -1,15 +1,15 @@
 import { useEffect, useRef } from "preact/hooks";
 import { Sentence } from "../labs/text.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { STEPS } from "./scenes.ts";
 import { type GuideState, useGuide } from "./use-guide.ts";
 
 /** A guided tour that shows why etcd needs a quorum. */
 export function Guide() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { guide: words, page: pageWords } = useTexts();
   const guide = useGuide();
-  const { at, step, cast, played } = guide;
+  const { at, step, roles, played } = guide;
   const texts = words.steps[step.name];
   const heading = useRef<HTMLHeadingElement>(null);
   // Move focus here for keyboard and screen reader users.
@@ -17,11 +17,11 @@ export function Guide() {
     if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
   return (
-    <section class="guide" aria-label={words.title} hidden={page.moment.value !== undefined}>
+    <section class="guide" aria-label={words.title} hidden={dashboard.moment.value !== undefined}>
       <header>
         <h2>{words.title}</h2>
         <small>{words.progress(at + 1, STEPS.length)}</small>
-        <button type="button" class="close" aria-label={`${pageWords.close}: ${words.title}`} onClick={() => page.closeGuide()}>
+        <button type="button" class="close" aria-label={`${pageWords.close}: ${words.title}`} onClick={() => dashboard.closeGuide()}>
           ✕
         </button>
       </header>
@@ -30,7 +30,7 @@ export function Guide() {
       </h3>
       {!played?.after && (
         <p>
-          <Sentence of={texts.task(cast)} />
+          <Sentence of={texts.task(roles)} />
         </p>
       )}
       <div role="status">
@@ -47,9 +47,9 @@ export function Guide() {
 }
 
 /** The choices of the current step. */
-function Choices({ guide: { step, cast, played, isReady, begin } }: { guide: GuideState }) {
+function Choices({ guide: { step, roles, played, isReady, begin } }: { guide: GuideState }) {
   const { steps } = useTexts().guide;
-  return steps[step.name].choices(cast).map((label, choice) => (
+  return steps[step.name].choices(roles).map((label, choice) => (
     <button
       key={label}
       type="button"
@@ -64,7 +64,7 @@ function Choices({ guide: { step, cast, played, isReady, begin } }: { guide: Gui
 
 /** Navigation after a step is complete. */
 function After({ guide: { at, goTo } }: { guide: GuideState }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { guide: words } = useTexts();
   const next = useRef<HTMLButtonElement>(null);
   // The focused button has been removed.
@@ -79,7 +79,7 @@ function After({ guide: { at, goTo } }: { guide: GuideState }) {
     );
   return (
     <>
-      <button type="button" class="main" ref={next} onClick={() => (page.panel.value = "labs")}>
+      <button type="button" class="main" ref={next} onClick={() => (dashboard.panel.value = "labs")}>
         {words.goOn}
       </button>
       <button type="button" onClick={() => goTo(0)}>

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Entry, Key, Table } from "@flotilla/recording";
 import { fleetOf } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
-import { castOf, play, STEPS } from "./scenes.ts";
+import { play, rolesOf, STEPS } from "./scenes.ts";
 
 /** Three control plane nodes: which are stopped, which is the leader, and which is partitioned. */
 function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut?: string }) {
@@ -18,7 +18,10 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
 }
 
 /** Returns the requests that a step sends. */
-async function asked(name: (typeof STEPS)[number]["name"], ...[given, alone]: [Parameters<typeof fleet>[0], string?]): Promise<string[]> {
+async function asked(
+  name: (typeof STEPS)[number]["name"],
+  ...[given, isolated]: [Parameters<typeof fleet>[0], string?]
+): Promise<string[]> {
   const calls: string[] = [];
   const requests = {
     apply: async () => void calls.push("apply"),
@@ -27,7 +30,7 @@ async function asked(name: (typeof STEPS)[number]["name"], ...[given, alone]: [P
     inject: async ({ targets }: { targets: string[] }) => void calls.push(`cut ${targets.join(" ")}`),
   } as unknown as Requests;
   const now = fleet(given);
-  await play(STEPS.find((step) => step.name === name)!, now, castOf(now, alone), requests);
+  await play(STEPS.find((step) => step.name === name)!, now, rolesOf(now, isolated), requests);
   return calls;
 }
 
@@ -41,8 +44,8 @@ test("each step reconciles the cluster to its scene, regardless of the previous 
 });
 
 test("a step is complete when the cluster reaches the expected state", () => {
-  const isShown = (name: string, given: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], alone?: string) =>
-    STEPS.find((step) => step.name === name)!.isShown(fleet(given), castOf(fleet(before), alone));
+  const isShown = (name: string, given: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], isolated?: string) =>
+    STEPS.find((step) => step.name === name)!.isShown(fleet(given), rolesOf(fleet(before), isolated));
   assert.ok(!isShown("one", { off: ["cp1"] }, { leader: "cp1" }));
   assert.ok(isShown("one", { off: ["cp1"], leader: "cp3" }, { leader: "cp1" }));
   assert.ok(!isShown("two", { off: ["cp1", "cp2"], leader: "cp3" }, { leader: "cp3" }));

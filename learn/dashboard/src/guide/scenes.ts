@@ -1,7 +1,7 @@
 // The steps of the guided tour: the changes that each makes, and how its completion is detected.
 import { type Fleet, type Machine, podState } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
-import type { Cast } from "../text/guide-en.ts";
+import type { Roles } from "../text/guide-en.ts";
 
 /** The desired state of the control plane nodes during a step. */
 interface Scene {
@@ -12,9 +12,9 @@ interface Scene {
 
 export interface Step {
   name: "write" | "one" | "two" | "cut" | "mend";
-  scene(cast: Cast, names: readonly string[]): Scene;
+  scene(roles: Roles, names: readonly string[]): Scene;
   /** Whether the cluster has reached the state that the step demonstrates. */
-  isShown(fleet: Fleet, before: Cast): boolean;
+  isShown(fleet: Fleet, before: Roles): boolean;
 }
 
 /** The partition expires after this time, even if the tour is abandoned. */
@@ -40,10 +40,10 @@ const isOn = ({ entry }: Machine) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
 /** @param isolated the node that was isolated in an earlier step */
-export function castOf(fleet: Fleet, alone = ""): Cast {
+export function rolesOf(fleet: Fleet, isolated = ""): Roles {
   const running = fleet.controlPlanes.filter(isOn).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";
-  return { leader, other: running.find((name) => name !== leader && name !== alone) ?? "", alone };
+  return { leader, other: running.find((name) => name !== leader && name !== isolated) ?? "", isolated };
 }
 
 export const STEPS: readonly Step[] = [
@@ -67,27 +67,27 @@ export const STEPS: readonly Step[] = [
   },
   {
     name: "cut",
-    scene: ({ alone }) => ({ off: [], cut: alone }),
-    isShown: ({ leader, controlPlanes }, { alone }) =>
+    scene: ({ isolated }) => ({ off: [], cut: isolated }),
+    isShown: ({ leader, controlPlanes }, { isolated }) =>
       leader !== undefined &&
-      leader !== alone &&
+      leader !== isolated &&
       controlPlanes.every(isOn) &&
-      controlPlanes.some(({ name, faults }) => name === alone && faults.length > 0),
+      controlPlanes.some(({ name, faults }) => name === isolated && faults.length > 0),
   },
   {
     name: "mend",
     scene: () => ({ off: [] }),
-    isShown: ({ leader, last, controlPlanes }, { alone }) => {
-      const machine = controlPlanes.find(({ name }) => name === alone);
+    isShown: ({ leader, last, controlPlanes }, { isolated }) => {
+      const machine = controlPlanes.find(({ name }) => name === isolated);
       return leader !== undefined && machine?.faults.length === 0 && last - (machine.member?.last ?? 0) < BEHIND_MAX;
     },
   },
 ];
 
 /** Reconciles the cluster to a step's scene, even if the user has changed it in the meantime. */
-export async function play(step: Step, fleet: Fleet, cast: Cast, requests: Requests): Promise<void> {
+export async function play(step: Step, fleet: Fleet, roles: Roles, requests: Requests): Promise<void> {
   const names = namesOf(fleet);
-  const { off, cut } = step.scene(cast, names);
+  const { off, cut } = step.scene(roles, names);
   if (step.name === "write") await requests.apply(WEB);
   if (fleet.controlPlanes.some(({ faults }) => faults.length > 0)) await requests.heal();
   for (const machine of fleet.controlPlanes) {

@@ -1,13 +1,13 @@
 import { entriesOf } from "@flotilla/recording";
 import { useEffect, useState } from "preact/hooks";
-import { usePage } from "../state/context.ts";
-import type { Cast } from "../text/guide-en.ts";
-import { castOf, play, STEPS, type Step } from "./scenes.ts";
+import { useDashboard } from "../state/context.ts";
+import type { Roles } from "../text/guide-en.ts";
+import { play, rolesOf, STEPS, type Step } from "./scenes.ts";
 
 /** A step that was run, with the nodes' roles before and after. */
 interface Played {
-  before: Cast;
-  after?: Cast;
+  before: Roles;
+  after?: Roles;
   /** Which of the buttons was chosen. */
   choice: number;
 }
@@ -16,7 +16,7 @@ export interface GuideState {
   /** The index of the step. */
   at: number;
   step: Step;
-  cast: Cast;
+  roles: Roles;
   played: Played | undefined;
   /** Whether all workers are ready. */
   isReady: boolean;
@@ -27,34 +27,35 @@ export interface GuideState {
 
 /** Tracks the tour's current step and detects its completion. */
 export function useGuide(): GuideState {
-  const page = usePage();
+  const dashboard = useDashboard();
   const [at, setAt] = useState(0);
-  const [alone, setAlone] = useState("");
+  const [isolated, setAlone] = useState("");
   const [played, setPlayed] = useState<Played>();
-  const fleet = page.fleet.value;
+  const fleet = dashboard.fleet.value;
   const step = STEPS[at]!;
-  const cast = played?.before ?? castOf(fleet, alone);
-  const [cluster] = [...entriesOf(page.table.value, "cluster")].map(([, entry]) => entry);
+  const roles = played?.before ?? rolesOf(fleet, isolated);
+  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
-  const isCalm = step.name === "two" || cluster?.unknown.length === 0;
-  const isOver = page.moment.value === undefined && played !== undefined && !played.after && isCalm && step.isShown(fleet, cast);
+  const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
+  const isOver =
+    dashboard.moment.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
   useEffect(() => {
-    if (isOver) setPlayed({ ...played, after: castOf(fleet, cast.alone) });
+    if (isOver) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
   }, [isOver]);
   return {
-    ...{ at, step, cast, played },
+    ...{ at, step, roles, played },
     isReady: fleet.workers.length > 0 && fleet.workers.every(({ entry }) => entry.ready),
     begin(choice) {
       if (played) return;
-      const before = step.name === "two" ? { ...cast, alone: cast.leader } : cast;
+      const before = step.name === "two" ? { ...roles, alone: roles.leader } : roles;
       setPlayed({ before, choice });
-      play(step, fleet, before, page.requests).catch((error: Error) => {
-        page.answer.value = { ok: false, message: error.message };
+      play(step, fleet, before, dashboard.requests).catch((error: Error) => {
+        dashboard.answer.value = { ok: false, message: error.message };
         setPlayed(undefined);
       });
     },
     goTo(index) {
-      setAlone(cast.alone);
+      setAlone(roles.isolated);
       setPlayed(undefined);
       setAt(index);
     },

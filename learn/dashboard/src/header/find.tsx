@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { findKeys } from "./find-keys.ts";
 
 /** Searches nodes, processes, pods, workloads and Services by substring. */
 export function Find() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const [wanted, setWanted] = useState("");
-  const found = findKeys(page.table.value.keys(), wanted);
+  const found = findKeys(dashboard.table.value.keys(), wanted);
   return (
     <search class="find">
       <input
@@ -26,7 +26,7 @@ export function Find() {
               key={key}
               type="button"
               onClick={() => {
-                page.selected.value = key;
+                dashboard.selected.value = key;
                 setWanted("");
               }}
             >

@@ -1,15 +1,15 @@
 import { entriesOf } from "@flotilla/recording";
-import { usePage, useSettings, useTexts } from "../state/context.ts";
+import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Panel } from "../state/page.ts";
-import type { Tempo } from "../state/ports.ts";
+import type { SpeedControl } from "../state/ports.ts";
 import { LANGUAGES, type Language, THEMES } from "../text/settings.ts";
 import { Find } from "./find.tsx";
 
 export function Header() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const settings = useSettings();
   const texts = useTexts();
-  const [cluster] = [...entriesOf(page.table.value, "cluster")];
+  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")];
   return (
     <header class="top">
       <span class="brand">
@@ -17,7 +17,7 @@ export function Header() {
         Flotilla
       </span>
       {cluster && <span class="cluster">{cluster[1].name}</span>}
-      {page.ports.tempo && <TempoChoice {...page.ports.tempo} />}
+      {dashboard.deps.speedControl && <SpeedSelector {...dashboard.deps.speedControl} />}
       <Find />
       <select
         aria-label={texts.page.language}
@@ -42,16 +42,16 @@ export function Header() {
         ))}
       </select>
       <PanelButton panel="labs" />
-      {page.end === undefined && <PanelButton panel="objects" />}
-      {page.end === undefined && <PanelButton panel="experiments" />}
-      {page.end === undefined && <PanelButton panel="logs" />}
-      {page.ports.loadScreen && (
-        <button type="button" onClick={() => page.openTerminal({})}>
+      {dashboard.end === undefined && <PanelButton panel="objects" />}
+      {dashboard.end === undefined && <PanelButton panel="experiments" />}
+      {dashboard.end === undefined && <PanelButton panel="logs" />}
+      {dashboard.deps.loadScreen && (
+        <button type="button" onClick={() => dashboard.openTerminal({})}>
           {texts.page.terminal}
         </button>
       )}
-      {page.ports.wholePage && (
-        <a class="whole" href={page.ports.wholePage} target="_blank" rel="noreferrer">
+      {dashboard.deps.standaloneUrl && (
+        <a class="whole" href={dashboard.deps.standaloneUrl} target="_blank" rel="noreferrer">
           {texts.site.whole}
         </a>
       )}
@@ -65,28 +65,28 @@ const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 100];
 const SLOW = 0.8;
 
 /** Selects the simulation speed, and shows the actual speed if the browser can't keep up. */
-function TempoChoice({ speed, reached, choose }: Tempo) {
-  const { page } = useTexts();
+function SpeedSelector({ speed, reached, choose }: SpeedControl) {
+  const { page: dashboard } = useTexts();
   const isSlow = reached.value < speed.value * SLOW;
   return (
     <>
       <SpeedList speed={speed} choose={choose} />
       {isSlow && (
-        <small class="reached" title={page.reachedHint}>
-          {page.reached(Number(reached.value.toPrecision(reached.value < 10 ? 1 : 2)))}
+        <small class="reached" title={dashboard.reachedHint}>
+          {dashboard.reached(Number(reached.value.toPrecision(reached.value < 10 ? 1 : 2)))}
         </small>
       )}
     </>
   );
 }
 
-function SpeedList({ speed, choose }: Pick<Tempo, "speed" | "choose">) {
-  const { page } = useTexts();
+function SpeedList({ speed, choose }: Pick<SpeedControl, "speed" | "choose">) {
+  const { page: dashboard } = useTexts();
   return (
     <select
       class="tempo"
-      aria-label={page.speed}
-      title={page.speed}
+      aria-label={dashboard.speed}
+      title={dashboard.speed}
       value={String(speed.value)}
       onChange={(event) => choose(Number(event.currentTarget.value))}
     >
@@ -100,12 +100,12 @@ function SpeedList({ speed, choose }: Pick<Tempo, "speed" | "choose">) {
 }
 
 function PanelButton({ panel }: { panel: Exclude<Panel, "link"> }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const isOpen = page.panel.value === panel;
+  const isOpen = dashboard.panel.value === panel;
   const toggle = () => {
-    page.selected.value = undefined;
-    page.panel.value = isOpen ? undefined : panel;
+    dashboard.selected.value = undefined;
+    dashboard.panel.value = isOpen ? undefined : panel;
   };
   return (
     <button type="button" aria-pressed={isOpen} onClick={toggle}>

@@ -1,14 +1,14 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 /** The playground's navigation links. */
-export function SiteLinks() {
-  const page = usePage();
+export function PlaygroundLinks() {
+  const dashboard = useDashboard();
   const { site, guide } = useTexts();
   return (
     <nav class="site" aria-label={site.title}>
       <span>{site.about}</span>
-      {page.ports.hasGuide && !page.isGuided.value && (
-        <button type="button" onClick={() => page.openGuide()}>
+      {dashboard.deps.hasGuide && !dashboard.isGuided.value && (
+        <button type="button" onClick={() => dashboard.openGuide()}>
           {guide.title}
         </button>
       )}

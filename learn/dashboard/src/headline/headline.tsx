@@ -1,6 +1,6 @@
 import { entriesOf } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
-import { type Fleet, takingPart } from "../state/fleet.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
+import { countActiveMembers, type Fleet } from "../state/fleet.ts";
 import { lastStory } from "../story/incidents.ts";
 import { incidentSentences } from "../story/sentences.ts";
 import { unbroken } from "../story/unbroken.tsx";
@@ -12,15 +12,15 @@ const FRESH_MS = 5 * 60_000;
 
 /** The cluster's state in one sentence, and the last incident. */
 export function Headline() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const fleet = page.fleet.value;
-  const [cluster] = [...entriesOf(page.table.value, "cluster")].map(([, entry]) => entry);
-  const moment = page.moment.value;
-  const story = lastStory(page.incidents.value, (moment ?? page.ports.now()) - FRESH_MS);
+  const fleet = dashboard.fleet.value;
+  const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
+  const moment = dashboard.moment.value;
+  const story = lastStory(dashboard.incidents.value, (moment ?? dashboard.deps.now()) - FRESH_MS);
   const members = fleet.controlPlanes.filter(({ member }) => member);
   // A playground cluster starts on page load, so at first there is no last known state.
-  const isNew = page.ports.tempo && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
+  const isNew = dashboard.deps.speedControl && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
   // Deduplicate sentences that two incidents share, such as "Writes are unavailable."
   const sentences = new Set(story.flatMap((incident) => incidentSentences(incident, texts)));
   return (
@@ -28,7 +28,9 @@ export function Headline() {
       <div>
         <h1>
           {sentence(fleet, cluster?.state, texts)}{" "}
-          {members.length > 0 && <small>{fleet.leader ? texts.now.quorum(takingPart(fleet), members.length) : texts.now.noWrites}</small>}
+          {members.length > 0 && (
+            <small>{fleet.leader ? texts.now.quorum(countActiveMembers(fleet), members.length) : texts.now.noWrites}</small>
+          )}
         </h1>
         <p class="told" aria-live="polite">
           {unbroken([...sentences].join(" "))}
@@ -47,7 +49,7 @@ export function Headline() {
           type="button"
           class="main"
           title={texts.now.killLeaderHint(fleet.leader)}
-          onClick={() => page.act({ action: "kill", target: "etcd-leader" })}
+          onClick={() => dashboard.act({ action: "kill", target: "etcd-leader" })}
         >
           {texts.now.killLeader}
         </button>

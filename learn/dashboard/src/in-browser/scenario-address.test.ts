@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { addressOf } from "./scenario-address.ts";
 
 function setUp(hash: string) {
-  const place = { hash, pathname: "/site/", search: "?part", href: "" } as Location;
+  const location = { hash, pathname: "/site/", search: "?part", href: "" } as Location;
   const written: string[] = [];
-  return { written, ...addressOf(place, (to) => written.push(to)) };
+  return { written, ...addressOf(location, (to) => written.push(to)) };
 }
 
 test("the scenario stays in the URL when the view state is written to it", () => {

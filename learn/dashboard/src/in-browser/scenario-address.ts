@@ -1,19 +1,19 @@
-import type { Ports } from "../state/ports.ts";
+import type { DashboardDeps } from "../state/ports.ts";
 
 /** The fragment of a scenario link: "scenario=…", followed by the view state. */
 const SCENARIO = /^#?scenario=([^&]*)&?/;
 
 /** Reads the scenario from the URL and preserves it there, so that a reload restarts the same scenario. */
-export function addressOf(place: Location, replace: (to: string) => void): Ports["address"] & { scenario: string | undefined } {
-  const packed = SCENARIO.exec(place.hash)?.[1];
+export function addressOf(location: Location, replace: (to: string) => void): DashboardDeps["address"] & { scenario: string | undefined } {
+  const packed = SCENARIO.exec(location.hash)?.[1];
   return {
     scenario: packed && decodeURIComponent(packed),
-    read: () => place.hash.replace(SCENARIO, "#"),
+    read: () => location.hash.replace(SCENARIO, "#"),
     write(hash) {
       const shown = hash.replace("#", "");
       const parts = [packed && `scenario=${packed}`, shown].filter(Boolean).join("&");
-      replace(parts ? `#${parts}` : place.pathname + place.search);
+      replace(parts ? `#${parts}` : location.pathname + location.search);
     },
-    whole: () => place.href,
+    whole: () => location.href,
   };
 }

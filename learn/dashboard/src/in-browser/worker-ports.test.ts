@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type WorkerGiven, workerPorts } from "./worker-ports.ts";
+import { type WorkerOptions, workerDeps } from "./worker-ports.ts";
 
 test("the clock is interpolated between worker messages, but doesn't run ahead of an overloaded cluster", () => {
-  const worker: WorkerGiven["worker"] = { postMessage() {}, onmessage: null };
+  const worker: WorkerOptions["worker"] = { postMessage() {}, onmessage: null };
   let real_ms = 0;
-  const { now } = workerPorts({ worker, real_ms: () => real_ms, now: 0, begin: { labs: "" }, savedPage: async () => "" });
+  const { now } = workerDeps({ worker, real_ms: () => real_ms, now: 0, begin: { labs: "" }, savedPage: async () => "" });
   worker.onmessage!.call(worker as Worker, { data: { kind: "time", now: 5000, speed: 100, reached: 40 } } as MessageEvent);
   real_ms = 100;
   assert.equal(now(), 9000);

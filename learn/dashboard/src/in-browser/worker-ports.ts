@@ -1,11 +1,11 @@
 // Connects the dashboard to a cluster in a Web Worker instead of flotillad.
 import type { Begin, Frame, FromWorker, ToWorker } from "@flotilla/recording";
 import { signal } from "@preact/signals";
-import type { Ports, ScenarioPort, Tempo } from "../state/ports.ts";
+import type { DashboardDeps, ScenarioLink, SpeedControl } from "../state/ports.ts";
 
 type Channel = Pick<Worker, "postMessage" | "onmessage">;
 
-export interface WorkerGiven {
+export interface WorkerOptions {
   worker: Channel;
   /** Monotonic real time. */
   real_ms(): number;
@@ -24,19 +24,19 @@ export interface WorkerGiven {
  * The worker reports the time four times a second, and the clock is interpolated in between. A late report means that the worker is busy
  * and simulated time is slower, so interpolation is capped.
  */
-const UNTOLD_MS_MAX = 250;
+const INTERPOLATION_MS_MAX = 250;
 
 /** Starts the cluster in the worker. */
-export function workerPorts(given: WorkerGiven): Pick<Ports, "now" | "socket" | "fetch" | "download"> & {
-  tempo: Tempo;
-  scenario: ScenarioPort;
+export function workerDeps(given: WorkerOptions): Pick<DashboardDeps, "now" | "socket" | "fetch" | "download"> & {
+  speedControl: SpeedControl;
+  scenario: ScenarioLink;
 } {
   const { worker, real_ms, now, begin, first, savedPage, address } = given;
-  const waiting = new Map<number, (answer: Response) => void>();
+  const waiting = new Map<number, (response: Response) => void>();
   const sockets = new Map<number, WorkerSocket>();
   const speed = signal(1);
   const reached = signal(1);
-  const told = signal<ScenarioPort["told"]["value"]>({});
+  const info = signal<ScenarioLink["info"]["value"]>({});
   let clock = { cluster_ms: now, real_ms: real_ms() };
   let id = 0;
   const post = (message: ToWorker) => worker.postMessage(message);
@@ -47,7 +47,7 @@ export function workerPorts(given: WorkerGiven): Pick<Ports, "now" | "socket" | 
       reached.value = data.reached;
     } else if (data.kind === "scenario") {
       const { kind: _, ...news } = data;
-      told.value = { ...told.peek(), ...news };
+      info.value = { ...info.peek(), ...news };
     } else if (data.kind === "answer") {
       waiting.get(data.id)?.(new Response(data.text, { status: data.status, headers: data.headers }));
       waiting.delete(data.id);
@@ -60,17 +60,17 @@ export function workerPorts(given: WorkerGiven): Pick<Ports, "now" | "socket" | 
     }
   };
   post({ kind: "begin", ...begin });
-  const ask: Ports["fetch"] = (path, { method = "GET", body } = {}) =>
+  const request: DashboardDeps["fetch"] = (path, { method = "GET", body } = {}) =>
     new Promise((resolve) => {
       waiting.set(++id, resolve);
       post({ kind: "request", id, method, path, ...(typeof body === "string" && { body }) });
     });
   return {
-    now: () => clock.cluster_ms + Math.min(real_ms() - clock.real_ms, UNTOLD_MS_MAX) * reached.peek(),
-    fetch: ask,
+    now: () => clock.cluster_ms + Math.min(real_ms() - clock.real_ms, INTERPOLATION_MS_MAX) * reached.peek(),
+    fetch: request,
     async download(path) {
-      const [page, answer] = await Promise.all([savedPage(), ask(path)]);
-      const cluster = await answer.text();
+      const [page, response] = await Promise.all([savedPage(), request(path)]);
+      const cluster = await response.text();
       const link = document.createElement("a");
       link.href = URL.createObjectURL(new Blob([page.replace("RECORDING", () => cluster)], { type: "text/html" }));
       link.download = `cluster-${new Date(clock.cluster_ms).toISOString().slice(0, 19).replaceAll(":", "-")}.html`;
@@ -85,14 +85,14 @@ export function workerPorts(given: WorkerGiven): Pick<Ports, "now" | "socket" | 
       // The dashboard uses no other members of WebSocket.
       return socket as unknown as WebSocket;
     },
-    tempo: { speed, reached, choose: (wanted) => post({ kind: "speed", speed: wanted }) },
+    speedControl: { speed, reached, choose: (wanted) => post({ kind: "speed", speed: wanted }) },
     scenario: {
-      told,
+      info,
       ...(address && {
         async link(question) {
-          const answer = await ask("scenario", { method: "POST", body: JSON.stringify({ question }) });
-          const text = await answer.text();
-          if (!answer.ok) throw new Error((JSON.parse(text) as { message: string }).message);
+          const response = await request("scenario", { method: "POST", body: JSON.stringify({ question }) });
+          const text = await response.text();
+          if (!response.ok) throw new Error((JSON.parse(text) as { message: string }).message);
           return `${address}#scenario=${text}`;
         },
       }),

@@ -1,17 +1,17 @@
 import type { Classroom } from "@flotilla/labs/classroom.ts";
-import { StartAtHome } from "../panel/at-home.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { StartLocalCluster } from "../panel/at-home.tsx";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 export function LabList({ classroom: { labs, student } }: { classroom: Classroom }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   /** Whether this cluster only exists in the browser. */
-  const isPretended = page.ports.tempo !== undefined;
+  const isSimulated = dashboard.deps.speedControl !== undefined;
   const { labs: words } = useTexts();
-  const { controlPlanes, workers } = page.fleet.value;
+  const { controlPlanes, workers } = dashboard.fleet.value;
   const start = (lab: string) => {
-    page.labs.send({ action: "start", lab });
+    dashboard.labs.send({ action: "start", lab });
     // Open a terminal for the lab's commands, without focusing it: the learner reads first.
-    if (page.terminals.value.length === 0) page.openTerminal({ isQuiet: true });
+    if (dashboard.terminals.value.length === 0) dashboard.openTerminal({ isQuiet: true });
   };
   return (
     <>
@@ -19,7 +19,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
       <ul class="experiments">
         {labs.map(({ number, name, title, minutes, needs, done, steps }) => {
           const isLargeEnough = controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
-          const fits = isLargeEnough && !(needs.realMachines && isPretended);
+          const fits = isLargeEnough && !(needs.realMachines && isSimulated);
           const missing = isLargeEnough ? words.needsRealMachines : words.needs(needs.controlPlanes, needs.workers);
           const about = [words.minutes(minutes), done > 0 && words.progress(done, steps)].filter(Boolean).join(" · ");
           return (
@@ -34,7 +34,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           );
         })}
       </ul>
-      {isPretended && labs.some(({ needs }) => needs.realMachines) && <StartAtHome about={words.atHome} />}
+      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={words.atHome} />}
       <label class="student">
         {words.student}{" "}
         <input
@@ -42,7 +42,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           maxLength={100}
           onChange={({ currentTarget: field }) => {
             const name = field.value.trim();
-            if (name) page.labs.send({ action: "student", name });
+            if (name) dashboard.labs.send({ action: "student", name });
             else field.value = student;
           }}
         />
@@ -50,7 +50,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
       </label>
       {labs.some(({ done }) => done > 0) && (
         <p class="results">
-          <button type="button" onClick={() => page.labs.send({ action: "results" })}>
+          <button type="button" onClick={() => dashboard.labs.send({ action: "results" })}>
             {words.results}
           </button>{" "}
           <small>{words.resultsHint}</small>

@@ -1,14 +1,14 @@
 import type { Classroom } from "@flotilla/labs/classroom.ts";
 import type { LabView } from "@flotilla/labs/view.ts";
 import { useEffect, useRef } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { DoneStep } from "./done-step.tsx";
-import { PresentStep } from "./present-step.tsx";
+import { CurrentStep } from "./present-step.tsx";
 import { Text } from "./text.tsx";
 
 /** The lab in progress: completed steps and the current one. */
 export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { labs: words } = useTexts();
   const { title, intro, steps, count, minutes } = lab;
   const done = steps.filter(({ result }) => result);
@@ -36,13 +36,13 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
       <p class="spoken" role="status">
         {present ? words.step(done.length + 1, count, present.title) : words.finished(minutes ?? "")}
       </p>
-      {present && !classroom.isIncomplete && <PresentStep key={done.length} step={present} number={done.length + 1} count={count} />}
+      {present && !classroom.isIncomplete && <CurrentStep key={done.length} step={present} number={done.length + 1} count={count} />}
       {minutes && <p class="finished">{words.finished(minutes)}</p>}
       <div class="actions">
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.send({ action: "stop" })}>
+        <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "stop" })}>
           {words.stop}
         </button>
-        <button type="button" disabled={classroom.working !== undefined} onClick={() => page.labs.send({ action: "reset" })}>
+        <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "reset" })}>
           {words.reset}
         </button>
       </div>

@@ -1,19 +1,19 @@
 import { useEffect } from "preact/hooks";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { Lab } from "./lab.tsx";
 import { LabList } from "./lab-list.tsx";
 import { Sentence } from "./text.tsx";
 
 /** The list of labs, or the lab in progress. */
 export function Labs() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const isFile = page.end !== undefined;
+  const isFile = dashboard.end !== undefined;
   useEffect(() => {
-    if (!isFile) page.labs.follow(texts);
+    if (!isFile) dashboard.labs.follow(texts);
   }, [texts]);
-  useEffect(() => () => page.labs.leave(), []);
+  useEffect(() => () => dashboard.labs.leave(), []);
   return (
     <>
       <PanelHeader title={texts.page.labs} />
@@ -30,7 +30,7 @@ export function Labs() {
 
 function Content() {
   const { labs: words, details } = useTexts();
-  const classroom = usePage().labs.classroom.value;
+  const classroom = useDashboard().labs.classroom.value;
   if (!classroom) return <p class="note">{details.loading}</p>;
   if (classroom.labs.length === 0) return <p class="note">{words.none}</p>;
   const { lab, working, isBusy } = classroom;

@@ -1,11 +1,11 @@
 import type { QuestionView, StepView } from "@flotilla/labs/view.ts";
 import { useState } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 
 /** The learner's current step. */
-export function PresentStep({ step, number, count }: { step: StepView; number: number; count: number }) {
-  const page = usePage();
+export function CurrentStep({ step, number, count }: { step: StepView; number: number; count: number }) {
+  const dashboard = useDashboard();
   const { labs: words } = useTexts();
   return (
     <section class="present">
@@ -22,7 +22,7 @@ export function PresentStep({ step, number, count }: { step: StepView; number: n
       </div>
       {step.hasMoreHints && (
         <div class="actions">
-          <button type="button" onClick={() => page.labs.send({ action: "hint" })}>
+          <button type="button" onClick={() => dashboard.labs.send({ action: "hint" })}>
             {step.hints.length === 0 ? words.hint : words.anotherHint}
           </button>
         </div>
@@ -32,14 +32,14 @@ export function PresentStep({ step, number, count }: { step: StepView; number: n
 }
 
 function Questions({ questions }: { questions: readonly QuestionView[] }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { labs: words } = useTexts();
   const [typed, setTyped] = useState<Record<string, string>>({});
   const answer = (event: Event) => {
     event.preventDefault();
     for (const { name, answer } of questions) {
       const value = typed[name]?.trim();
-      if (value && value !== answer) page.labs.send({ action: "answer", question: name, value });
+      if (value && value !== answer) dashboard.labs.send({ action: "answer", question: name, value });
     }
   };
   return (

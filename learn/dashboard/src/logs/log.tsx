@@ -1,34 +1,34 @@
 import type { Key, LogLine } from "@flotilla/recording";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { nameOf } from "../text/names.ts";
 
 /** How often a log is polled in the live view. */
-const LOOK_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** Debounces log requests while the timeline is dragged. */
-const REST_MS = 150;
+const DEBOUNCE_MS = 150;
 
 /** One of the side-by-side logs. */
 export function Log({ of, color, remove }: { of: Key; color: number; remove(): void }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const moment = page.moment.value;
+  const moment = dashboard.moment.value;
   const list = useRef<HTMLOListElement>(null);
   const [lines, setLines] = useState<readonly LogLine[]>();
   useEffect(() => {
     let wanted = true;
     let cancel = () => {};
-    const look = async () => {
+    const poll = async () => {
       // Ignore errors and keep the last lines: the dashboard already shows when flotillad is unreachable.
-      await page.requests.lines(of, moment).then(
+      await dashboard.requests.lines(of, moment).then(
         (found) => wanted && setLines(found),
         () => {},
       );
-      if (wanted && moment === undefined) cancel = page.ports.after(LOOK_MS, look);
+      if (wanted && moment === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
-    if (moment === undefined) void look();
-    else cancel = page.ports.after(REST_MS, look);
+    if (moment === undefined) void poll();
+    else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
     return () => {
       wanted = false;
       cancel();

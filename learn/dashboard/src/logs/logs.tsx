@@ -1,6 +1,6 @@
 import type { Key } from "@flotilla/recording";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Fleet } from "../state/fleet.ts";
 import { componentName, nameOf } from "../text/names.ts";
 import { Log } from "./log.tsx";
@@ -10,11 +10,11 @@ const PODS_MAX = 200;
 
 /** Several logs side by side, each up to the displayed time. */
 export function Logs() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const fleet = page.fleet.value;
-  const chosen = page.logs.value ?? storeOf(fleet);
-  const remove = (key: Key) => (page.logs.value = chosen.filter((other) => other !== key));
+  const fleet = dashboard.fleet.value;
+  const chosen = dashboard.logs.value ?? etcdProcesses(fleet);
+  const remove = (key: Key) => (dashboard.logs.value = chosen.filter((other) => other !== key));
   const machines = [...fleet.controlPlanes, ...fleet.workers];
   return (
     <>
@@ -25,7 +25,7 @@ export function Logs() {
           aria-label={texts.logs.add}
           value=""
           onChange={({ currentTarget: field }) => {
-            page.logs.value = [...chosen, field.value as Key];
+            dashboard.logs.value = [...chosen, field.value as Key];
             field.value = "";
           }}
         >
@@ -56,5 +56,5 @@ export function Logs() {
   );
 }
 
-const storeOf = ({ controlPlanes }: Fleet): readonly Key[] =>
+const etcdProcesses = ({ controlPlanes }: Fleet): readonly Key[] =>
   controlPlanes.flatMap(({ processes }) => processes.filter(({ component }) => component === "etcd").map(({ key }) => key));

@@ -4,10 +4,10 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 const FLIGHT_MS = 650;
 
 /** Animates pods to their new positions (FLIP). `positions` must change whenever a pod is added, removed or scheduled. */
-export function useFlight(container: RefObject<HTMLElement | null>, places: string): void {
-  const before = useRef({ places, rects: new Map<string | undefined, DOMRect>() });
+export function useFlight(container: RefObject<HTMLElement | null>, positions: string): void {
+  const before = useRef({ places: positions, rects: new Map<string | undefined, DOMRect>() });
   // The DOM still has the old positions during render, and the new ones when the effect runs.
-  if (before.current.places !== places) before.current = { places, rects: rectsIn(container.current) };
+  if (before.current.places !== positions) before.current = { places: positions, rects: rectsIn(container.current) };
   useLayoutEffect(() => {
     const { rects } = before.current;
     if (rects.size === 0 || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
@@ -19,7 +19,7 @@ export function useFlight(container: RefObject<HTMLElement | null>, places: stri
       element.animate([{ transform: from }, { transform: "none" }], { duration: FLIGHT_MS, easing: "cubic-bezier(.3,.1,.2,1)" });
     }
     rects.clear();
-  }, [places]);
+  }, [positions]);
 }
 
 const podsIn = (container: HTMLElement | null) => container?.querySelectorAll<HTMLElement>(".pod") ?? [];

@@ -1,7 +1,7 @@
 import { useRef } from "preact/hooks";
 import { Field } from "../field/field.tsx";
 import { Network } from "../network/network.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { useFlight } from "./flight.ts";
 import { MachineColumn } from "./machine-column.tsx";
 import { Pods } from "./pods.tsx";
@@ -14,7 +14,7 @@ const MAX_NAMED_PODS = 12;
 
 /** The cluster: a column for each node, and the network links above them. */
 export function Machines() {
-  const fleet = usePage().fleet.value;
+  const fleet = useDashboard().fleet.value;
   const texts = useTexts();
   const columns = useRef<HTMLElement>(null);
   const asField = fleet.workers.length > MAX_WORKERS || fleet.pods > MAX_PODS;

@@ -1,12 +1,12 @@
 import type { MemberEntry } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Fleet } from "../state/fleet.ts";
-import { wholeNumber } from "../text/clock-time.ts";
+import { formatInteger } from "../text/clock-time.ts";
 import { Tape } from "./tape.tsx";
 
 /** An etcd member, with its role and the tail of its Raft log. */
 export function Member({ name, member, fleet }: { name: string; member: MemberEntry; fleet: Fleet }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const key = `member/${name}` as const;
   const behind = fleet.committed - member.committed;
@@ -18,14 +18,14 @@ export function Member({ name, member, fleet }: { name: string; member: MemberEn
       class="member"
       data-role={member.role}
       data-leads={fleet.leader === name}
-      data-marked={page.marked.value.has(key)}
-      data-selected={page.selected.value === key}
-      onClick={() => (page.selected.value = key)}
+      data-marked={dashboard.marked.value.has(key)}
+      data-selected={dashboard.selected.value === key}
+      onClick={() => (dashboard.selected.value = key)}
     >
       <span class="role">{role}</span>
       <Tape member={member} end={fleet.last} />
       <span class="index">
-        <span title={log}>{wholeNumber(member.committed, texts.locale)}</span>
+        <span title={log}>{formatInteger(member.committed, texts.locale)}</span>
         <span class="spoken">{log}</span>
         <span>{texts.machines.term(member.term)}</span>
         {behind > 20 && <em>{texts.machines.behind(behind)}</em>}

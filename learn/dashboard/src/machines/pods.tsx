@@ -1,10 +1,10 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { type Pod, podState } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
 
 /** A node's pods. `small` pods are squares whose names appear only as tooltips. */
 export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   return (
     <ul class={small ? "pods small" : "pods"} aria-label={texts.machines.pods(pods.length)}>
@@ -18,11 +18,11 @@ export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) 
               class="pod"
               data-key={pod.key}
               data-state={podState(pod)}
-              data-selected={page.selected.value === pod.key || page.selected.value === pod.entry.owner}
-              data-marked={page.marked.value.has(pod.key)}
+              data-selected={dashboard.selected.value === pod.key || dashboard.selected.value === pod.entry.owner}
+              data-marked={dashboard.marked.value.has(pod.key)}
               aria-label={small ? label : undefined}
               title={label}
-              onClick={() => (page.selected.value = pod.key)}
+              onClick={() => (dashboard.selected.value = pod.key)}
             >
               {!small && (
                 <>

@@ -1,5 +1,5 @@
 import type { TrafficEntry } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Machine } from "../state/fleet.ts";
 import { componentName } from "../text/names.ts";
 
@@ -11,14 +11,19 @@ export function Process(given: {
   traffic: TrafficEntry | undefined;
 }) {
   const { machine, process, leads } = given;
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const { key, component, entry } = process;
   const name = componentName(component, texts);
   const traffic = component === "kube-apiserver" && entry.state === "running" ? given.traffic : undefined;
   return (
-    <div class="process" data-state={entry.state} data-selected={page.selected.value === key} data-marked={page.marked.value.has(key)}>
-      <button type="button" class="process-name" onClick={() => (page.selected.value = key)}>
+    <div
+      class="process"
+      data-state={entry.state}
+      data-selected={dashboard.selected.value === key}
+      data-marked={dashboard.marked.value.has(key)}
+    >
+      <button type="button" class="process-name" onClick={() => (dashboard.selected.value = key)}>
         <i class="lamp" />
         <span>{name}</span>
         {entry.state !== "running" && <span class="state">{texts.states[entry.state]}</span>}
@@ -29,12 +34,12 @@ export function Process(given: {
           </span>
         )}
       </button>
-      {page.moment.value === undefined && entry.state !== "exited" && (
+      {dashboard.moment.value === undefined && entry.state !== "exited" && (
         <button
           type="button"
           class="kill"
           aria-label={texts.machines.kill(`${component}@${machine}`)}
-          onClick={() => page.act({ action: "kill", target: `${component}@${machine}` })}
+          onClick={() => dashboard.act({ action: "kill", target: `${component}@${machine}` })}
         >
           {texts.machines.killShort}
         </button>

@@ -29,7 +29,7 @@ const round = (value: number) => Math.round(value * 10) / 10;
 
 /** Links between etcd members are always drawn, all others only when they have a fault. */
 export function arcsOf(anchors: readonly Anchor[], members: readonly string[], faults: readonly LinkFault[]): Arc[] {
-  const places = new Map(anchors.map(({ name, x }) => [name, x]));
+  const positions = new Map(anchors.map(({ name, x }) => [name, x]));
   const widest = Math.max(0, ...anchors.map(({ x }) => x)) - Math.min(...anchors.map(({ x }) => x));
   const links = new Map<string, Omit<Arc, "path">>();
   members.forEach((a, at) => {
@@ -37,7 +37,7 @@ export function arcsOf(anchors: readonly Anchor[], members: readonly string[], f
   });
   for (const fault of faults) links.set(`${fault.a} ${fault.b}`, { a: fault.a, b: fault.b, fault });
   return [...links.values()].flatMap((link) => {
-    const [from, to] = [places.get(link.a), places.get(link.b)];
+    const [from, to] = [positions.get(link.a), positions.get(link.b)];
     return from === undefined || to === undefined ? [] : [{ ...link, path: pathBetween(from, to, widest) }];
   });
 }

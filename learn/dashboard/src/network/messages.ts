@@ -3,7 +3,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { Fleet } from "../state/fleet.ts";
 import { type Anchor, type Arc, pathBetween } from "./arcs.ts";
 
-const WAY_MS = 420;
+const TRAVEL_MS = 420;
 /** Maximum number of dots in flight. More would be indistinguishable. */
 const LIMIT = 24;
 
@@ -19,10 +19,10 @@ export function useMessages(strip: RefObject<HTMLElement | null>, anchors: reado
     before.current = { last, ...(leader !== undefined && { leader }) };
     const container = strip.current;
     if (!grown || !leader || !container || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-    const places = new Map(anchors.map(({ name, x }) => [name, x]));
-    const widest = Math.max(...places.values()) - Math.min(...places.values());
+    const positions = new Map(anchors.map(({ name, x }) => [name, x]));
+    const widest = Math.max(...positions.values()) - Math.min(...positions.values());
     const send = (kind: string, from: string, to: string, delay: number) => {
-      const [start, end] = [places.get(from), places.get(to)];
+      const [start, end] = [positions.get(from), positions.get(to)];
       const link = arcs.find(({ a, b }) => (a === from && b === to) || (a === to && b === from));
       if (link?.fault?.action.startsWith("cut")) return;
       if (start === undefined || end === undefined || container.querySelectorAll(".message").length >= LIMIT) return;
@@ -30,19 +30,19 @@ export function useMessages(strip: RefObject<HTMLElement | null>, anchors: reado
       dot.className = `message ${kind}`;
       dot.style.offsetPath = `path("${pathBetween(start, end, widest)}")`;
       container.append(dot);
-      const way = dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], {
-        duration: WAY_MS,
+      const animation = dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], {
+        duration: TRAVEL_MS,
         delay,
         easing: "ease-in-out",
         // With a forwards fill, Firefox would retain the dot until the tab is closed.
         fill: "backwards",
       });
-      way.onfinish = () => dot.remove();
+      animation.onfinish = () => dot.remove();
     };
     for (const { name, member, traffic } of fleet.controlPlanes) {
       if (name === leader) continue;
       if (traffic && traffic.writes > 0) send("request", name, leader, 0);
-      if (member?.role === "follower" || member?.role === "learner") send("entry", leader, name, WAY_MS / 2);
+      if (member?.role === "follower" || member?.role === "learner") send("entry", leader, name, TRAVEL_MS / 2);
     }
   }, [fleet.last, fleet.leader]);
 }

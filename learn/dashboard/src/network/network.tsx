@@ -1,6 +1,6 @@
 import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { linkFaults } from "../state/links.ts";
 import { type Anchor, arcsOf, STRIP_HEIGHT_PX } from "./arcs.ts";
 import { Flag } from "./flag.tsx";
@@ -11,13 +11,13 @@ import { useMessages } from "./messages.ts";
  * duplicates information shown elsewhere, so it is hidden from screen readers.
  */
 export function Network({ columns, names }: { columns: RefObject<HTMLElement | null>; names: string }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const anchors = useAnchors(columns, names);
   const strip = useRef<HTMLDivElement>(null);
-  const fleet = page.fleet.value;
+  const fleet = dashboard.fleet.value;
   const members = fleet.controlPlanes.filter(({ member }) => member).map(({ name }) => name);
-  const arcs = arcsOf(anchors, members, linkFaults(page.table.value));
+  const arcs = arcsOf(anchors, members, linkFaults(dashboard.table.value));
   useMessages(strip, anchors, arcs, fleet);
   return (
     <div class="network" ref={strip} style={{ height: `${STRIP_HEIGHT_PX}px` }}>
@@ -25,7 +25,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
       <svg width="100%" height={STRIP_HEIGHT_PX}>
         {arcs.map(({ a, b, path, fault }) => {
           const title = [texts.machines.link(a, b), fault?.action].filter(Boolean).join(": ");
-          const select = () => (page.selected.value = `link/${a}/${b}`);
+          const select = () => (dashboard.selected.value = `link/${a}/${b}`);
           return (
             // In SVG, names of attributes are case-sensitive, so it is "tabindex".
             // biome-ignore lint/a11y/useSemanticElements: a drawing can't contain a button
@@ -35,7 +35,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
               role="button"
               tabindex={0}
               aria-label={title}
-              aria-pressed={page.selected.value === `link/${a}/${b}`}
+              aria-pressed={dashboard.selected.value === `link/${a}/${b}`}
               data-broken={fault ? (fault.action.startsWith("cut") ? "cut" : "slow") : undefined}
               onClick={select}
               onKeyDown={(event) => {

@@ -1,4 +1,4 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import type { Edited } from "../state/editor.ts";
 import { Why } from "../why/why.tsx";
 import { ProblemText } from "./problem.tsx";
@@ -6,7 +6,7 @@ import { YamlField } from "./yaml-field.tsx";
 
 /** The YAML editor for an existing object or for new ones. */
 export function Editor({ edited }: { edited: Edited }) {
-  const { editor: state } = usePage();
+  const { editor: state } = useDashboard();
   const texts = useTexts();
   const { editor } = texts;
   const draft = state.draft.value;

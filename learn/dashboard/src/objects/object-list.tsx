@@ -1,7 +1,7 @@
 import type { ObjectList as Listed, ObjectKind } from "@flotilla/recording";
 import { useEffect, useState } from "preact/hooks";
 import { OpenLink } from "../open/open-links.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 const REFRESH_MS = 3000;
 const NAMESPACES = "v1/namespaces";
@@ -17,7 +17,7 @@ interface Loaded {
 
 /** Lists the objects of a kind, and polls every few seconds. */
 function useObjects(type: string, namespace: string): Loaded {
-  const page = usePage();
+  const dashboard = useDashboard();
   const [loaded, setLoaded] = useState<Loaded>({ kinds: [], namespaces: [] });
   useEffect(() => {
     let wanted = true;
@@ -25,15 +25,15 @@ function useObjects(type: string, namespace: string): Loaded {
     const load = async () => {
       try {
         const [kinds, list, spaces] = await Promise.all([
-          page.requests.kinds(),
-          page.requests.list(type, namespace || undefined),
-          page.requests.list(NAMESPACES),
+          dashboard.requests.kinds(),
+          dashboard.requests.list(type, namespace || undefined),
+          dashboard.requests.list(NAMESPACES),
         ]);
         if (wanted) setLoaded({ kinds, namespaces: spaces.rows.map(({ name }) => name), list });
       } catch (error) {
         if (wanted) setLoaded((last) => ({ ...last, problem: (error as Error).message }));
       }
-      if (wanted) cancel = page.ports.after(REFRESH_MS, load);
+      if (wanted) cancel = dashboard.deps.after(REFRESH_MS, load);
     };
     setLoaded(({ kinds, namespaces }) => ({ kinds, namespaces }));
     void load();
@@ -47,10 +47,10 @@ function useObjects(type: string, namespace: string): Loaded {
 
 /** What `kubectl get` prints, for any kind. A click opens an object in the editor. */
 export function ObjectList() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { editor } = useTexts();
   const [filter, setFilter] = useState("");
-  const [type, namespace] = [page.editor.type.value, page.editor.namespace.value];
+  const [type, namespace] = [dashboard.editor.type.value, dashboard.editor.namespace.value];
   const { kinds, namespaces, list, problem } = useObjects(type, namespace);
   const isNamespaced = kinds.find((kind) => kind.type === type)?.namespaced ?? true;
   const rows = list?.rows.filter((row) => `${row.namespace} ${row.name}`.includes(filter)) ?? [];
@@ -66,7 +66,7 @@ export function ObjectList() {
           value={filter}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />
-        <button type="button" onClick={() => page.editor.open("new")}>
+        <button type="button" onClick={() => dashboard.editor.open("new")}>
           {editor.new}
         </button>
       </div>
@@ -83,7 +83,7 @@ export function ObjectList() {
 }
 
 function ChooseKind({ kinds }: Pick<Loaded, "kinds">) {
-  const { type } = usePage().editor;
+  const { type } = useDashboard().editor;
   return (
     <select aria-label={useTexts().editor.kind} value={type.value} onChange={(event) => (type.value = event.currentTarget.value)}>
       {kinds.map(({ type, kind, group }) => (
@@ -96,7 +96,7 @@ function ChooseKind({ kinds }: Pick<Loaded, "kinds">) {
 }
 
 function ChooseNamespace({ namespaces }: Pick<Loaded, "namespaces">) {
-  const { namespace } = usePage().editor;
+  const { namespace } = useDashboard().editor;
   const { editor } = useTexts();
   return (
     <select aria-label={editor.namespace} value={namespace.value} onChange={(event) => (namespace.value = event.currentTarget.value)}>
@@ -108,19 +108,19 @@ function ChooseNamespace({ namespaces }: Pick<Loaded, "namespaces">) {
   );
 }
 
-interface RowsGiven extends Pick<Listed, "columns" | "rows"> {
+interface RowsProps extends Pick<Listed, "columns" | "rows"> {
   type: string;
   /** Whether there is a column for the namespace, because the objects are in several. */
   withNamespace: boolean;
 }
 
-function Rows({ type, columns, rows, withNamespace }: RowsGiven) {
-  const page = usePage();
+function Rows({ type, columns, rows, withNamespace }: RowsProps) {
+  const dashboard = useDashboard();
   const { editor } = useTexts();
   const served = SERVED[type];
   const name = (row: Listed["rows"][number]) => (
     <>
-      <button type="button" onClick={() => page.editor.open({ type, name: row.name, namespace: row.namespace })}>
+      <button type="button" onClick={() => dashboard.editor.open({ type, name: row.name, namespace: row.namespace })}>
         {row.name}
       </button>
       {served && <OpenLink of={`${served}/${row.namespace}/${row.name}`} />}

@@ -1,9 +1,9 @@
 import type { Problem } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 /** An API server error with the fields that it names, and a merge button on a conflict. */
 export function ProblemText({ problem: { message, causes = [], merged } }: { problem: Problem }) {
-  const { editor: state } = usePage();
+  const { editor: state } = useDashboard();
   const { editor } = useTexts();
   // With several fields, the message ends with a list of them: 'Deployment "web" is invalid: [spec.replicas: …, …]'.
   const summary = causes.length > 1 ? message.split(": [")[0] : message;

@@ -1,11 +1,11 @@
 import { useEffect, useRef } from "preact/hooks";
-import { usePage } from "../state/context.ts";
+import { useDashboard } from "../state/context.ts";
 import type { Draft } from "../state/editor.ts";
 import { indentationAfter, positionOf } from "./lines.ts";
 
 /** The text of an object. It is a plain text field, so that keyboards and screen readers work with it as with any other. */
 export function YamlField({ label, draft: { text, hidden, problem } }: { label: string; draft: Draft }) {
-  const { editor } = usePage();
+  const { editor } = useDashboard();
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []);
   // Move the cursor to the position of the error.

@@ -1,5 +1,5 @@
 import type { Key } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { servedIn, urlsOf } from "./addresses.ts";
 
 /** The others are in the list of objects. */
@@ -7,9 +7,9 @@ const LIMIT = 8;
 
 /** Links that open a Service or an Ingress. Only in the live view. */
 export function OpenLinks({ of }: { of: Key }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { open } = useTexts();
-  const urls = page.moment.value === undefined ? urlsOf(of, page.table.value) : [];
+  const urls = dashboard.moment.value === undefined ? urlsOf(of, dashboard.table.value) : [];
   return urls.length === 0 ? null : (
     <section>
       <h3>{open.title}</h3>
@@ -24,17 +24,17 @@ export function OpenLinks({ of }: { of: Key }) {
 
 /** A short link beside the name of an object. */
 export function OpenLink({ of }: { of: Key }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { open } = useTexts();
-  const url = urlsOf(of, page.table.value)[0];
+  const url = urlsOf(of, dashboard.table.value)[0];
   return url ? <Link url={url} text={open.short} /> : null;
 }
 
 /** All user Services and Ingresses that a browser can open. */
 export function Served() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { open } = useTexts();
-  const served = page.moment.value === undefined ? servedIn(page.table.value) : [];
+  const served = dashboard.moment.value === undefined ? servedIn(dashboard.table.value) : [];
   return served.length === 0 ? null : (
     <section class="served">
       <h2>{open.title}</h2>
@@ -42,7 +42,7 @@ export function Served() {
         {served.slice(0, LIMIT).map(({ key, url }) => (
           <li key={url}>
             <Link url={url} />
-            <button type="button" onClick={() => (page.selected.value = key)}>
+            <button type="button" onClick={() => (dashboard.selected.value = key)}>
               {open[key.startsWith("ingress/") ? "ingress" : "service"]}
             </button>
           </li>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { useTexts } from "../state/context.ts";
 
-interface LoadedGiven<T> {
+interface LoadedProps<T> {
   title: string;
   /** A cache key: the content is reloaded when it changes. */
   of: string;
@@ -13,7 +13,7 @@ interface LoadedGiven<T> {
 }
 
 /** A collapsible section that is loaded when expanded. */
-export function Loaded<T>({ title, of, load, show, children }: LoadedGiven<T>) {
+export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
   const { details } = useTexts();
   const [open, setOpen] = useState(false);
   const [result, setResult] = useState<{ found: T } | { problem: string }>();

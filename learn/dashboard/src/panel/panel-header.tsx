@@ -1,12 +1,12 @@
 import { useEffect, useRef } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 /**
  * The side panel's title. It takes focus whenever it changes, so that keyboard navigation continues there and phones scroll to it. Closing
  * the panel restores the previous focus.
  */
 export function PanelHeader({ title, about, close }: { title: string; about?: string; close?: () => void }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const heading = useRef<HTMLHeadingElement>(null);
   const before = useRef<Element | null>(null);
@@ -17,7 +17,7 @@ export function PanelHeader({ title, about, close }: { title: string; about?: st
   }, [title]);
   const onClose = () => {
     if (close) close();
-    else page.panel.value = undefined;
+    else dashboard.panel.value = undefined;
     if (before.current instanceof HTMLElement) before.current.focus();
   };
   return (

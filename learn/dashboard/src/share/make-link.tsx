@@ -1,23 +1,23 @@
 import { useState } from "preact/hooks";
 import { Sentence } from "../labs/text.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 /** Browsers accept much longer URLs, but mail clients and messengers truncate them. */
 const CHARACTERS_MAX = 2000;
 
 /** Creates a link to a copy of this cluster, with a question for the recipient. */
 export function MakeLink() {
-  const { ports } = usePage();
+  const { deps } = useDashboard();
   const { site, page } = useTexts();
   const [question, setQuestion] = useState("");
   const [made, setMade] = useState<{ link: string } | { problem: string }>();
   const make = async () => {
     try {
-      if (!ports.scenario?.link) throw new Error("this cluster can't be shared");
-      const link = await ports.scenario.link(question.trim());
+      if (!deps.scenario?.link) throw new Error("this cluster can't be shared");
+      const link = await deps.scenario.link(question.trim());
       // Some browsers deny clipboard access. The link can still be copied manually.
-      await ports.copy(link).catch(() => {});
+      await deps.copy(link).catch(() => {});
       setMade({ link });
     } catch (error) {
       setMade({ problem: (error as Error).message });
@@ -43,7 +43,7 @@ export function MakeLink() {
           <textarea class="yaml" readOnly aria-label={site.link} value={made.link} />
           <p>
             {site.inPage}{" "}
-            <button type="button" class="shell" onClick={() => ports.copy(elementOf(made.link))}>
+            <button type="button" class="shell" onClick={() => deps.copy(elementOf(made.link))}>
               {page.copy}
             </button>
           </p>

@@ -1,10 +1,10 @@
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 
 /** The question from the scenario link that opened this cluster. */
 export function Question() {
-  const { scenario } = usePage().ports;
+  const { scenario } = useDashboard().deps;
   const { site } = useTexts();
-  const { question, problem } = scenario?.told.value ?? {};
+  const { question, problem } = scenario?.info.value ?? {};
   if (problem)
     return (
       <p class="asked" role="alert" data-ok={false}>

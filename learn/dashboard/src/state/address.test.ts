@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readPlace, writePlace } from "./address.ts";
+import { formatViewState, parseViewState } from "./address.ts";
 
 test("the URL fragment encodes the time, the comparison time and the selection", () => {
   const place = { at: 1_760_000_000_123, with: 1_760_000_000_000, on: "pod/default/web-1" } as const;
-  assert.equal(writePlace(place), "#at=1760000000123&with=1760000000000&on=pod/default/web-1");
-  assert.deepEqual(readPlace(writePlace(place)), place);
+  assert.equal(formatViewState(place), "#at=1760000000123&with=1760000000000&on=pod/default/web-1");
+  assert.deepEqual(parseViewState(formatViewState(place)), place);
 });
 
 test("an empty or invalid fragment selects the live view", () => {
-  assert.equal(writePlace({}), "");
-  assert.deepEqual(readPlace(""), {});
-  assert.deepEqual(readPlace("#at=soon&on=x"), {});
+  assert.equal(formatViewState({}), "");
+  assert.deepEqual(parseViewState(""), {});
+  assert.deepEqual(parseViewState("#at=soon&on=x"), {});
 });

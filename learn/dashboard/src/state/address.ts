@@ -1,7 +1,7 @@
 // The view state, encoded in the URL fragment: "at=1760000000000&on=member/cp1". A copied URL shows the same time.
 import type { Selected } from "./page.ts";
 
-export interface Place {
+export interface ViewState {
   /** The displayed time. Undefined: live. */
   at?: number;
   /** The time to compare with. */
@@ -10,7 +10,7 @@ export interface Place {
   on?: Selected;
 }
 
-export function readPlace(hash: string): Place {
+export function parseViewState(hash: string): ViewState {
   const values = new URLSearchParams(hash.replace(/^#/, ""));
   const moment = (name: string) => {
     const value = Number(values.get(name) ?? Number.NaN);
@@ -25,8 +25,8 @@ export function readPlace(hash: string): Place {
   };
 }
 
-export function writePlace(place: Place): string {
-  const parts = Object.entries(place).flatMap(([name, value]) =>
+export function formatViewState(viewState: ViewState): string {
+  const parts = Object.entries(viewState).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${typeof value === "number" ? Math.round(value) : encodeURI(value)}`],
   );
   return parts.length > 0 ? `#${parts.join("&")}` : "";

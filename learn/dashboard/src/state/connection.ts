@@ -1,11 +1,11 @@
 // Connections to flotillad. They reconnect automatically, since flotillad may restart.
 import type { Frame } from "@flotilla/recording";
-import type { Ports } from "./ports.ts";
+import type { DashboardDeps } from "./ports.ts";
 
 export type Connection = "connecting" | "open" | "lost";
 
 /** A connection that carries text in both directions. */
-export interface Line {
+export interface ReconnectingSocket {
   /** Messages sent while disconnected are dropped. */
   send(text: string): void;
   close(): void;
@@ -15,17 +15,17 @@ const RETRY = { first_ms: 250, last_ms: 4000 };
 
 /** Keeps a WebSocket open, reconnecting with exponential backoff. */
 export function keepConnected(
-  ports: Ports,
+  deps: DashboardDeps,
   path: string,
   onText: (text: string) => void,
   onState: (state: Connection) => void,
   retry = RETRY,
-): Line {
+): ReconnectingSocket {
   let wait_ms = retry.first_ms;
   let socket: WebSocket;
   let cancel = () => {};
   const connect = () => {
-    socket = ports.socket(path);
+    socket = deps.socket(path);
     socket.onmessage = ({ data }) => {
       wait_ms = retry.first_ms;
       onState("open");
@@ -33,7 +33,7 @@ export function keepConnected(
     };
     socket.onclose = () => {
       onState("lost");
-      cancel = ports.after(wait_ms, connect);
+      cancel = deps.after(wait_ms, connect);
       wait_ms = Math.min(wait_ms * 2, retry.last_ms);
     };
   };
@@ -50,5 +50,8 @@ export function keepConnected(
 }
 
 /** Follows the stream of frames. */
-export const followStream = (ports: Ports, onFrame: (frame: Frame) => void, onState: (state: Connection) => void): Line =>
-  keepConnected(ports, "stream", (text) => onFrame(JSON.parse(text) as Frame), onState);
+export const followStream = (
+  deps: DashboardDeps,
+  onFrame: (frame: Frame) => void,
+  onState: (state: Connection) => void,
+): ReconnectingSocket => keepConnected(deps, "stream", (text) => onFrame(JSON.parse(text) as Frame), onState);

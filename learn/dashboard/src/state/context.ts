@@ -3,19 +3,19 @@ import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Texts } from "../text/en.ts";
 import type { Settings } from "../text/settings.ts";
-import type { Page } from "./page.ts";
+import type { Dashboard } from "./page.ts";
 
-export interface Given {
-  page: Page;
+export interface ContextValue {
+  page: Dashboard;
   settings: Settings;
 }
-export const PageContext = createContext<Given | undefined>(undefined);
+export const DashboardContext = createContext<ContextValue | undefined>(undefined);
 
-function useGiven(): Given {
-  const given = useContext(PageContext);
+function useContextValue(): ContextValue {
+  const given = useContext(DashboardContext);
   if (!given) throw new Error("this view is not inside of PageContext.Provider");
   return given;
 }
-export const usePage = (): Page => useGiven().page;
-export const useSettings = (): Settings => useGiven().settings;
-export const useTexts = (): Texts => useGiven().settings.texts.value;
+export const useDashboard = (): Dashboard => useContextValue().page;
+export const useSettings = (): Settings => useContextValue().settings;
+export const useTexts = (): Texts => useContextValue().settings.texts.value;

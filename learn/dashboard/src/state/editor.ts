@@ -1,7 +1,7 @@
 // The object editor's state. Unapplied drafts are kept across navigation.
 import type { ActionReply, ObjectRef, Problem } from "@flotilla/recording";
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import { NotDone, type Requests } from "./requests.ts";
+import { RejectedError, type Requests } from "./requests.ts";
 
 /** What is edited: an object, or a text from which new ones are made. */
 export type Edited = ObjectRef | "new";
@@ -39,7 +39,7 @@ const SECRETS = "v1/secrets";
 const idOf = (edited: Edited): string => (edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`);
 
 /** @param notify called with the reply to each change, and without one when the next change is sent */
-export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">, tell: (reply?: ActionReply) => void): Editor {
+export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">, notify: (reply?: ActionReply) => void): Editor {
   const edited = signal<Edited | undefined>();
   const draft = signal<Draft | undefined>();
   const busy = signal(false);
@@ -85,10 +85,10 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
       const [of, sent] = [edited.peek(), draft.peek()];
       if (!of || !sent || sent.hidden || busy.peek()) return;
       busy.value = true;
-      tell();
+      notify();
       try {
         const { before, text } = sent;
-        tell(await (of === "new" ? requests.apply(text) : requests.edit({ before, text })));
+        notify(await (of === "new" ? requests.apply(text) : requests.edit({ before, text })));
         if (of === "new") keep(of, { ...EMPTY, before: text, text });
         else await load(of, of.type === SECRETS);
       } catch (error) {
@@ -104,4 +104,4 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
   };
 }
 
-const problemOf = (error: unknown): Problem => (error instanceof NotDone ? error.problem : { message: (error as Error).message });
+const problemOf = (error: unknown): Problem => (error instanceof RejectedError ? error.problem : { message: (error as Error).message });

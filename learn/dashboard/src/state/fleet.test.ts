@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, MemberEntry, Table } from "@flotilla/recording";
-import { fleetOf, takingPart } from "./fleet.ts";
+import { countActiveMembers, fleetOf } from "./fleet.ts";
 
 const member = (role: MemberEntry["role"], term: number, last: number): MemberEntry => ({
   role,
@@ -57,6 +57,6 @@ test("nodes are sorted numerically, with their processes and pods", () => {
 test("of two members that claim leadership, the one with the higher term wins", () => {
   assert.equal(fleetOf(table).leader, "cp2");
   assert.equal(fleetOf(table).last, 12);
-  assert.equal(takingPart(fleetOf(table)), 1, "the one with the lower term is cut off");
+  assert.equal(countActiveMembers(fleetOf(table)), 1, "the one with the lower term is cut off");
   assert.equal(fleetOf(new Map()).leader, undefined);
 });

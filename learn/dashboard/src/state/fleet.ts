@@ -82,7 +82,7 @@ export function fleetOf(table: Table): Fleet {
 }
 
 /** Counts the members that participate in the current term. A partitioned member soon becomes a candidate or stays in an earlier term. */
-export function takingPart({ controlPlanes, leader }: Fleet): number {
+export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
   const term = controlPlanes.find(({ name }) => name === leader)?.member?.term ?? 0;
   return controlPlanes.filter(({ member }) => member && !["unreachable", "candidate"].includes(member.role) && member.term >= term).length;
 }
@@ -100,10 +100,10 @@ function hit(entry: Entry): Set<string> {
 }
 
 /** Transient statuses. An unready pod with any other status has a problem. */
-const PASSING = /^(Pending|ContainerCreating|PodInitializing|Init:\d|Running)/;
+const TRANSIENT = /^(Pending|ContainerCreating|PodInitializing|Init:\d|Running)/;
 
 export function podState({ entry }: Pod): "ready" | "waiting" | "leaving" | "broken" {
   if (entry.status === "Terminating") return "leaving";
   if (entry.ready || entry.status === "Completed") return "ready";
-  return PASSING.test(entry.status) ? "waiting" : "broken";
+  return TRANSIENT.test(entry.status) ? "waiting" : "broken";
 }

@@ -1,5 +1,5 @@
 import { type ReadonlySignal, signal } from "@preact/signals";
-import type { Ports } from "./ports.ts";
+import type { DashboardDeps } from "./ports.ts";
 
 /** The state of the guided tour. */
 export interface Guide {
@@ -13,7 +13,7 @@ export interface Guide {
 /** The localStorage key that records whether the tour was closed. */
 const GUIDE = "guide";
 
-export function createGuide({ hasGuide, storage }: Pick<Ports, "hasGuide" | "storage">): Guide {
+export function createGuide({ hasGuide, storage }: Pick<DashboardDeps, "hasGuide" | "storage">): Guide {
   const isGuided = signal(hasGuide === true && storage.getItem(GUIDE) !== "closed");
   const show = (isOpen: boolean) => {
     isGuided.value = isOpen;

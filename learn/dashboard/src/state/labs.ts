@@ -1,9 +1,9 @@
 // The cluster's labs. `flotilla lab follow` runs them, and the dashboard renders its updates.
-import type { Classroom, ClassroomNews, LabCommand } from "@flotilla/labs/classroom.ts";
+import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs/classroom.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Texts } from "../text/en.ts";
-import { keepConnected, type Line } from "./connection.ts";
-import type { Ports } from "./ports.ts";
+import { keepConnected, type ReconnectingSocket } from "./connection.ts";
+import type { DashboardDeps } from "./ports.ts";
 
 /** Each connection spawns a process, so reconnect slowly. */
 const RETRY_MS = 4000;
@@ -22,33 +22,33 @@ export interface Labs {
 
 export type Reply = { ok: true; reply: { command: string; message: string } } | { ok: false; message: string };
 
-export function createLabs(ports: Ports, tell: (reply: Reply) => void): Labs {
+export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void): Labs {
   const classroom = signal<Classroom | undefined>();
-  let line: Line | undefined;
+  let socket: ReconnectingSocket | undefined;
   let followed = "";
-  const end = () => {
-    line?.close();
-    line = undefined;
+  const disconnect = () => {
+    socket?.close();
+    socket = undefined;
     followed = "";
   };
   return {
     classroom,
     follow({ locale, labs: words }) {
       if (followed === locale) return;
-      end();
+      disconnect();
       followed = locale;
       const show = (text: string) => {
-        const news = JSON.parse(text) as ClassroomNews;
-        if ("classroom" in news) classroom.value = news.classroom;
-        else if ("results" in news) ports.saveFile(news.results.name, news.results.text);
-        else if ("problem" in news) tell({ ok: false, message: news.problem });
-        else tell({ ok: true, reply: { command: news.command, message: words.did[news.done] } });
+        const update = JSON.parse(text) as ClassroomUpdate;
+        if ("classroom" in update) classroom.value = update.classroom;
+        else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
+        else if ("problem" in update) notify({ ok: false, message: update.problem });
+        else notify({ ok: true, reply: { command: update.command, message: words.did[update.done] } });
       };
-      line = keepConnected(ports, `labs?language=${locale}`, show, () => {}, { first_ms: RETRY_MS, last_ms: RETRY_MS });
+      socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, { first_ms: RETRY_MS, last_ms: RETRY_MS });
     },
     leave() {
-      if (!classroom.peek()?.lab && !classroom.peek()?.working) end();
+      if (!classroom.peek()?.lab && !classroom.peek()?.working) disconnect();
     },
-    send: (command) => line?.send(JSON.stringify(command)),
+    send: (command) => socket?.send(JSON.stringify(command)),
   };
 }

@@ -6,7 +6,7 @@ import { applyFrame, type ClusterEvent, type Frame, type Key, type Table, type T
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { findIncidents, type Incident } from "../story/incidents.ts";
 import { type Actions, type Answer, createActions } from "./actions.ts";
-import { readPlace, writePlace } from "./address.ts";
+import { formatViewState, parseViewState } from "./address.ts";
 import { type Connection, followStream } from "./connection.ts";
 import { createEditor, type Editor } from "./editor.ts";
 import { EventLog } from "./event-log.ts";
@@ -14,7 +14,7 @@ import { type Fleet, fleetOf } from "./fleet.ts";
 import { createGuide, type Guide } from "./guide.ts";
 import { createLabs, type Labs } from "./labs.ts";
 import { createPast } from "./past.ts";
-import type { Ports } from "./ports.ts";
+import type { DashboardDeps } from "./ports.ts";
 import { recordedRequests } from "./recorded.ts";
 import { createRequests, type Requests } from "./requests.ts";
 import { createTerminals, type Terminals } from "./terminals.ts";
@@ -25,8 +25,8 @@ export type Selected = Key | `link/${string}/${string}`;
 /** The side panels. */
 export type Panel = "labs" | "objects" | "experiments" | "logs" | "link";
 
-export interface Page extends Guide, Terminals, Actions {
-  ports: Ports;
+export interface Dashboard extends Guide, Terminals, Actions {
+  deps: DashboardDeps;
   requests: Requests;
   connection: ReadonlySignal<Connection>;
   latest: ReadonlySignal<Table>;
@@ -66,30 +66,30 @@ export interface Page extends Guide, Terminals, Actions {
   marked: Signal<ReadonlySet<Key>>;
 }
 
-export function createPage(ports: Ports): Page {
-  const { recorded } = ports;
-  const requests = recorded ? recordedRequests(recorded) : createRequests(ports);
-  const place = readPlace(ports.address.read());
+export function createDashboard(deps: DashboardDeps): Dashboard {
+  const { recorded } = deps;
+  const requests = recorded ? recordedRequests(recorded) : createRequests(deps);
+  const viewState = parseViewState(deps.address.read());
   const connection = signal<Connection>("connecting");
   const latest = signal<Table>(new Map());
   const eventsVersion = signal(0);
   const events = new EventLog();
-  const moment = signal(place.at ?? recorded?.to);
-  const comparedMoment = signal(place.with);
-  const selected = signal<Selected | undefined>(place.on);
-  const past = createPast({ ports, requests, events, changed: () => eventsVersion.value++ });
+  const moment = signal(viewState.at ?? recorded?.to);
+  const comparedMoment = signal(viewState.with);
+  const selected = signal<Selected | undefined>(viewState.on);
+  const past = createPast({ deps, requests, events, changed: () => eventsVersion.value++ });
   const shown = past.tableAt(moment);
   const table = computed(() => (moment.value === undefined ? latest.value : (shown.value ?? latest.value)));
   const event = signal<ClusterEvent | undefined>();
   const panel = signal<Panel | undefined>();
   const actions = createActions(requests);
 
-  effect(() => ports.address.write(writePlace({ at: moment.value, with: comparedMoment.value, on: selected.value })));
+  effect(() => deps.address.write(formatViewState({ at: moment.value, with: comparedMoment.value, on: selected.value })));
   effect(() => {
     if (selected.value) panel.value = undefined;
   });
   effect(() => {
-    if (ports.scenario?.told.value.isInLab) panel.value = "labs";
+    if (deps.scenario?.info.value.isInLab) panel.value = "labs";
   });
   const show = (frame: Frame) => {
     latest.value = applyFrame(latest.value, frame);
@@ -101,19 +101,19 @@ export function createPage(ports: Ports): Page {
     connection.value = "open";
     show(tableAt(recorded.frames, recorded.to));
   } else {
-    followStream(ports, show, (state) => {
+    followStream(deps, show, (state) => {
       connection.value = state;
     });
   }
 
-  const tell = (answer: Answer | undefined) => {
+  const notify = (answer: Answer | undefined) => {
     actions.answer.value = answer;
   };
   return {
-    ...createGuide(ports),
+    ...createGuide(deps),
     ...createTerminals(),
     ...actions,
-    ports,
+    deps,
     requests,
     connection,
     latest,
@@ -134,9 +134,9 @@ export function createPage(ports: Ports): Page {
     loadSince: past.loadSince,
     selected,
     panel,
-    editor: createEditor(requests, (reply) => tell(reply && { ok: true, reply })),
+    editor: createEditor(requests, (reply) => notify(reply && { ok: true, reply })),
     logs: signal<readonly Key[] | undefined>(undefined),
-    labs: createLabs(ports, tell),
+    labs: createLabs(deps, notify),
     event,
     trace: followTrace(event, requests),
     marked: signal<ReadonlySet<Key>>(new Set()),

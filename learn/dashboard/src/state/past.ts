@@ -2,7 +2,7 @@
 import { applyFrame, type Table } from "@flotilla/recording";
 import { effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { EventLog } from "./event-log.ts";
-import type { Ports } from "./ports.ts";
+import type { DashboardDeps } from "./ports.ts";
 import type { Requests } from "./requests.ts";
 
 /** How much of the past is loaded at once. */
@@ -19,8 +19,8 @@ export interface Past {
   tableAt(moment: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
-export function createPast(given: { ports: Ports; requests: Requests; events: EventLog; changed(): void }): Past {
-  const { ports, requests, events, changed } = given;
+export function createPast(given: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
+  const { deps, requests, events, changed } = given;
   const start: Signal<number> = signal(0);
   const thinned = signal(false);
   let loadedFrom = Number.POSITIVE_INFINITY;
@@ -41,7 +41,7 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
       changed();
     } catch {
       // If the server is down, the stream fails too, and the next connection reloads the history.
-      ports.after(RETRY_MS, () => mine === connection && loadedFrom > to && void load(from, to));
+      deps.after(RETRY_MS, () => mine === connection && loadedFrom > to && void load(from, to));
     } finally {
       loading = false;
     }
@@ -64,26 +64,26 @@ export function createPast(given: { ports: Ports; requests: Requests; events: Ev
     },
     tableAt(moment) {
       const table = signal<Table | undefined>();
-      let asking = false;
+      let inFlight = false;
       // Coalesces requests: while the timeline is dragged, only the latest time is fetched.
-      const ask = async () => {
+      const fetchLatest = async () => {
         const wanted = moment.peek();
-        if (wanted === undefined || asking) return;
-        asking = true;
+        if (wanted === undefined || inFlight) return;
+        inFlight = true;
         let failed = false;
         try {
           const frame = await requests.table(wanted);
           if (moment.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
           failed = true; // the dashboard already shows that the server is unreachable, so just retry
-          await new Promise<void>((resolve) => ports.after(RETRY_MS, resolve));
+          await new Promise<void>((resolve) => deps.after(RETRY_MS, resolve));
         }
-        asking = false;
-        if (failed || moment.peek() !== wanted) void ask();
+        inFlight = false;
+        if (failed || moment.peek() !== wanted) void fetchLatest();
       };
       effect(() => {
         if (moment.value === undefined) table.value = undefined;
-        else void ask();
+        else void fetchLatest();
       });
       return table;
     },

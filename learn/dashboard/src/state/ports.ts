@@ -18,7 +18,7 @@ export type OpenScreen = (
 ) => Screen;
 
 /** The speed of a playground cluster's simulated time. */
-export interface Tempo {
+export interface SpeedControl {
   /** Simulated seconds per real second. */
   speed: ReadonlySignal<number>;
   /** The actual speed, which is lower if the browser can't keep up. */
@@ -27,15 +27,15 @@ export interface Tempo {
 }
 
 /** A playground cluster's scenario link. */
-export interface ScenarioPort {
+export interface ScenarioLink {
   /** The scenario's question or error, and whether a saved cluster has a lab in progress. */
-  told: ReadonlySignal<{ question?: string; problem?: string; isInLab?: boolean }>;
+  info: ReadonlySignal<{ question?: string; problem?: string; isInLab?: boolean }>;
   /** Creates a link to a copy of this cluster. Unavailable in a saved file, which has no public URL. */
   link?(question: string): Promise<string>;
 }
 
 /** The dashboard's browser dependencies, which tests replace. */
-export interface Ports {
+export interface DashboardDeps {
   /** Unix milliseconds. The browser and flotillad run on the same host, so their clocks agree. */
   now(): number;
   /** Calls `action` once after this time. Returns a function that cancels it. */
@@ -55,14 +55,14 @@ export interface Ports {
   /** Loads the terminal emulator. If undefined, terminals are disabled. */
   loadScreen?(): Promise<{ openScreen: OpenScreen }>;
   /** Only set in the playground. */
-  tempo?: Tempo;
-  scenario?: ScenarioPort;
+  speedControl?: SpeedControl;
+  scenario?: ScenarioLink;
   /** Whether to show the playground's navigation links. */
-  hasSite?: boolean;
+  hasNavigation?: boolean;
   /** Whether to offer the guided tour, which stops and partitions nodes. */
   hasGuide?: boolean;
   /** The standalone URL, if the dashboard is embedded in another page. */
-  wholePage?: string;
+  standaloneUrl?: string;
   /** A recording to show instead of a live cluster. */
   recorded?: Excerpt;
 }

@@ -1,13 +1,13 @@
 // Serves the dashboard's requests from a recording's excerpt instead of a cluster.
 import { type Excerpt, objectAt, tableAt, traceOf } from "@flotilla/recording";
-import { Refused, type Requests } from "./requests.ts";
+import { HttpError, type Requests } from "./requests.ts";
 
-const missing = (what: string) => new Refused(404, `${what} isn't in this file`);
+const missing = (what: string) => new HttpError(404, `${what} isn't in this file`);
 
 export function recordedRequests(recorded: Excerpt): Requests {
   const { from: start, to: end, frames, events, thinned, objects } = recorded;
   const fixed = async () => {
-    throw new Refused(409, "a recording can't be changed");
+    throw new HttpError(409, "a recording can't be changed");
   };
   const past = {
     history: async (from: number, to: number) => ({ start, events: events.filter(({ at }) => at >= from && at <= to), thinned }),

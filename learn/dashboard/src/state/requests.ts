@@ -20,10 +20,10 @@ import type {
   Problem,
   Trace,
 } from "@flotilla/recording";
-import type { Ports } from "./ports.ts";
+import type { DashboardDeps } from "./ports.ts";
 
 /** An HTTP error response, with the server's message. */
-export class Refused extends Error {
+export class HttpError extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
     super(message);
@@ -32,7 +32,7 @@ export class Refused extends Error {
 }
 
 /** A request that the API server rejected. */
-export class NotDone extends Error {
+export class RejectedError extends Error {
   readonly problem: Problem;
   constructor(problem: Problem) {
     super(problem.message);
@@ -71,7 +71,7 @@ export interface Requests {
   heal(fault?: Key<"fault">): Promise<ActionReply>;
 }
 
-export function createRequests({ fetch }: Pick<Ports, "fetch">): Requests {
+export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Requests {
   const send = async (path: string, init?: RequestInit): Promise<Response> => {
     const response = await fetch(path, init);
     if (response.ok) return response;
@@ -82,21 +82,21 @@ export function createRequests({ fetch }: Pick<Ports, "fetch">): Requests {
     } catch {
       // Not JSON, so the response is probably from a proxy. Use its text as is.
     }
-    throw new Refused(response.status, message || response.statusText);
+    throw new HttpError(response.status, message || response.statusText);
   };
   const json = async <T>(path: string, init?: RequestInit): Promise<T> => (await send(path, init)).json() as Promise<T>;
   const post = <T = ActionReply>(path: string, body: unknown) =>
     json<T>(path, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
   const outcome = async <T>(reply: Promise<Outcome<T>>): Promise<T> => {
     const found = await reply;
-    if ("problem" in found) throw new NotDone(found.problem);
+    if ("problem" in found) throw new RejectedError(found.problem);
     return found.done;
   };
   const unlessMissing = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
     try {
       return await work();
     } catch (error) {
-      if (error instanceof Refused && error.status === 404) return undefined;
+      if (error instanceof HttpError && error.status === 404) return undefined;
       throw error;
     }
   };

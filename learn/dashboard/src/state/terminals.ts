@@ -1,7 +1,7 @@
 import { type Signal, signal } from "@preact/signals";
 
 /** Where a terminal's shell runs: on the host, on a node or in a pod. */
-export interface TerminalPlace {
+export interface TerminalTarget {
   id: number;
   machine?: string;
   pod?: string;
@@ -17,8 +17,8 @@ export interface Typed {
 }
 
 export interface Terminals {
-  terminals: Signal<readonly TerminalPlace[]>;
-  openTerminal(place: Omit<TerminalPlace, "id">): void;
+  terminals: Signal<readonly TerminalTarget[]>;
+  openTerminal(target: Omit<TerminalTarget, "id">): void;
   /** What is written into a terminal as soon as its shell is ready. */
   typed: Signal<Typed | undefined>;
   /** Writes commands into a terminal of the host, without running them. */
@@ -26,11 +26,11 @@ export interface Terminals {
 }
 
 export function createTerminals(): Terminals {
-  const terminals = signal<readonly TerminalPlace[]>([]);
+  const terminals = signal<readonly TerminalTarget[]>([]);
   const typed = signal<Typed | undefined>();
-  const openTerminal = (place: Omit<TerminalPlace, "id">): number => {
+  const openTerminal = (target: Omit<TerminalTarget, "id">): number => {
     const id = 1 + Math.max(0, ...terminals.value.map((terminal) => terminal.id));
-    terminals.value = [...terminals.value, { id, ...place }];
+    terminals.value = [...terminals.value, { id, ...target }];
     return id;
   };
   return {

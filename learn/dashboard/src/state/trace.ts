@@ -22,7 +22,7 @@ export function followTrace(
 }
 
 /** Returns the component that performs a step of a trace. */
-export function partOf({ what, machine, subject }: TraceStep, table: Table): Key | undefined {
+export function componentOfStep({ what, machine, subject }: TraceStep, table: Table): Key | undefined {
   const leader = (component: string) => {
     const entry = [...entriesOf(table, "leader")].find(([key]) => key === `leader/${component}`)?.[1];
     return entry && (`process/${entry.machine}/${component}` as const);

@@ -15,22 +15,22 @@ const failover: ClusterEvent[] = [
   { at: 1242, type: "probe", probe: "writes", ok: true },
   { at: 2100, type: "process-started", process: "process/cp2/etcd", pid: 8 },
 ];
-const told = (events: ClusterEvent[], texts = en) => findIncidents(events).map((incident) => incidentSentences(incident, texts).join(" "));
+const info = (events: ClusterEvent[], texts = en) => findIncidents(events).map((incident) => incidentSentences(incident, texts).join(" "));
 
 test("a killed etcd leader: the new leader and the duration of the write outage", () => {
-  assert.deepEqual(told(failover), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms."]);
-  assert.deepEqual(told(failover, es), [
+  assert.deepEqual(info(failover), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms."]);
+  assert.deepEqual(info(failover, es), [
     "Se mató: etcd en cp2. cp3 fue elegido líder tras 183 ms. Las escrituras no estuvieron disponibles durante 240 ms.",
   ]);
 });
 
 test("the first failed write starts before the kill that fails it", () => {
   const events = failover.map((event) => (event.type === "probe" && !event.ok ? { ...event, at: 970 } : event)).sort((a, b) => a.at - b.at);
-  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 272 ms."]);
+  assert.deepEqual(info(events), ["etcd on cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 272 ms."]);
 });
 
 test("an election in progress is reported", () => {
-  assert.deepEqual(told(failover.slice(0, 4)), ["etcd on cp2 was killed. No leader has been elected yet. Writes are unavailable."]);
+  assert.deepEqual(info(failover.slice(0, 4)), ["etcd on cp2 was killed. No leader has been elected yet. Writes are unavailable."]);
 });
 
 test("an election is attributed to the leader's kill, even if controllers exited during it", () => {
@@ -39,7 +39,7 @@ test("an election is attributed to the leader's kill, even if controllers exited
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 6000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 5.0 s.", "The controllers on cp1 exited."]);
+  assert.deepEqual(info(events), ["etcd on cp2 was killed. cp3 was elected after 5.0 s.", "The controllers on cp1 exited."]);
 });
 
 test("a killed node: its process exits and the takeovers are attributed to it", () => {
@@ -48,7 +48,7 @@ test("a killed node: its process exits and the takeovers are attributed to it", 
     { at: 5, type: "process-exited", process: "process/cp1/kube-scheduler", pid: 7 },
     { at: 9000, type: "leader-changed", component: "kube-scheduler", machine: "cp2" },
   ];
-  assert.deepEqual(told(events), ["cp1 was killed. cp2 became the scheduler leader after 9.0 s."]);
+  assert.deepEqual(info(events), ["cp1 was killed. cp2 became the scheduler leader after 9.0 s."]);
 });
 
 test("a new leader is attributed to what hit the previous one, not to later incidents", () => {
@@ -57,7 +57,7 @@ test("a new leader is attributed to what hit the previous one, not to later inci
     { at: 500, type: "fault-started", fault: "fault/1", action: "cut", targets: ["machine/cp2", "machine/cp3"] },
     { at: 1700, type: "leader-changed", component: "kube-scheduler", machine: "cp2" },
   ];
-  assert.deepEqual(told(events), [
+  assert.deepEqual(info(events), [
     "The scheduler on cp1 was paused. cp2 became the scheduler leader after 1.7 s.",
     "cp2 was partitioned from cp3.",
   ]);
@@ -68,7 +68,7 @@ test("a process that exits by itself", () => {
     { at: 0, type: "process-exited", process: "process/cp1/kube-apiserver", pid: 7 },
     { at: 812, type: "process-started", process: "process/cp1/kube-apiserver", pid: 8 },
   ];
-  assert.deepEqual(told(events), ["The API server on cp1 exited. It recovered after 812 ms."]);
+  assert.deepEqual(info(events), ["The API server on cp1 exited. It recovered after 812 ms."]);
 });
 
 test("a fault, and unrelated events much later", () => {
@@ -76,7 +76,7 @@ test("a fault, and unrelated events much later", () => {
     { at: 0, type: "fault-started", fault: "fault/1", action: "cut", targets: ["machine/cp1", "machine/cp2"] },
     { at: 90_000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["cp1 was partitioned from cp2."]);
+  assert.deepEqual(info(events), ["cp1 was partitioned from cp2."]);
 });
 
 test("a node partitioned from two others is one incident, which ends with the last cut", () => {
@@ -90,9 +90,9 @@ test("a node partitioned from two others is one incident, which ends with the la
     { at: 137, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
     { at: 20_000, type: "fault-ended", fault: "fault/1" },
   ];
-  assert.deepEqual(told(events), ["cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms."], "writes stood still before");
+  assert.deepEqual(info(events), ["cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms."], "writes stood still before");
   const ended: ClusterEvent = { at: 21_000, type: "fault-ended", fault: "fault/2" };
-  assert.deepEqual(told([...events, ended]), [
+  assert.deepEqual(info([...events, ended]), [
     "cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms. The fault lasted 21.0 s.",
   ]);
 });
@@ -105,8 +105,8 @@ test("a stopped node is one incident, not one per process", () => {
     { at: 1000, type: "machine-changed", machine: "machine/cp2", state: "dead" },
     { at: 1900, type: "role-changed", member: "member/cp1", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["cp2 was stopped. cp1 was elected after 900 ms."]);
-  assert.deepEqual(told([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was stopped. cp1 was elected after 900 ms."]);
+  assert.deepEqual(info(events), ["cp2 was stopped. cp1 was elected after 900 ms."]);
+  assert.deepEqual(info([...events.slice(0, 1), ...events.slice(4)]), ["cp2 was stopped. cp1 was elected after 900 ms."]);
 });
 
 test("an election is attributed to a member's kill, even if the previous leader is unknown and controllers exited meanwhile", () => {
@@ -115,7 +115,7 @@ test("an election is attributed to a member's kill, even if the previous leader 
     { at: 4500, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 5000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
   ];
-  assert.deepEqual(told(events), ["etcd on cp2 was killed. cp3 was elected after 4.0 s.", "The controllers on cp1 exited."]);
+  assert.deepEqual(info(events), ["etcd on cp2 was killed. cp3 was elected after 4.0 s.", "The controllers on cp1 exited."]);
 });
 
 test("the last story starts with the user's action, even if a process exited seconds later", () => {

@@ -8,7 +8,7 @@ export interface Incident {
   /** What a fault does: "cut", "delay 100ms". */
   action?: string;
   /** The node that was partitioned from all other targets. */
-  alone?: Key;
+  isolated?: Key;
   /** The faults that are still active. */
   faults?: Key[];
   /** How long the fault lasted. */
@@ -40,17 +40,17 @@ const covers = (target: Key, process: Key) =>
   target === process ||
   (target.startsWith("machine/") && machineOf(target) === machineOf(process)) ||
   (target.startsWith("member/") && process === `process/${machineOf(target)}/etcd`);
-const hitsStore = ({ targets }: Incident) => targets.some((target) => target.endsWith("/etcd"));
+const hitsEtcd = ({ targets }: Incident) => targets.some((target) => target.endsWith("/etcd"));
 
 /** Returns the incidents in these events, oldest first. */
 export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
   const incidents: Incident[] = [];
   let leader: string | undefined;
   /** Start of the current write outage. The first failed write often starts just before the action that fails it. */
-  let standing: number | undefined;
+  let outageStart: number | undefined;
   const begin = (at: number, cause: Incident["cause"], targets: readonly Key[], action?: string) => {
     const hitLeader = leader !== undefined && targets.some((target) => covers(target, `process/${leader}/etcd`));
-    const writes = standing !== undefined && at - standing <= BEFORE_MS && { writes: { from: standing } };
+    const writes = outageStart !== undefined && at - outageStart <= BEFORE_MS && { writes: { from: outageStart } };
     incidents.push({ at, cause, targets, hitLeader, takeovers: [], ...(action !== undefined && { action }), ...writes });
   };
   for (const event of events) {
@@ -95,7 +95,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         // Other incidents may have followed the one that hit the leader. For example, controllers exit if the election takes long.
         const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
         // If the previous leader is unknown, assume it was the member that was hit last.
-        const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsStore) ?? open;
+        const cause = recent.findLast((one) => one.hitLeader) ?? recent.findLast(hitsEtcd) ?? open;
         if (cause) cause.election ??= { machine, after_ms: event.at - cause.at, same: machine === leader };
         leader = machine;
         break;
@@ -109,7 +109,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       }
       case "probe":
         if (event.probe !== WRITES) break;
-        standing = event.ok ? undefined : event.at;
+        outageStart = event.ok ? undefined : event.at;
         if (!event.ok && open) open.writes ??= { from: event.at };
         if (event.ok) for (const { writes } of incidents) if (writes) writes.until ??= event.at;
         break;
@@ -121,9 +121,9 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
 /** Merges the per-link faults that partition one node from several others into one incident. */
 function joinCut(last: Incident | undefined, { at, action, targets, fault }: FaultStarted): boolean {
   if (last?.cause !== "fault" || last.action !== "cut" || action !== "cut" || at - last.at > SAME_CAUSE_MS) return false;
-  const shared = targets.filter((target) => (last.alone ? target === last.alone : last.targets.includes(target)));
+  const shared = targets.filter((target) => (last.isolated ? target === last.isolated : last.targets.includes(target)));
   if (shared.length !== 1) return false;
-  last.alone = shared[0];
+  last.isolated = shared[0];
   last.targets = [...new Set([...last.targets, ...targets])];
   last.faults?.push(fault);
   return true;

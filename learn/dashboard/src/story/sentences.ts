@@ -7,26 +7,26 @@ import type { Incident } from "./incidents.ts";
 export function incidentSentences(incident: Incident, texts: Texts): string[] {
   const { story, duration } = texts;
   const { cause, election, writes, targets, takeovers, back_ms, lasted_ms } = incident;
-  const said = [
+  const sentences = [
     cause === "fault"
       ? faultSentence(incident, texts)
       : story[cause](texts.list(targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
   ];
-  if (election) said.push((election.same ? story.ledAgain : story.led)(election.machine, duration(election.after_ms)));
-  else if (incident.hitLeader && cause !== "fault") said.push(story.waiting);
+  if (election) sentences.push((election.same ? story.ledAgain : story.led)(election.machine, duration(election.after_ms)));
+  else if (incident.hitLeader && cause !== "fault") sentences.push(story.waiting);
   for (const { component, machine, after_ms } of takeovers.slice(0, 2)) {
-    said.push(story.component(machine, componentName(component, texts), duration(after_ms)));
+    sentences.push(story.component(machine, componentName(component, texts), duration(after_ms)));
   }
-  if (writes) said.push(writes.until === undefined ? story.writesStand : story.writes(duration(writes.until - writes.from)));
-  if (lasted_ms !== undefined) said.push(story.lasted(duration(lasted_ms)));
-  if (back_ms !== undefined && said.length === 1) said.push(story.back(duration(back_ms)));
-  return said;
+  if (writes) sentences.push(writes.until === undefined ? story.writesStand : story.writes(duration(writes.until - writes.from)));
+  if (lasted_ms !== undefined) sentences.push(story.lasted(duration(lasted_ms)));
+  if (back_ms !== undefined && sentences.length === 1) sentences.push(story.back(duration(back_ms)));
+  return sentences;
 }
 
-function faultSentence({ action = "", alone, targets }: Incident, texts: Texts): string {
+function faultSentence({ action = "", isolated, targets }: Incident, texts: Texts): string {
   const { story } = texts;
   const names = (keys: readonly Key[]) => texts.list(keys.map((key) => innerNameOf(key, texts)));
-  const one = alone ?? targets[0];
+  const one = isolated ?? targets[0];
   if (action !== "cut" || targets.length < 2 || !one) return story.fault(action, names(targets));
   return story.cutOff(names([one]), names(targets.filter((key) => key !== one)));
 }

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { usePage, useSettings, useTexts } from "../state/context.ts";
+import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Screen } from "../state/ports.ts";
-import type { TerminalPlace } from "../state/terminals.ts";
+import type { TerminalTarget } from "../state/terminals.ts";
 
 /** One terminal. */
-export function Shell({ place, visible }: { place: TerminalPlace; visible: boolean }) {
-  const page = usePage();
+export function Shell({ target, visible }: { target: TerminalTarget; visible: boolean }) {
+  const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
   const element = useRef<HTMLDivElement>(null);
@@ -13,17 +13,17 @@ export function Shell({ place, visible }: { place: TerminalPlace; visible: boole
   const [loading, setLoading] = useState(true);
   useEffect(() => {
     let wanted = true;
-    void page.ports.loadScreen?.().then(({ openScreen }) => {
+    void dashboard.deps.loadScreen?.().then(({ openScreen }) => {
       setLoading(false);
       if (!wanted || !element.current) return;
       const path = (columns: number, rows: number) => {
         const query = new URLSearchParams({ columns: `${columns}`, rows: `${rows}` });
-        if (place.machine) query.set("machine", place.machine);
-        if (place.pod) query.set("pod", place.pod);
+        if (target.machine) query.set("machine", target.machine);
+        if (target.pod) query.set("pod", target.pod);
         return `terminal?${query}`;
       };
-      screen.current = openScreen(element.current, (columns, rows) => page.ports.socket(path(columns, rows)), texts.terminal);
-      if (!place.isQuiet) screen.current.show();
+      screen.current = openScreen(element.current, (columns, rows) => dashboard.deps.socket(path(columns, rows)), texts.terminal);
+      if (!target.isQuiet) screen.current.show();
     });
     return () => {
       wanted = false;
@@ -33,12 +33,12 @@ export function Shell({ place, visible }: { place: TerminalPlace; visible: boole
   useEffect(() => {
     if (visible) screen.current?.show();
   }, [visible, theme]);
-  const typed = page.typed.value;
+  const typed = dashboard.typed.value;
   useEffect(() => {
-    if (loading || typed?.terminal !== place.id) return;
+    if (loading || typed?.terminal !== target.id) return;
     if (typed.isKey) screen.current?.press(typed.text);
     else screen.current?.type(typed.text);
-    page.typed.value = undefined;
+    dashboard.typed.value = undefined;
   }, [typed, loading]);
   return (
     <div class="shell-screen" hidden={!visible} ref={element}>

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import { usePage, useTexts } from "../state/context.ts";
-import type { TerminalPlace } from "../state/terminals.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
+import type { TerminalTarget } from "../state/terminals.ts";
 import type { Texts } from "../text/en.ts";
 import { Shell } from "./shell.tsx";
 
@@ -12,49 +12,49 @@ const KEYS = [
   ["↓", "\x1b[B"],
 ] as const;
 
-const placeOf = ({ machine, pod }: TerminalPlace, texts: Texts) => machine ?? pod ?? texts.terminal.host;
+const targetName = ({ machine, pod }: TerminalTarget, texts: Texts) => machine ?? pod ?? texts.terminal.host;
 
 /** Numbers terminals that have the same target. */
-function titleOf(terminal: TerminalPlace, all: readonly TerminalPlace[], texts: Texts): string {
-  const place = placeOf(terminal, texts);
-  const number = all.filter((other) => placeOf(other, texts) === place).indexOf(terminal);
-  return number === 0 ? place : `${place} ${number + 1}`;
+function titleOf(terminal: TerminalTarget, all: readonly TerminalTarget[], texts: Texts): string {
+  const target = targetName(terminal, texts);
+  const number = all.filter((other) => targetName(other, texts) === target).indexOf(terminal);
+  return number === 0 ? target : `${target} ${number + 1}`;
 }
 
 /** The open terminals, one of which is visible. The others keep running. */
 export function Terminals() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const terminals = page.terminals.value;
+  const terminals = dashboard.terminals.value;
   const newest = terminals.at(-1)?.id;
   const [chosen, choose] = useState(newest);
   useEffect(() => choose(newest), [newest]);
-  const typed = page.typed.value;
+  const typed = dashboard.typed.value;
   useEffect(() => {
     if (typed) choose(typed.terminal);
   }, [typed]);
   if (terminals.length === 0) return null;
   const visible = terminals.some(({ id }) => id === chosen) ? chosen : newest;
-  const close = (id: number) => (page.terminals.value = terminals.filter((terminal) => terminal.id !== id));
+  const close = (id: number) => (dashboard.terminals.value = terminals.filter((terminal) => terminal.id !== id));
   return (
     <section class="terminals" aria-label={texts.terminal.hint}>
       <div class="tabs">
-        {terminals.map((place) => (
-          <span key={place.id}>
-            <button type="button" aria-pressed={place.id === visible} onClick={() => choose(place.id)}>
-              {titleOf(place, terminals, texts)}
+        {terminals.map((target) => (
+          <span key={target.id}>
+            <button type="button" aria-pressed={target.id === visible} onClick={() => choose(target.id)}>
+              {titleOf(target, terminals, texts)}
             </button>
             <button
               type="button"
               class="close"
-              aria-label={`${texts.page.close}: ${titleOf(place, terminals, texts)}`}
-              onClick={() => close(place.id)}
+              aria-label={`${texts.page.close}: ${titleOf(target, terminals, texts)}`}
+              onClick={() => close(target.id)}
             >
               ✕
             </button>
           </span>
         ))}
-        <button type="button" aria-label={texts.terminal.new} title={texts.terminal.new} onClick={() => page.openTerminal({})}>
+        <button type="button" aria-label={texts.terminal.new} title={texts.terminal.new} onClick={() => dashboard.openTerminal({})}>
           +
         </button>
         <span class="keys">
@@ -63,15 +63,15 @@ export function Terminals() {
               key={key}
               type="button"
               aria-label={texts.terminal.keys[key]}
-              onClick={() => visible && (page.typed.value = { terminal: visible, text: sent, isKey: true })}
+              onClick={() => visible && (dashboard.typed.value = { terminal: visible, text: sent, isKey: true })}
             >
               {key}
             </button>
           ))}
         </span>
       </div>
-      {terminals.map((place) => (
-        <Shell key={place.id} place={place} visible={place.id === visible} />
+      {terminals.map((target) => (
+        <Shell key={target.id} target={target} visible={target.id === visible} />
       ))}
     </section>
   );

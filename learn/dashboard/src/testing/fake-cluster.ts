@@ -9,7 +9,7 @@ export interface FakeSize {
   workers: number;
   podsPerWorker: number;
 }
-const PARTS = {
+const COMPONENTS = {
   "control-plane": ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "kubelet"],
   worker: ["kubelet", "kube-proxy"],
 };
@@ -43,7 +43,7 @@ export class FakeCluster {
     });
     workers.forEach((name, at) => void this.addMachine(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`));
     ELECTED.forEach((component, at) => void world.set(`leader/${component}`, { machine: controlPlanes[at]!, transitions: 0 }));
-    this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.storeLeader());
+    this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.etcdLeader());
   }
 
   get table(): Table {
@@ -105,18 +105,18 @@ export class FakeCluster {
     const { now } = this.world;
     const usage = { cpuMillicores: 80 + this.world.below(400), memoryBytes: 3e8 + this.world.below(4e8) };
     this.world.set(`machine/${name}`, { role, address, state: "running", ready: true, ...usage });
-    for (const part of PARTS[role]) {
+    for (const part of COMPONENTS[role]) {
       this.world.set(`process/${name}/${part}`, { state: "running", pid: this.pid++, startedAt: now - 600_000, restarts: 0 });
     }
   }
-  private storeLeader(): string | undefined {
+  private etcdLeader(): string | undefined {
     return this.world
       .all("member")
       .find(([, { role }]) => role === "leader")?.[0]
       .slice("member/".length);
   }
   private leading(target: string): string[] {
-    if (target === "etcd-leader") return ["etcd", this.storeLeader() ?? ""];
+    if (target === "etcd-leader") return ["etcd", this.etcdLeader() ?? ""];
     const component = `kube-${target.replace(/-leader$/, "")}`;
     return [component, this.world.get<"leader">(`leader/${component}`)?.machine ?? ""];
   }
@@ -124,7 +124,7 @@ export class FakeCluster {
   /** Appends a few Raft entries. Followers lag slightly behind the leader. */
   private write(): void {
     const world = this.world;
-    const leader = this.storeLeader();
+    const leader = this.etcdLeader();
     const before = leader === undefined ? undefined : world.get<"member">(`member/${leader}`)!.last;
     const grown = world.below(3);
     for (const [key, member] of world.all("member")) {
@@ -174,7 +174,7 @@ export class FakeCluster {
   /** Without a leader, writes fail until the others have elected one. */
   private loseMember(machine: string): void {
     const world = this.world;
-    const led = this.storeLeader() === machine;
+    const led = this.etcdLeader() === machine;
     world.change(`member/${machine}`, { role: "unreachable" });
     if (!led) return;
     world.happened({ type: "probe", probe: "writes", ok: false });

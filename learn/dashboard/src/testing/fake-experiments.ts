@@ -12,7 +12,7 @@ export class FakeExperiments {
   private readonly now: () => number;
   private running: ExperimentRun["running"];
   private text = "";
-  private said = 0;
+  private printed = 0;
   private readonly written: ExperimentReport[] = [];
 
   constructor(now: () => number) {
@@ -29,12 +29,12 @@ export class FakeExperiments {
         : [/name: (.*)/.exec(request.text)![1]!, "own.yaml"];
     this.running = { experiment: name, since: new Date(this.now()).toISOString() };
     this.text = `${name}: ${FILES.find((file) => file.name === name)?.description}\n`;
-    this.said = 0;
+    this.printed = 0;
     return { command: `flotilla chaos run ${command}`, message: `started ${name}` };
   }
 
-  look(): ExperimentRun {
-    if (this.running && this.said < LINES.length) this.text += `${LINES[this.said++]}\n`;
+  poll(): ExperimentRun {
+    if (this.running && this.printed < LINES.length) this.text += `${LINES[this.printed++]}\n`;
     return { ...(this.running && { running: this.running }), text: this.text };
   }
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import {
   advance,
   type Classroom,
-  type ClassroomNews,
+  type ClassroomUpdate,
   type Entry,
   type LabCommand,
   type Language,
@@ -17,8 +17,8 @@ import {
 } from "@flotilla/labs";
 import type { WebSocket } from "ws";
 
-const FOLDER = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-leader-election");
-const LAB = readLab(readFileSync(join(FOLDER, "lab.yaml"), "utf8"), "lab.yaml");
+const DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-leader-election");
+const LAB = readLab(readFileSync(join(DIR, "lab.yaml"), "utf8"), "lab.yaml");
 /** Simulated time between two observations. */
 const STEP_MS = 2000;
 
@@ -42,7 +42,7 @@ export class FakeLabs {
     const { name, spec } = LAB;
     this.at_ms = 0;
     this.entries = [{ at_ms: 0, type: "started", run: "1", lab: name, student: this.student, values: valuesFor(name, spec, this.student) }];
-    this.look();
+    this.poll();
   }
   stop(): void {
     this.entries = [];
@@ -52,7 +52,7 @@ export class FakeLabs {
   /** Feeds the lab a new observation. */
   see(seen: Partial<Observation>): void {
     this.seen = { ...this.seen, ...seen };
-    this.look();
+    this.poll();
   }
 
   private execute(command: LabCommand): void {
@@ -63,16 +63,16 @@ export class FakeLabs {
       this.entries.push({ at_ms: this.at_ms, type: "hinted", step: step.name });
     } else if (command.action === "student") this.student = command.name;
     else if (command.action === "results")
-      this.tell({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
+      this.broadcast({ results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) } });
     else {
       if (command.action === "stop") this.stop();
       else this.start();
-      this.tell({ done: command.action, command: `flotilla lab ${command.action}` });
+      this.broadcast({ done: command.action, command: `flotilla lab ${command.action}` });
     }
-    this.look();
+    this.poll();
   }
 
-  private look(): void {
+  private poll(): void {
     // Each observation records at most one fact if the next one depends on time.
     while (this.entries.length > 0) {
       this.at_ms += STEP_MS;
@@ -87,16 +87,16 @@ export class FakeLabs {
     for (const [socket, language] of this.viewers) this.send(socket, { classroom: this.classroom(language) });
   }
 
-  private tell(news: ClassroomNews): void {
+  private broadcast(news: ClassroomUpdate): void {
     for (const socket of this.viewers.keys()) this.send(socket, news);
   }
 
-  private send(socket: WebSocket, news: ClassroomNews): void {
+  private send(socket: WebSocket, news: ClassroomUpdate): void {
     socket.send(JSON.stringify(news));
   }
 
   private classroom(language: Language): Classroom {
-    const guide = readGuide(readFileSync(join(FOLDER, `${language}.md`), "utf8"), language);
+    const guide = readGuide(readFileSync(join(DIR, `${language}.md`), "utf8"), language);
     const run = this.entries.length > 0 ? replay(LAB, this.entries) : undefined;
     const { minutes, needs, steps } = LAB.spec;
     return {

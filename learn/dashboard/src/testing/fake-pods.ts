@@ -10,11 +10,11 @@ const appOf = (pod: Key<"pod">) => pod.split("/")[2]!.split("-")[0]!;
 export class FakePods {
   readonly traces = new Map<string, Trace>();
   private readonly world: FakeWorld;
-  private readonly storeLeader: () => string | undefined;
+  private readonly etcdLeader: () => string | undefined;
 
-  constructor(world: FakeWorld, workers: readonly string[], podsPerWorker: number, storeLeader: () => string | undefined) {
+  constructor(world: FakeWorld, workers: readonly string[], podsPerWorker: number, etcdLeader: () => string | undefined) {
     this.world = world;
-    this.storeLeader = storeLeader;
+    this.etcdLeader = etcdLeader;
     const machineOfPod = workers.flatMap((worker) => Array.from({ length: podsPerWorker }, () => worker));
     const pods = machineOfPod.map((worker, at) => this.create(APPS[at % APPS.length]!, worker));
     APPS.forEach((app, at) => {
@@ -92,7 +92,7 @@ export class FakePods {
   private scale(round: number): void {
     const world = this.world;
     world.later(DEPLOY_EVERY_MS, () => this.scale(round + 1));
-    const leader = this.storeLeader();
+    const leader = this.etcdLeader();
     if (!leader) return;
     const name = APPS[Math.floor(round / 2) % APPS.length]!;
     const who = { machine: "cp1", user: "admin", client: "kubectl" };

@@ -49,14 +49,14 @@ export interface FakeServer {
 }
 
 /** @param start if given, the server uses a fake clock that starts at this time and advances only with `pass` */
-export async function serveFake(folder: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
+export async function serveFake(dir: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
   const world = new World(size, start);
   const { cluster, objects, labs, experiments } = world;
   const sockets = new WebSocketServer({ noServer: true });
   const server = createServer(async (request, response) => {
     const url = new URL(request.url!, "http://localhost");
-    if (url.pathname === "/" || url.pathname.startsWith("/assets/")) return sendFile(folder, url.pathname, response);
-    const found = await answer(world, request, url);
+    if (url.pathname === "/" || url.pathname.startsWith("/assets/")) return sendFile(dir, url.pathname, response);
+    const found = await handleRequest(world, request, url);
     response.statusCode = !found ? 404 : 200;
     response.end(typeof found === "string" ? found : JSON.stringify(found || { message: "there is no such thing" }));
   });
@@ -146,22 +146,22 @@ class World {
 const full = (at: number, table: Table): Frame => ({ at, full: true, entries: Object.fromEntries(table), events: [] });
 
 /** Handles a request as flotillad does. Returns undefined for 404. */
-async function answer(world: World, request: IncomingMessage, url: URL): Promise<unknown> {
+async function handleRequest(world: World, request: IncomingMessage, url: URL): Promise<unknown> {
   const route = `${request.method} ${url.pathname.split("/")[1]}`;
   const value = (name: string) => url.searchParams.get(name) ?? "";
   const body = async () => JSON.parse(await text(request));
   return (
-    answerAboutPast(world, route, value) ??
-    (await answerAboutObjects(world.objects, route, value, body)) ??
-    (await answerAboutExperiments(world.experiments, route, body)) ??
-    (await breakAndHeal(world.cluster, route, url, body))
+    handleHistory(world, route, value) ??
+    (await handleObjects(world.objects, route, value, body)) ??
+    (await handleExperiments(world.experiments, route, body)) ??
+    (await handleFaults(world.cluster, route, url, body))
   );
 }
 
 type Value = (name: string) => string;
 type Body = () => Promise<any>;
 
-function answerAboutPast(world: World, route: string, value: Value): unknown {
+function handleHistory(world: World, route: string, value: Value): unknown {
   const at = Number(value("at")) || world.now();
   switch (route) {
     case "GET history": {
@@ -187,7 +187,7 @@ function answerAboutPast(world: World, route: string, value: Value): unknown {
   }
 }
 
-async function answerAboutObjects(objects: FakeObjects, route: string, value: Value, body: Body): Promise<unknown> {
+async function handleObjects(objects: FakeObjects, route: string, value: Value, body: Body): Promise<unknown> {
   switch (route) {
     case "GET kinds":
       return { done: objects.kinds() };
@@ -204,12 +204,12 @@ async function answerAboutObjects(objects: FakeObjects, route: string, value: Va
   }
 }
 
-async function answerAboutExperiments(experiments: FakeExperiments, route: string, body: Body): Promise<unknown> {
+async function handleExperiments(experiments: FakeExperiments, route: string, body: Body): Promise<unknown> {
   switch (route) {
     case "GET experiments":
       return experiments.files();
     case "GET experiment":
-      return experiments.look();
+      return experiments.poll();
     case "POST experiment":
       return experiments.start(await body());
     case "DELETE experiment":
@@ -219,7 +219,7 @@ async function answerAboutExperiments(experiments: FakeExperiments, route: strin
   }
 }
 
-async function breakAndHeal(cluster: FakeCluster, route: string, url: URL, body: Body): Promise<unknown> {
+async function handleFaults(cluster: FakeCluster, route: string, url: URL, body: Body): Promise<unknown> {
   switch (route) {
     case "POST act": {
       const asked = await body();
@@ -238,8 +238,8 @@ async function breakAndHeal(cluster: FakeCluster, route: string, url: URL, body:
   }
 }
 
-function sendFile(folder: string, path: string, response: ServerResponse): void {
-  const file = join(folder, path === "/" ? "index.html" : path);
+function sendFile(dir: string, path: string, response: ServerResponse): void {
+  const file = join(dir, path === "/" ? "index.html" : path);
   if (!existsSync(`${file}.br`)) {
     response.writeHead(404).end();
     return;

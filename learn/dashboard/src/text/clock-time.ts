@@ -1,5 +1,5 @@
 /** Creating a formatter takes a hundred times as long as using it, and the timeline formats many times per frame. */
-function kept<T>(make: (locale: string) => T): (locale: string) => T {
+function memoizeByLocale<T>(make: (locale: string) => T): (locale: string) => T {
   const formats = new Map<string, T>();
   return (locale) => {
     const format = formats.get(locale) ?? make(locale);
@@ -8,13 +8,15 @@ function kept<T>(make: (locale: string) => T): (locale: string) => T {
   };
 }
 const HOUR_AND_MINUTE = { hour: "2-digit", minute: "2-digit", hour12: false } as const;
-const minutes = kept((locale) => new Intl.DateTimeFormat(locale, HOUR_AND_MINUTE));
-const seconds = kept((locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit" }));
-const exact = kept((locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit", fractionalSecondDigits: 3 }));
-const numbers = kept((locale) => new Intl.NumberFormat(locale));
+const minutes = memoizeByLocale((locale) => new Intl.DateTimeFormat(locale, HOUR_AND_MINUTE));
+const seconds = memoizeByLocale((locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit" }));
+const exact = memoizeByLocale(
+  (locale) => new Intl.DateTimeFormat(locale, { ...HOUR_AND_MINUTE, second: "2-digit", fractionalSecondDigits: 3 }),
+);
+const numbers = memoizeByLocale((locale) => new Intl.NumberFormat(locale));
 
 /** "12,345" */
-export const wholeNumber = (value: number, locale: string): string => numbers(locale).format(value);
+export const formatInteger = (value: number, locale: string): string => numbers(locale).format(value);
 
 /** "12:03:04.120" of a moment, in the time zone of the browser. */
 export const clockTime = (at: number, locale: string): string => exact(locale).format(at);

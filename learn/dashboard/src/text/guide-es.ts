@@ -33,18 +33,18 @@ export const guideEs: typeof guideEn = {
     },
     cut: {
       title: "Particiona la red",
-      task: ({ alone }) =>
-        `${alone} no puede saber si los otros nodos están caídos o solo inaccesibles. Prueba una partición de red: todos los nodos vuelven a funcionar, pero ${alone} no puede comunicarse con los otros dos.`,
-      choices: ({ alone }) => [`Aislar ${alone}`],
-      result: ({ alone }, { leader, other }) =>
-        `El clúster está particionado. ${leader} y ${other} tienen quórum, así que siguen aceptando escrituras. ${alone} está en minoría y no acepta ninguna. **Si bastara un miembro, los dos lados confirmarían escrituras contradictorias**. Esto se llama split brain.`,
+      task: ({ isolated }) =>
+        `${isolated} no puede saber si los otros nodos están caídos o solo inaccesibles. Prueba una partición de red: todos los nodos vuelven a funcionar, pero ${isolated} no puede comunicarse con los otros dos.`,
+      choices: ({ isolated: isolated }) => [`Aislar ${isolated}`],
+      result: ({ isolated }, { leader, other }) =>
+        `El clúster está particionado. ${leader} y ${other} tienen quórum, así que siguen aceptando escrituras. ${isolated} está en minoría y no acepta ninguna. **Si bastara un miembro, los dos lados confirmarían escrituras contradictorias**. Esto se llama split brain.`,
     },
     mend: {
       title: "Repara la red",
-      task: ({ alone }) => `Los otros dos miembros han continuado sin ${alone}. ¿Qué pasa cuando recupera la conexión?`,
-      choices: ({ alone }) => [`Reconectar ${alone}`],
-      result: ({ alone }) =>
-        `${alone} se ha puesto al día con el log del líder. ¿Por qué etcd necesita quórum? **Dos quórums siempre comparten al menos un miembro**, así que solo un lado de una partición puede avanzar, y todo quórum incluye un miembro con la última entrada confirmada. Con cinco miembros, el quórum es de tres y pueden fallar dos.`,
+      task: ({ isolated: isolated }) => `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
+      choices: ({ isolated: isolated }) => [`Reconectar ${isolated}`],
+      result: ({ isolated }) =>
+        `${isolated} se ha puesto al día con el log del líder. ¿Por qué etcd necesita quórum? **Dos quórums siempre comparten al menos un miembro**, así que solo un lado de una partición puede avanzar, y todo quórum incluye un miembro con la última entrada confirmada. Con cinco miembros, el quórum es de tres y pueden fallar dos.`,
     },
   },
 };

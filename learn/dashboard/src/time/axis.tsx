@@ -1,8 +1,8 @@
 import { effect, untracked } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { usePage, useSettings, useTexts } from "../state/context.ts";
-import type { Page } from "../state/page.ts";
+import { useDashboard, useSettings, useTexts } from "../state/context.ts";
+import type { Dashboard } from "../state/page.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { Controls } from "./controls.tsx";
 import { drawAxis, RULER_PX } from "./draw.ts";
@@ -16,7 +16,7 @@ const REACH_PX = 7;
 const CLICK_PX = 4;
 /** Redraw interval of the live timeline, and the same with prefers-reduced-motion. */
 const SMOOTH_MS = 60;
-const CALM_MS = 1000;
+const REDUCED_MOTION_MS = 1000;
 
 interface Size {
   width_px: number;
@@ -33,33 +33,33 @@ interface Tape extends Size {
   goTo(at: number): void;
 }
 
-function tapeOf(page: Page, span_ms: number, size: Size): Tape {
-  const now = () => page.ports.now();
-  const view = (): View => ({ at: page.moment.peek() ?? now(), span_ms, width_px: size.width_px });
+function tapeOf(dashboard: Dashboard, span_ms: number, size: Size): Tape {
+  const now = () => dashboard.deps.now();
+  const view = (): View => ({ at: dashboard.moment.peek() ?? now(), span_ms, width_px: size.width_px });
   return {
     ...size,
     span_ms,
     now,
     view,
-    marks: () => marksOf(page.events.between(timeOf(view(), 0) - span_ms, timeOf(view(), size.width_px) + 1)),
+    marks: () => marksOf(dashboard.events.between(timeOf(view(), 0) - span_ms, timeOf(view(), size.width_px) + 1)),
     goTo(at) {
-      page.moment.value = at >= now() - 20 ? page.end : Math.max(at, page.start.peek());
+      dashboard.moment.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
     },
   };
 }
 
 /** The timeline. Dragging it changes the displayed time. */
 export function Axis() {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const canvas = useRef<HTMLCanvasElement>(null);
   const [span_ms, setSpan] = useState(FIRST_SPAN_MS);
   const size = useSize(canvas);
-  const tape = tapeOf(page, span_ms, size);
+  const tape = tapeOf(dashboard, span_ms, size);
   const { view, goTo, now } = tape;
   const zoom = (factor: number) => setSpan(zoomed(span_ms, factor));
   useDrawing(canvas, tape, size);
-  useEffect(() => page.loadSince(timeOf(view(), 0) - span_ms), [span_ms, page.moment.value]);
+  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - span_ms), [span_ms, dashboard.moment.value]);
   return (
     <section class="axis" aria-label={texts.axis.title}>
       <Controls goTo={goTo} zoom={zoom} shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.width_px))]} />
@@ -93,16 +93,16 @@ function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
 
 /** Redraws the timeline on every change. @param size keeps its identity until the size changes */
 function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now, marks }: Tape, size: Size): void {
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
   useEffect(() => {
     const draw = () => {
-      const [picked, trace, compared] = [page.event.value, page.trace.value, page.comparedMoment.value];
-      void page.eventsVersion.value; // subscribe to new events
+      const [picked, trace, compared] = [dashboard.event.value, dashboard.trace.value, dashboard.comparedMoment.value];
+      void dashboard.eventsVersion.value; // subscribe to new events
       if (!canvas.current) return;
       drawAxis(canvas.current, {
-        view: { at: page.moment.value ?? now(), span_ms, width_px: size.width_px },
+        view: { at: dashboard.moment.value ?? now(), span_ms, width_px: size.width_px },
         row_px: size.row_px,
         marks: marks(),
         now: now(),
@@ -114,11 +114,13 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
     };
     const stop = effect(draw);
     // The live timeline also scrolls by itself: one pixel at a time, with a capped frame rate.
-    const pause_ms = matchMedia("(prefers-reduced-motion: reduce)").matches ? CALM_MS : Math.max(SMOOTH_MS, span_ms / size.width_px);
+    const pause_ms = matchMedia("(prefers-reduced-motion: reduce)").matches
+      ? REDUCED_MOTION_MS
+      : Math.max(SMOOTH_MS, span_ms / size.width_px);
     let cancel = () => {};
     const move = () => {
-      if (page.moment.peek() === undefined && !document.hidden) untracked(draw);
-      cancel = page.ports.after(pause_ms, move);
+      if (dashboard.moment.peek() === undefined && !document.hidden) untracked(draw);
+      cancel = dashboard.deps.after(pause_ms, move);
     };
     move();
     return () => {
@@ -128,18 +130,18 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
   }, [span_ms, size, texts, theme]);
 }
 
-interface CanvasGiven {
+interface CanvasProps {
   canvas: RefObject<HTMLCanvasElement | null>;
   tape: Tape;
   zoom(factor: number): void;
 }
 
 /** The canvas and its pointer handlers. */
-function Canvas({ canvas, tape, zoom }: CanvasGiven) {
+function Canvas({ canvas, tape, zoom }: CanvasProps) {
   const { span_ms, width_px, row_px, view, marks, goTo } = tape;
-  const page = usePage();
+  const dashboard = useDashboard();
   const texts = useTexts();
-  const [tip, setTip] = useState<TipGiven>();
+  const [tip, setTip] = useState<TipProps>();
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
   const markAt = (event: MouseEvent) => {
     const row = ROWS[Math.floor((event.offsetY - RULER_PX) / row_px)];
@@ -167,7 +169,7 @@ function Canvas({ canvas, tape, zoom }: CanvasGiven) {
         }}
         onPointerMove={move}
         onPointerUp={(event) => {
-          if (!drag.current?.moved) page.event.value = markAt(event)?.event;
+          if (!drag.current?.moved) dashboard.event.value = markAt(event)?.event;
           drag.current = undefined;
         }}
         onPointerCancel={() => {
@@ -185,7 +187,7 @@ function Canvas({ canvas, tape, zoom }: CanvasGiven) {
   );
 }
 
-interface TipGiven {
+interface TipProps {
   x: number;
   y: number;
   width_px: number;
@@ -193,7 +195,7 @@ interface TipGiven {
 }
 
 /** A tooltip, on the side with more space. */
-function Tip({ x, y, width_px, text }: TipGiven) {
+function Tip({ x, y, width_px, text }: TipProps) {
   const side = x > width_px / 2 ? { right: `${width_px - x + 10}px` } : { left: `${x + 10}px` };
   return (
     <span class="tip" style={{ ...side, top: `${y - 30}px` }}>

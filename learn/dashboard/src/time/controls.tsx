@@ -1,5 +1,5 @@
 import type { ClusterEvent } from "@flotilla/recording";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { rowOf } from "./marks.ts";
 
@@ -9,7 +9,7 @@ const SHORTEST_MS = 1000;
 const ROWS_TO_STEP = ["faults", "processes", "elections"];
 const isStep = (event: ClusterEvent) => ROWS_TO_STEP.includes(rowOf(event));
 
-interface ControlsGiven {
+interface ControlsProps {
   goTo(at: number): void;
   zoom(factor: number): void;
   /** The times at both ends of the axis. */
@@ -17,32 +17,32 @@ interface ControlsGiven {
 }
 
 /** The timeline's buttons, which provide keyboard access to everything that dragging does. */
-export function Controls({ goTo, zoom, shown }: ControlsGiven) {
-  const page = usePage();
+export function Controls({ goTo, zoom, shown }: ControlsProps) {
+  const dashboard = useDashboard();
   const { axis, site, locale } = useTexts();
-  void page.eventsVersion.value; // new events move the end of the slider
-  const moment = page.moment.value;
-  const now = page.ports.now();
+  void dashboard.eventsVersion.value; // new events move the end of the slider
+  const moment = dashboard.moment.value;
+  const now = dashboard.deps.now();
   const at = moment ?? now;
-  const compared = page.comparedMoment.value;
+  const compared = dashboard.comparedMoment.value;
   // With an empty or very short history, the slider would have no steps and show the present at its left end.
-  const start = Math.min(page.start.value || now, now - SHORTEST_MS);
+  const start = Math.min(dashboard.start.value || now, now - SHORTEST_MS);
   const step = (next: ClusterEvent | undefined) => {
     if (!next) return;
-    page.event.value = next;
+    dashboard.event.value = next;
     goTo(next.at);
   };
   return (
     <div class="controls">
-      <button type="button" class="live" aria-pressed={moment === page.end} onClick={() => (page.moment.value = page.end)}>
-        {page.end !== undefined ? axis.toEnd : moment === undefined ? axis.live : axis.backToLive}
+      <button type="button" class="live" aria-pressed={moment === dashboard.end} onClick={() => (dashboard.moment.value = dashboard.end)}>
+        {dashboard.end !== undefined ? axis.toEnd : moment === undefined ? axis.live : axis.backToLive}
       </button>
       <time>{moment === undefined ? "" : clockTime(at, locale)}</time>
       <button
         type="button"
         title={axis.earlier}
         aria-label={axis.earlier}
-        onClick={() => step(page.events.between(0, at).findLast(isStep))}
+        onClick={() => step(dashboard.events.between(0, at).findLast(isStep))}
       >
         ‹
       </button>
@@ -56,7 +56,12 @@ export function Controls({ goTo, zoom, shown }: ControlsGiven) {
         value={at}
         onInput={(event) => goTo(Number(event.currentTarget.value))}
       />
-      <button type="button" title={axis.later} aria-label={axis.later} onClick={() => step(page.events.between(at + 1, now).find(isStep))}>
+      <button
+        type="button"
+        title={axis.later}
+        aria-label={axis.later}
+        onClick={() => step(dashboard.events.between(at + 1, now).find(isStep))}
+      >
         ›
       </button>
       <button type="button" class="zoom" title={axis.farther} aria-label={axis.farther} onClick={() => zoom(1 / CLOSER)}>
@@ -66,20 +71,20 @@ export function Controls({ goTo, zoom, shown }: ControlsGiven) {
         +
       </button>
       {compared === undefined ? (
-        <button type="button" onClick={() => (page.comparedMoment.value = at)}>
+        <button type="button" onClick={() => (dashboard.comparedMoment.value = at)}>
           {axis.compare}
         </button>
       ) : (
-        <button type="button" aria-pressed="true" title={axis.endCompare} onClick={() => (page.comparedMoment.value = undefined)}>
+        <button type="button" aria-pressed="true" title={axis.endCompare} onClick={() => (dashboard.comparedMoment.value = undefined)}>
           {axis.comparing(clockTime(compared, locale))} ✕
         </button>
       )}
       {moment !== undefined && (
-        <button type="button" onClick={() => page.ports.copy(page.ports.address.whole())}>
+        <button type="button" onClick={() => dashboard.deps.copy(dashboard.deps.address.whole())}>
           {axis.link}
         </button>
       )}
-      {page.end === undefined && (
+      {dashboard.end === undefined && (
         <a
           download
           href="file"
@@ -87,21 +92,21 @@ export function Controls({ goTo, zoom, shown }: ControlsGiven) {
           onClick={(event) => {
             const [from, to] = shown().map(Math.round);
             const path = `file?from=${from}&to=${to}`;
-            if (!page.ports.download) return void (event.currentTarget.href = path);
+            if (!dashboard.deps.download) return void (event.currentTarget.href = path);
             event.preventDefault();
-            void page.ports.download(path);
+            void dashboard.deps.download(path);
           }}
         >
           {axis.save}
         </a>
       )}
-      {page.ports.scenario?.link && (
-        <button type="button" title={site.linkHint} onClick={() => (page.panel.value = "link")}>
+      {dashboard.deps.scenario?.link && (
+        <button type="button" title={site.linkHint} onClick={() => (dashboard.panel.value = "link")}>
           {site.link}
         </button>
       )}
-      {page.thinned.value && <small>{axis.thinned}</small>}
-      {moment === page.end && <small class="hint">{axis.hint}</small>}
+      {dashboard.thinned.value && <small>{axis.thinned}</small>}
+      {moment === dashboard.end && <small class="hint">{axis.hint}</small>}
     </div>
   );
 }

@@ -30,7 +30,7 @@ export function marksOf(events: readonly ClusterEvent[]): Mark[] {
     return mark !== undefined;
   };
   for (const event of events) {
-    const mark: Mark = { row: rowOf(event), at: event.at, tone: "plain", height: 0.6, event, ...lookOf(event) };
+    const mark: Mark = { row: rowOf(event), at: event.at, tone: "plain", height: 0.6, event, ...appearanceOf(event) };
     if (event.type === "fault-started") open.set(event.fault, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
     else if (event.type === "probe" && !event.ok) {
       if (open.has(event.probe)) continue;
@@ -42,7 +42,7 @@ export function marksOf(events: readonly ClusterEvent[]): Mark[] {
   return marks;
 }
 
-function lookOf(event: ClusterEvent): Partial<Mark> {
+function appearanceOf(event: ClusterEvent): Partial<Mark> {
   switch (event.type) {
     case "fault-started":
       return { tone: "bad", label: event.action };

@@ -1,20 +1,20 @@
 import type { Explanation, ObjectRef } from "@flotilla/recording";
 import { Loaded } from "../panel/loaded.tsx";
-import { usePage, useTexts } from "../state/context.ts";
+import { useDashboard, useTexts } from "../state/context.ts";
 import { Commands } from "../terminal/commands.tsx";
 import { clockTime } from "../text/clock-time.ts";
 
 /** Explains an object, like `flotilla why`. Without an object, lists the cluster's problems. */
 export function Why({ of }: { of?: ObjectRef }) {
-  const page = usePage();
+  const dashboard = useDashboard();
   const { why } = useTexts();
   // Explanations need a live cluster.
-  if (page.moment.value !== undefined || page.end !== undefined) return null;
+  if (dashboard.moment.value !== undefined || dashboard.end !== undefined) return null;
   return (
     <Loaded
       title={of ? why.title : why.cluster}
       of={JSON.stringify(of ?? {})}
-      load={() => page.requests.why(of)}
+      load={() => dashboard.requests.why(of)}
       show={(found) => <Explanations found={found} isCluster={!of} />}
     />
   );

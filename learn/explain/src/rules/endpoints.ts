@@ -20,7 +20,7 @@ export const endpoints: Rule<Service> = {
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
     const chosen = pods.filter((pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels));
-    if (chosen.length === 0) return [nobody(service, selector, pods, snapshot), ...address(service)];
+    if (chosen.length === 0) return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
     const ready = chosen.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
     const evidence = [fieldOf(service, "spec.selector", selector)];
@@ -47,15 +47,15 @@ export const endpoints: Rule<Service> = {
   },
 };
 
-function nobody(service: Service, selector: Record<string, string>, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding {
+function noMatchingPods(service: Service, selector: Record<string, string>, pods: readonly Pod[], snapshot: ClusterSnapshot): Finding {
   const evidence = [fieldOf(service, "spec.selector", selector)];
   const { namespace } = service.metadata;
   const workloads = [...(snapshot.all(Deployments, namespace) ?? []), ...(snapshot.all(StatefulSets, namespace) ?? [])];
-  const asleep = workloads.find(({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels));
-  if (asleep) {
-    const name = asleep.metadata.name;
+  const scaledToZero = workloads.find(({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels));
+  if (scaledToZero) {
+    const name = scaledToZero.metadata.name;
     const text = { en: `It has no pods, because ${name} is scaled to 0.`, es: `No tiene pods, porque ${name} está escalado a 0.` };
-    return { weight: "fact", text, evidence: [...evidence, fieldOf(asleep, "spec.replicas", 0)] };
+    return { weight: "fact", text, evidence: [...evidence, fieldOf(scaledToZero, "spec.replicas", 0)] };
   }
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const there = Object.keys(selector).flatMap((key) =>

@@ -13,7 +13,7 @@ import {
   Services,
   StatefulSets,
 } from "@flotilla/api";
-import { Parts } from "../parts.ts";
+import { ComponentStates } from "../parts.ts";
 import type { Rule } from "../rule.ts";
 import { claim } from "./claim.ts";
 import { conditions } from "./conditions.ts";
@@ -25,14 +25,14 @@ import { missingObjects } from "./missing-objects.ts";
 import { namespaceDeletion } from "./namespace-deletion.ts";
 import { nodeHealth } from "./node-health.ts";
 import { owner } from "./owner.ts";
-import { partState } from "./part-state.ts";
+import { componentState } from "./part-state.ts";
 import { placement } from "./placement.ts";
 import { podDeletion } from "./pod-deletion.ts";
-import { podEnd } from "./pod-end.ts";
+import { podTermination } from "./pod-end.ts";
 import { readiness } from "./readiness.ts";
 import { restarts } from "./restarts.ts";
 import { scheduling } from "./scheduling.ts";
-import { silentNode } from "./silent-node.ts";
+import { unreachableNode } from "./silent-node.ts";
 import { volumes } from "./volumes.ts";
 import { warnings } from "./warnings.ts";
 import { workload } from "./workload.ts";
@@ -43,19 +43,19 @@ import { writers } from "./writers.ts";
  * earlier rule has explained, so it comes after those rules.
  */
 export const RULES: readonly Rule[] = [
-  partState,
+  componentState,
   nodeHealth,
   deletion,
   podDeletion,
   namespaceDeletion,
-  silentNode,
+  unreachableNode,
   scheduling,
   missingObjects,
   volumes,
   containerStart,
   restarts,
   readiness,
-  podEnd,
+  podTermination,
   endpoints,
   workload,
   job,
@@ -69,7 +69,7 @@ export const RULES: readonly Rule[] = [
 
 /** The kinds that are scanned for cluster-wide problems, from causes to effects. */
 export const SUBJECTS: readonly ResourceType[] = [
-  Parts,
+  ComponentStates,
   Nodes,
   APIServices,
   Namespaces,
@@ -85,4 +85,4 @@ export const SUBJECTS: readonly ResourceType[] = [
 /** The kinds that a caller must list for the snapshot. Component states don't come from the API. */
 export const NEEDED: readonly ResourceType<KubeObject>[] = [
   ...new Set([Events, ...SUBJECTS, ...RULES.flatMap(({ reads }) => reads)]),
-].filter((type) => type !== Parts);
+].filter((type) => type !== ComponentStates);

@@ -1,6 +1,6 @@
 import { findCondition, type Node, Nodes } from "@flotilla/api";
 import { conditionOf, fieldOf } from "../evidence.ts";
-import { Parts } from "../parts.ts";
+import { ComponentStates } from "../parts.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 const PRESSURES: Record<string, Text> = {
@@ -17,7 +17,7 @@ export const nodeHealth: Rule<Node> = {
   explain(node, snapshot) {
     const findings: Finding[] = [];
     const ready = findCondition(node.status?.conditions, "Ready");
-    const machine = snapshot.one(Parts, node.metadata.name);
+    const machine = snapshot.one(ComponentStates, node.metadata.name);
     if (ready?.status === "Unknown" && machine && machine.status.state !== "running") {
       findings.push({
         weight: "problem",

@@ -1,10 +1,10 @@
 import { fieldOf } from "../evidence.ts";
-import { type Part, Parts } from "../parts.ts";
+import { type ComponentState, ComponentStates } from "../parts.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports nodes and components that are not running. */
-export const partState: Rule<Part> = {
-  about: [Parts],
+export const componentState: Rule<ComponentState> = {
+  about: [ComponentStates],
   reads: [],
   explain(part) {
     const { component, machine, state } = part.status;

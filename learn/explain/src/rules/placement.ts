@@ -1,6 +1,6 @@
 import { isMirrorPod, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { eventOf, fieldOf, names } from "../evidence.ts";
-import { obstacleOf, tellObstacles } from "../node-fit.ts";
+import { obstacleFindings, obstacleOf } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 
 /** Reports a pod's node, and why the other nodes are not feasible. */
@@ -39,7 +39,7 @@ export const placement: Rule<Pod> = {
     };
     return [
       chosen,
-      ...tellObstacles(
+      ...obstacleFindings(
         obstacles.filter((obstacle) => obstacle !== undefined),
         "fact",
       ),

@@ -4,7 +4,7 @@ import { fieldOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports the outcome of a pod in a terminal phase. */
-export const podEnd: Rule<Pod> = {
+export const podTermination: Rule<Pod> = {
   about: [Pods],
   reads: [],
   explain(pod) {

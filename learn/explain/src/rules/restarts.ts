@@ -7,7 +7,7 @@ import type { ClusterSnapshot } from "../snapshot.ts";
 /** A restart longer ago than this is a fact and no longer a problem. */
 const RECENT_MS = 10 * 60_000;
 /** A container with at most two restarts counts as recovered after running this long, for example after a power failure. */
-const WELL_AGAIN_MS = 60_000;
+const RECOVERED_AFTER_MS = 60_000;
 
 type Terminated = NonNullable<NonNullable<ContainerStatus["lastState"]>["terminated"]>;
 
@@ -28,7 +28,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     .events(pod)
     .find(({ reason, message = "" }) => reason === "Killing" && /(liveness|startup) probe/.test(message) && message.includes(name));
   const ago_ms = snapshot.now_ms - Date.parse(ended.finishedAt ?? "");
-  const isWell = restartCount <= 2 && snapshot.now_ms - Date.parse(state?.running?.startedAt ?? "") > WELL_AGAIN_MS;
+  const hasRecovered = restartCount <= 2 && snapshot.now_ms - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
   const cause = causeOf(pod, name, ended, killed !== undefined);
   const again = waits
     ? {
@@ -41,7 +41,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     : { en: `, last ${humanDuration(ago_ms)} ago`, es: `, la última hace ${humanDuration(ago_ms)}` };
   return [
     {
-      weight: waits || (ago_ms < RECENT_MS && !isWell) ? "problem" : "fact",
+      weight: waits || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
       text: {
         en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${again.en}`.replace(" 1 times", " once"),
         es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${again.es}`.replace(

@@ -1,7 +1,7 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { conditionOf, fieldOf } from "../evidence.ts";
-import { obstacleOf, tellObstacles } from "../node-fit.ts";
-import { Parts } from "../parts.ts";
+import { obstacleFindings, obstacleOf } from "../node-fit.ts";
+import { ComponentStates } from "../parts.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -33,7 +33,7 @@ export const scheduling: Rule<Pod> = {
         text: { en: "The scheduler has found no node for it.", es: "El planificador (scheduler) no ha encontrado ningún nodo para él." },
         evidence: conditionOf(pod, "PodScheduled"),
       },
-      ...tellObstacles(
+      ...obstacleFindings(
         nodes.map((node) => obstacleOf(pod, node, snapshot)).filter((obstacle) => obstacle !== undefined),
         "problem",
       ),
@@ -44,7 +44,7 @@ export const scheduling: Rule<Pod> = {
 /** Explains a pod that has no PodScheduled condition. */
 function unseen(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const name = pod.spec?.schedulerName ?? "default-scheduler";
-  const schedulers = (snapshot.all(Parts) ?? []).filter(({ status }) => status.component === "kube-scheduler");
+  const schedulers = (snapshot.all(ComponentStates) ?? []).filter(({ status }) => status.component === "kube-scheduler");
   const idle = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
   const text = {
     en: `No scheduler has processed it yet.${idle ? " None of the cluster's schedulers is working." : ""}`,

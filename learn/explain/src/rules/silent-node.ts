@@ -3,7 +3,7 @@ import { conditionOf } from "../evidence.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports that a pod's status is stale because its node has stopped reporting. */
-export const silentNode: Rule<Pod> = {
+export const unreachableNode: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes],
   explain(pod, snapshot) {

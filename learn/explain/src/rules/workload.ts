@@ -64,14 +64,14 @@ export const workload: Rule<Workload> = {
       const text = { en: `All of its pods are ready (${ready}).`, es: `Todos sus pods están listos (${ready}).` };
       findings.push({ weight: "fact", text, evidence });
     }
-    return [...findings, ...refusals(object, ready < wanted, snapshot)];
+    return [...findings, ...creationFailures(object, ready < wanted, snapshot)];
   },
 };
 
 const stuck = ({ status }: Workload): boolean => findCondition(status?.conditions, "Progressing")?.status === "False";
 
 /** Explains failed pod creation and stalled rollouts. */
-function refusals(object: Workload, incomplete: boolean, snapshot: ClusterSnapshot): Finding[] {
+function creationFailures(object: Workload, incomplete: boolean, snapshot: ClusterSnapshot): Finding[] {
   const findings: Finding[] = [];
   // An earlier failure no longer matters, because pods have been created since.
   const latest = snapshot.events(object).find(({ reason }) => reason === "FailedCreate" || reason === "SuccessfulCreate");

@@ -11,7 +11,7 @@ export const NOW_MS = Date.parse("2026-12-01T12:00:00Z");
 const READ = ["Pod", "Node", "Service", "Deployment", "StatefulSet", "StorageClass", "PersistentVolumeClaim", "Event"];
 
 /** Reads objects in YAML, which may leave out the namespace "default" and UIDs. */
-export function worldOf(yaml: string): ClusterSnapshot {
+export function snapshotOf(yaml: string): ClusterSnapshot {
   const kinds = new Map<string, KubeObject[]>(READ.map((kind) => [kind, []]));
   for (const source of yaml.split(/^---$/m)) {
     const object = parse(source) as KubeObject;
@@ -28,7 +28,7 @@ export const lines = (found: readonly Explanation[], language: "en" | "es" = "en
 /** Explains the first object, and compares the sentences. */
 export function check(title: string, yaml: string, expected: string[], language: "en" | "es" = "en"): void {
   test(title, () => {
-    const snapshot = worldOf(yaml);
+    const snapshot = snapshotOf(yaml);
     const first = parse(yaml.split(/^---$/m)[0]!) as KubeObject;
     const object = snapshot.all({ kind: first.kind } as any)!.find((each: any) => each.metadata.name === first.metadata.name);
     assert.deepEqual(lines(explain(object as KubeObject, snapshot), language), expected);

@@ -1,9 +1,9 @@
 import type { Readable } from "node:stream";
-import type { MachineDesk } from "../machine/machine-desk.ts";
+import type { HostLabEnvironment } from "../machine/machine-desk.ts";
 import type { Screen } from "../screen/screen.ts";
 
-export interface CommandPorts {
-  desk: MachineDesk;
+export interface CommandDeps {
+  labEnv: HostLabEnvironment;
   screen: Screen;
   input: Readable;
   /** Aborts when the learner presses Ctrl-C. */
@@ -11,4 +11,4 @@ export interface CommandPorts {
 }
 
 /** One subcommand of `flotilla lab`. Resolves to the exit code. */
-export type Command = (ports: CommandPorts) => Promise<number>;
+export type Command = (deps: CommandDeps) => Promise<number>;

@@ -1,39 +1,39 @@
 import { sleep } from "@flotilla/base";
 import { judge, type Question, type Run, replay, truthOf } from "@flotilla/labs";
 import { HostLoad, type LoadSummary } from "@flotilla/process";
-import { TutorError } from "../errors.ts";
+import { LabError } from "../errors.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { currentOf, journalAt } from "../lab/prepare.ts";
-import type { MachineDesk } from "../machine/machine-desk.ts";
+import type { HostLabEnvironment } from "../machine/machine-desk.ts";
 import type { Journal } from "../record/journal.ts";
-import { Conductor } from "../run/conductor.ts";
+import { ProgressTracker } from "../run/conductor.ts";
 import { watch } from "../run/watch.ts";
 import type { Screen } from "../screen/screen.ts";
 import type { Command } from "./command.ts";
 
 /** How long a one-shot check observes the cluster before it reports a step as incomplete. */
-const LOOK_MS = 1_500;
+const OBSERVE_MS = 1_500;
 /** Timeout for the step's command, which takes longer on a loaded host. */
 const COMMAND_LIMIT_MS = 20_000;
 
-function open(desk: MachineDesk): { found: FoundLab; journal: Journal } {
-  const { folder, journal, preparing } = currentOf(desk);
-  if (desk.isAlive(preparing)) throw new TutorError((words) => words.stillPreparing);
-  if (preparing) throw new TutorError((words) => words.notPrepared);
-  return { found: desk.load(folder), journal: journalAt(desk, journal) };
+function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
+  const { dir, journal, preparing } = currentOf(labEnv);
+  if (labEnv.isAlive(preparing)) throw new LabError((words) => words.stillPreparing);
+  if (preparing) throw new LabError((words) => words.notPrepared);
+  return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
 }
 
 /** Prints completed steps and what the current step requires. Exits with 0 only if the lab is complete. */
-export const check: Command = async ({ desk, screen, input, signal }) => {
-  const { found, journal } = open(desk);
-  const { config } = desk;
+export const check: Command = async ({ labEnv, screen, input, signal }) => {
+  const { found, journal } = open(labEnv);
+  const { config } = labEnv;
   const steps = found.lab.spec.steps.length;
   const before = replay(found.lab, journal.read());
   if (config.watch && before.step < steps) {
-    const finished = await watch({ desk, screen, input: config.terminal ? input : undefined, signal }, found, journal);
+    const finished = await watch({ labEnv, screen, input: config.terminal ? input : undefined, signal }, found, journal);
     return finished ? 0 : 1;
   }
-  const { missing, unseen, load } = await look(desk, found, journal);
+  const { missing, unseen, load } = await checkOnce(labEnv, found, journal);
   const run = replay(found.lab, journal.read());
   if (config.json) {
     const names = found.lab.spec.steps.map(({ name }) => name);
@@ -42,7 +42,7 @@ export const check: Command = async ({ desk, screen, input, signal }) => {
     );
     return run.step === steps ? 0 : 1;
   }
-  tellProgress(screen, found, before, run);
+  printProgress(screen, found, before, run);
   if (run.step === steps) return 0;
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
@@ -54,64 +54,64 @@ export const check: Command = async ({ desk, screen, input, signal }) => {
   return 1;
 };
 
-interface Look {
-  missing: ReturnType<Conductor["missing"]>;
+interface CheckResult {
+  missing: ReturnType<ProgressTracker["missing"]>;
   /** Sources that could not be observed. */
   unseen: string[];
   load: LoadSummary;
 }
 
 /** Observes the cluster briefly, unless another process is already watching the lab. */
-async function look(desk: MachineDesk, { lab }: FoundLab, journal: Journal): Promise<Look> {
-  const load = new HostLoad(desk.ports.clock);
-  if (desk.isWatched) {
-    await sleep(desk.ports.clock, LOOK_MS / 3);
+async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal: Journal): Promise<CheckResult> {
+  const load = new HostLoad(labEnv.deps.clock);
+  if (labEnv.isWatched) {
+    await sleep(labEnv.deps.clock, OBSERVE_MS / 3);
     load.stop();
     return { missing: [], unseen: [], load: load.summary() };
   }
-  const conductor = new Conductor(desk, lab, journal);
+  const tracker = new ProgressTracker(labEnv, lab, journal);
   try {
     const isDone = (run: Run) => run.step === lab.spec.steps.length;
-    await conductor.until(isDone, AbortSignal.timeout(LOOK_MS));
-    await conductor.until((run) => isDone(run) || conductor.hasOutput, AbortSignal.timeout(COMMAND_LIMIT_MS));
-    return { missing: conductor.missing(), unseen: conductor.unseen, load: load.summary() };
+    await tracker.until(isDone, AbortSignal.timeout(OBSERVE_MS));
+    await tracker.until((run) => isDone(run) || tracker.hasOutput, AbortSignal.timeout(COMMAND_LIMIT_MS));
+    return { missing: tracker.missing(), unseen: tracker.unseen, load: load.summary() };
   } finally {
     load.stop();
-    conductor.close();
+    tracker.close();
   }
 }
 
 /** Observes the cluster briefly, until the correct answers to these questions are known. Resolves to the run's state. */
-async function findTruth(desk: MachineDesk, { lab }: FoundLab, journal: Journal, questions: readonly Question[]): Promise<Run> {
+async function findTruth(labEnv: HostLabEnvironment, { lab }: FoundLab, journal: Journal, questions: readonly Question[]): Promise<Run> {
   const isKnown = (run: Run) => questions.every((question) => truthOf(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
-  const conductor = new Conductor(desk, lab, journal, false);
+  const tracker = new ProgressTracker(labEnv, lab, journal, false);
   try {
-    await conductor.until(isKnown, AbortSignal.timeout(LOOK_MS));
-    return conductor.run;
+    await tracker.until(isKnown, AbortSignal.timeout(OBSERVE_MS));
+    return tracker.run;
   } finally {
-    conductor.close();
+    tracker.close();
   }
 }
 
-function tellProgress(screen: Screen, found: FoundLab, before: Run, run: Run): void {
+function printProgress(screen: Screen, found: FoundLab, before: Run, run: Run): void {
   for (let step = before.step; step < run.step; step++) screen.done(found, step, run);
   if (run.step < found.lab.spec.steps.length) screen.step(found, run);
   else screen.finished(run);
 }
 
 /** Answers questions of the current step: `flotilla lab answer leader=cp2 seconds=1`. */
-export const answer: Command = async ({ desk, screen }) => {
-  const { found, journal } = open(desk);
+export const answer: Command = async ({ labEnv, screen }) => {
+  const { found, journal } = open(labEnv);
   const run = replay(found.lab, journal.read());
   const { predict = [], ask = [] } = found.lab.spec.steps[run.step] ?? {};
   const given: { question: Question; value: string }[] = [];
-  for (const argument of desk.config.args) {
+  for (const argument of labEnv.config.args) {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
     const question = [...predict, ...ask].find((each) => each.name === name);
     if (!question || value.trim() === "")
-      throw new TutorError(screen.words.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
-    journal.append([{ at_ms: desk.ports.clock.now(), type: "answered", question: name, value }]);
+      throw new LabError(screen.words.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
+    journal.append([{ at_ms: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) given.push({ question, value });
   }
   if (given.length === 0) {
@@ -119,7 +119,7 @@ export const answer: Command = async ({ desk, screen }) => {
     return 0;
   }
   const later = await findTruth(
-    desk,
+    labEnv,
     found,
     journal,
     given.map(({ question }) => question),
@@ -132,11 +132,11 @@ export const answer: Command = async ({ desk, screen }) => {
 };
 
 /** Prints the next hint for the current step, after those already shown. */
-export const hint: Command = async ({ desk, screen }) => {
-  const { found, journal } = open(desk);
+export const hint: Command = async ({ labEnv, screen }) => {
+  const { found, journal } = open(labEnv);
   const step = found.lab.spec.steps[replay(found.lab, journal.read()).step];
-  if (!step) return check({ desk, screen, input: process.stdin, signal: AbortSignal.abort() });
-  journal.append([{ at_ms: desk.ports.clock.now(), type: "hinted", step: step.name }]);
+  if (!step) return check({ labEnv, screen, input: process.stdin, signal: AbortSignal.abort() });
+  journal.append([{ at_ms: labEnv.deps.clock.now(), type: "hinted", step: step.name }]);
   screen.hints(found, replay(found.lab, journal.read()), "all");
   return 0;
 };

@@ -2,35 +2,35 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { table } from "@flotilla/base";
 import { writeOutputFile } from "@flotilla/process/output-file.ts";
-import { TutorError } from "../errors.ts";
+import { LabError } from "../errors.ts";
 import { allLabs, resultsOf } from "../lab/progress.ts";
 import { type Results, verifyResults } from "../record/results.ts";
 import type { Command } from "./command.ts";
 
 /** Writes the best run of each lab into a file that a teacher can check. */
-export const results: Command = async ({ desk, screen }) => {
-  const found = resultsOf(desk);
-  if (!found) throw new TutorError(screen.words.noResults(desk.student));
-  const path = resolve(desk.config.file || found.name);
+export const results: Command = async ({ labEnv, screen }) => {
+  const found = resultsOf(labEnv);
+  if (!found) throw new LabError(screen.words.noResults(labEnv.student));
+  const path = resolve(labEnv.config.file || found.name);
   writeOutputFile(path, found.text, /^\{\s*"kind": "LabResults"/);
   screen.say(screen.words.written(path));
   return 0;
 };
 
 /** Verifies the result files of a class. Exits with 1 if any of them fails. */
-export const verify: Command = async ({ desk, screen }) => {
-  const files = desk.config.args.map((path): Results => {
+export const verify: Command = async ({ labEnv, screen }) => {
+  const files = labEnv.config.args.map((path): Results => {
     try {
       const content = JSON.parse(readFileSync(path, "utf8")) as Results;
       if (content.kind === "LabResults" && Array.isArray(content.runs)) return content;
     } catch (error) {
-      throw new TutorError(`${path}: ${(error as Error).message}`, { cause: error });
+      throw new LabError(`${path}: ${(error as Error).message}`, { cause: error });
     }
-    throw new TutorError(`${path} is not a lab results file`);
+    throw new LabError(`${path} is not a lab results file`);
   });
-  const reports = verifyResults(files, allLabs(desk));
+  const reports = verifyResults(files, allLabs(labEnv));
   const { reportHead, verdict, limits } = screen.words;
-  if (desk.config.json) screen.raw(`${JSON.stringify(reports, null, 2)}\n`);
+  if (labEnv.config.json) screen.raw(`${JSON.stringify(reports, null, 2)}\n`);
   else {
     const rows = reports.map(({ student, lab, steps, predictions, hints, minutes, problem }) => [
       student,

@@ -1,22 +1,22 @@
 import { join } from "node:path";
 import { HostLoad, loadText } from "@flotilla/process";
 import { fileArchive } from "../machine/file-archive.ts";
-import { findLab, labFolders, loadLab } from "../machine/lab-folders.ts";
+import { findLab, labDirs, loadLab } from "../machine/lab-folders.ts";
 import { play } from "../run/play.ts";
 import type { Command } from "./command.ts";
 
 /** For authors: runs the solutions of labs and reports failures. */
-export const test: Command = async ({ desk, screen, signal }) => {
-  const { args, labs, language, limit_ms } = desk.config;
-  const folders = args.length > 0 ? args.map((word) => findLab(labs, word)) : labFolders(labs);
-  const { clock } = desk.ports;
-  const archive = fileArchive(join(desk.folder, "tests"));
+export const test: Command = async ({ labEnv, screen, signal }) => {
+  const { args, labs, language, limit_ms } = labEnv.config;
+  const dirs = args.length > 0 ? args.map((word) => findLab(labs, word)) : labDirs(labs);
+  const { clock } = labEnv.deps;
+  const archive = fileArchive(join(labEnv.dir, "tests"));
   let failed = 0;
-  for (const folder of folders) {
-    const found = loadLab(folder, language);
+  for (const dir of dirs) {
+    const found = loadLab(dir, language);
     const began_ms = clock.monotonic();
     const load = new HostLoad(clock);
-    const problem = await play(desk, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
+    const problem = await play(labEnv, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
     load.stop();
     const busy = problem && load.summary().isBusy ? `inconclusive, since the host was busy (${loadText(load.summary())}): ` : "";
     const seconds = ((clock.monotonic() - began_ms) / 1000).toFixed(1);

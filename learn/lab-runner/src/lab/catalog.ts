@@ -1,10 +1,10 @@
 import { afterLast } from "@flotilla/base";
 import { type Guide, type Lab, type Language, readGuide, readLab } from "@flotilla/labs";
-import { TutorError } from "../errors.ts";
+import { LabError } from "../errors.ts";
 
 /** A loaded lab. */
 export interface FoundLab {
-  folder: string;
+  dir: string;
   /** The directory's numeric prefix, such as "13", or "" */
   number: string;
   lab: Lab;
@@ -12,20 +12,20 @@ export interface FoundLab {
 }
 
 /** @param readFile returns the text of a file @throws LabError that names the invalid file and the reason */
-export function readFolder(folder: string, language: Language, readFile: (path: string) => string): FoundLab {
+export function readLabDir(dir: string, language: Language, readFile: (path: string) => string): FoundLab {
   const read = <T>(file: string, parse: (text: string) => T): T => {
     try {
-      return parse(readFile(`${folder}/${file}`));
+      return parse(readFile(`${dir}/${file}`));
     } catch (error) {
-      throw new TutorError(`${folder}/${file}: ${(error as Error).message}`, { cause: error });
+      throw new LabError(`${dir}/${file}: ${(error as Error).message}`, { cause: error });
     }
   };
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));
   const guide = read(`${language}.md`, (text) => checked(readGuide(text, language), lab));
-  return { folder, number: /^\d+/.exec(nameOf(folder))?.[0] ?? "", lab, guide };
+  return { dir: dir, number: /^\d+/.exec(nameOf(dir))?.[0] ?? "", lab, guide };
 }
 
-const nameOf = (folder: string): string => afterLast(folder, "/");
+const nameOf = (dir: string): string => afterLast(dir, "/");
 
 /** Validates that the guide has a section for each step and a text for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {
@@ -41,12 +41,12 @@ function checked(guide: Guide, { spec }: Lab): Guide {
   return guide;
 }
 
-export const inOrder = (folders: readonly string[]): string[] =>
-  [...folders].sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
+export const inOrder = (dirs: readonly string[]): string[] =>
+  [...dirs].sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
 
 /** Finds a lab by number, name or directory name. */
-export const findFolder = (folders: readonly string[], word: string): string | undefined =>
-  folders.find((folder) => {
-    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(folder)) ?? [];
-    return word.replace(/^0+(?=\d)/, "") === number || word === name || word === nameOf(folder);
+export const findLabDir = (dirs: readonly string[], word: string): string | undefined =>
+  dirs.find((dir) => {
+    const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(dir)) ?? [];
+    return word.replace(/^0+(?=\d)/, "") === number || word === name || word === nameOf(dir);
   });

@@ -9,16 +9,16 @@ import type { FoundLab } from "./catalog.ts";
 import type { Control } from "./control.ts";
 import type { Scripts } from "./scripts.ts";
 
-export interface DeskPorts {
+export interface LabEnvironmentDeps {
   clock: Clock;
   random: Random;
   log: Logger;
 }
 
 /** The lab in progress in a cluster. */
-export interface Current {
+export interface ActiveLab {
   /** The lab's directory. */
-  folder: string;
+  dir: string;
   /** The path of its journal. */
   journal: string;
   /** The context's namespace before the lab started, by kubeconfig. */
@@ -30,8 +30,8 @@ export interface Current {
 }
 
 /** A lab's environment: the cluster, the files and the lab in progress. Implemented by `host/host-environment.ts` and by the playground. */
-export interface Desk {
-  readonly ports: DeskPorts;
+export interface LabEnvironment {
+  readonly deps: LabEnvironmentDeps;
   readonly language: Language;
   /** The cluster's name. */
   readonly cluster: string;
@@ -46,23 +46,23 @@ export interface Desk {
   /** Returns a script runner whose `kubectl` and `flotilla` target this cluster and namespace. `values` become shell variables. */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts;
   /** Builds the images that a lab needs, unless they exist. */
-  makeImages(names: LabSpec["images"], scripts: Scripts, tell: (text: string) => void): Promise<void>;
+  makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void>;
   /** Returns the kubeconfigs that have the cluster's context, each with the namespace that kubectl uses there. */
   namespaces(): Promise<Record<string, string>>;
   /** Sets the context's default namespace in each kubeconfig. */
   useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void>;
 
   /** The directories of all labs, in order. */
-  readonly folders: readonly string[];
-  load(folder: string, language?: Language): FoundLab;
+  readonly dirs: readonly string[];
+  load(dir: string, language?: Language): FoundLab;
   /** Stores learners' journals, which outlive clusters. */
   readonly archive: Archive;
   readonly key: Signer;
 
-  ongoing(): Current | undefined;
-  setCurrent(current: Current | undefined): void;
+  ongoing(): ActiveLab | undefined;
+  setCurrent(current: ActiveLab | undefined): void;
   /** Runs `work` under the cluster's lab lock, which serializes setup and teardown across processes. */
-  alone<T>(work: () => Promise<T>): Promise<T>;
+  withLock<T>(work: () => Promise<T>): Promise<T>;
   /** Identifies this process. */
   readonly self: ProcessId;
   isAlive(program: ProcessId | undefined): boolean;

@@ -1,16 +1,16 @@
 import { type Lab, type LabRow, replay } from "@flotilla/labs";
 import { entryIn } from "../record/chain.ts";
 import { bestRuns, journalsOf, type Results } from "../record/results.ts";
-import type { Desk } from "./desk.ts";
+import type { LabEnvironment } from "./desk.ts";
 
-export const allLabs = (desk: Desk): ReadonlyMap<string, Lab> =>
-  new Map(desk.folders.map((folder) => desk.load(folder).lab).map((lab) => [lab.name, lab]));
+export const allLabs = (labEnv: LabEnvironment): ReadonlyMap<string, Lab> =>
+  new Map(labEnv.dirs.map((dir) => labEnv.load(dir).lab).map((lab) => [lab.name, lab]));
 
 /** Returns all labs with the learner's progress. */
-export function progressOf(desk: Desk): LabRow[] {
-  const found = desk.folders.map((folder) => desk.load(folder));
+export function progressOf(labEnv: LabEnvironment): LabRow[] {
+  const found = labEnv.dirs.map((dir) => labEnv.load(dir));
   const byName = new Map(found.map(({ lab }) => [lab.name, lab]));
-  const runs = bestRuns(journalsOf(desk.archive, desk.student), byName).map((lines) => lines.map(entryIn));
+  const runs = bestRuns(journalsOf(labEnv.archive, labEnv.student), byName).map((lines) => lines.map(entryIn));
   const steps = (lab: Lab) => {
     const entries = runs.find(([first]) => first?.type === "started" && first.lab === lab.name);
     return entries ? replay(lab, entries).step : 0;
@@ -27,9 +27,9 @@ export function progressOf(desk: Desk): LabRow[] {
 }
 
 /** Returns the name and contents of the results file, with the best run of each lab. Undefined if there are no runs. */
-export function resultsOf(desk: Desk): { name: string; text: string } | undefined {
-  const { student, key, archive } = desk;
-  const runs = bestRuns(journalsOf(archive, student), allLabs(desk));
+export function resultsOf(labEnv: LabEnvironment): { name: string; text: string } | undefined {
+  const { student, key, archive } = labEnv;
+  const runs = bestRuns(journalsOf(archive, student), allLabs(labEnv));
   if (runs.length === 0) return undefined;
   const content: Results = { kind: "LabResults", student, key: key.public, runs };
   return { name: `labs-${student.replaceAll(/[^\p{L}\p{N}]+/gu, "-")}.json`, text: `${JSON.stringify(content, null, 1)}\n` };

@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import type { Archive } from "../record/archive.ts";
 
 /** Stores journals as files in a directory. */
-export const fileArchive = (folder: string): Archive => ({
-  pathFor: (name) => join(folder, `${name}.jsonl`),
-  list: () => (existsSync(folder) ? readdirSync(folder).flatMap((name) => (name.endsWith(".jsonl") ? [join(folder, name)] : [])) : []),
+export const fileArchive = (dir: string): Archive => ({
+  pathFor: (name) => join(dir, `${name}.jsonl`),
+  list: () => (existsSync(dir) ? readdirSync(dir).flatMap((name) => (name.endsWith(".jsonl") ? [join(dir, name)] : [])) : []),
   size: (path) => (existsSync(path) ? statSync(path).size : 0),
   read: (path) => readFileSync(path, "utf8"),
   append(path, text) {

@@ -7,9 +7,9 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { findNamespaces, useNamespaces } from "./kubeconfigs.ts";
 
 test("the namespace is changed only in kubeconfigs that have the cluster's context, and a missing file is tolerated", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-kubeconfigs-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const [own, other, missing] = ["own", "other", "missing"].map((name) => join(folder, name)) as [string, string, string];
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-kubeconfigs-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const [own, other, missing] = ["own", "other", "missing"].map((name) => join(dir, name)) as [string, string, string];
   const text = (name: string) =>
     JSON.stringify({ apiVersion: "v1", kind: "Config", contexts: [{ name, context: { cluster: "a", user: "b" } }] });
   writeFileSync(own, text("mine"));

@@ -1,7 +1,7 @@
 import { run } from "@flotilla/process/command.ts";
-import type { TutorConfig } from "../config.ts";
+import type { LabRunnerConfig } from "../config.ts";
 
-type Config = Pick<TutorConfig, "env" | "kubeconfigs">;
+type Config = Pick<LabRunnerConfig, "env" | "kubeconfigs">;
 
 interface View {
   /** Null in a kubeconfig that is empty or missing. */

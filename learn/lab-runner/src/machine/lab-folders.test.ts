@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { basename, dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { findLab, labFolders, loadLab } from "./lab-folders.ts";
+import { findLab, labDirs, loadLab } from "./lab-folders.ts";
 
 const LABS = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs");
 
-for (const folder of labFolders(LABS)) {
+for (const folder of labDirs(LABS)) {
   test(`${basename(dir)}: both translations match lab.yaml and each other`, () => {
     const [en, es] = [loadLab(folder, "en"), loadLab(folder, "es")];
     assert.equal(basename(folder), `${en.number}-${en.lab.name}`);

@@ -11,44 +11,44 @@ import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
 import { Channel } from "@flotilla/rpc";
 import { parse, stringify } from "yaml";
-import type { TutorConfig } from "../config.ts";
+import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { type Control, controlOver } from "../lab/control.ts";
-import type { Current, Desk, DeskPorts } from "../lab/desk.ts";
+import type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "../lab/desk.ts";
 import type { Scripts } from "../lab/scripts.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Signer } from "../record/signature.ts";
 import { fileArchive } from "./file-archive.ts";
 import { makeImages } from "./images.ts";
 import { findNamespaces, useNamespaces } from "./kubeconfigs.ts";
-import { labFolders, loadLab } from "./lab-folders.ts";
-import { machineScripts } from "./script.ts";
+import { labDirs, loadLab } from "./lab-folders.ts";
+import { hostScripts } from "./script.ts";
 import { SigningKey } from "./signing-key.ts";
-import { visit } from "./visit.ts";
+import { httpGet } from "./visit.ts";
 import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
 
 /** The window over which host load is measured. */
 const LOAD_MS = 10_000;
 
 /** The lab environment of a real cluster. All state is in files, which several processes share. */
-export class MachineDesk implements Desk {
-  readonly ports: DeskPorts;
-  readonly config: TutorConfig;
+export class HostLabEnvironment implements LabEnvironment {
+  readonly deps: LabEnvironmentDeps;
+  readonly config: LabRunnerConfig;
   /** This cluster's lab state directory, deleted with the cluster. */
-  readonly folder: string;
+  readonly dir: string;
   readonly archive: Archive;
   readonly self: ProcessId = readStat(process.pid)!;
   readonly isAlive = isAlive;
-  readonly ask = visit;
+  readonly ask = httpGet;
   /** The directory for state that outlives clusters: journals and their signing key. */
   private readonly home: string;
   private openControl: Control | undefined;
   private openApi: ApiClient | undefined;
 
-  constructor(ports: DeskPorts, config: TutorConfig) {
-    this.ports = ports;
+  constructor(deps: LabEnvironmentDeps, config: LabRunnerConfig) {
+    this.deps = deps;
     this.config = config;
-    this.folder = join(config.stateDir, "lab");
+    this.dir = join(config.stateDir, "lab");
     this.home = join(config.home, ".labs");
     this.archive = fileArchive(this.home);
   }
@@ -76,7 +76,7 @@ export class MachineDesk implements Desk {
   }
 
   get control(): Control {
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     this.openControl ??= controlOver(new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }));
     return this.openControl;
   }
@@ -85,7 +85,7 @@ export class MachineDesk implements Desk {
     if (!this.openApi) {
       const readFile = (path: string) => readFileSync(path, "utf8");
       const config = loadKubeconfig(this.adminFile, readFile);
-      this.openApi = createRestClient({ clock: this.ports.clock, readFile, http: createNodeHttp(config.server, config.tls) }, config);
+      this.openApi = createRestClient({ clock: this.deps.clock, readFile, http: createNodeHttp(config.server, config.tls) }, config);
     }
     return this.openApi;
   }
@@ -94,21 +94,21 @@ export class MachineDesk implements Desk {
     return SigningKey.open(join(this.home, "key.pem"));
   }
 
-  get folders(): string[] {
-    return labFolders(this.config.labs);
+  get dirs(): string[] {
+    return labDirs(this.config.labs);
   }
 
-  load(folder: string, language = this.language): FoundLab {
-    return loadLab(folder, language);
+  load(dir: string, language = this.language): FoundLab {
+    return loadLab(dir, language);
   }
 
-  ongoing(): Current | undefined {
-    const file = join(this.folder, "current.json");
-    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Current) : undefined;
+  ongoing(): ActiveLab | undefined {
+    const file = join(this.dir, "current.json");
+    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as ActiveLab) : undefined;
   }
 
-  setCurrent(current: Current | undefined): void {
-    const file = join(this.folder, "current.json");
+  setCurrent(current: ActiveLab | undefined): void {
+    const file = join(this.dir, "current.json");
     if (!current) return rmSync(file, { force: true });
     mkdirSync(dirname(file), { recursive: true });
     replaceFile(file, JSON.stringify(current));
@@ -120,23 +120,23 @@ export class MachineDesk implements Desk {
    */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
     const { env, flotilla, cluster, home } = this.config;
-    const file = join(this.folder, `kubeconfig-${namespace}`);
+    const file = join(this.dir, `kubeconfig-${namespace}`);
     const admin = parse(readFileSync(this.adminFile, "utf8"));
     for (const { context } of admin.contexts) context.namespace = namespace;
-    mkdirSync(this.folder, { recursive: true });
+    mkdirSync(this.dir, { recursive: true });
     writeFileSync(file, stringify(admin), { mode: 0o600 });
     const own = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
-    return machineScripts({
+    return hostScripts({
       env: { ...env, ...own, namespace, KUBECONFIG: file, FLOTILLA_HOME: home },
       ...{ flotilla, cluster },
-      cwd: this.folder,
+      cwd: this.dir,
     });
   }
 
-  makeImages(names: LabSpec["images"], scripts: Scripts, tell: (text: string) => void): Promise<void> {
-    const { control, folder } = this;
+  makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void> {
+    const { control, dir } = this;
     const { labs, dist, env } = this.config;
-    return makeImages(names, { control, folder, root: join(labs, ".."), dist, scripts, env, tell });
+    return makeImages(names, { control, dir: dir, root: join(labs, ".."), dist, scripts, env, tell: notify });
   }
 
   namespaces(): Promise<Record<string, string>> {
@@ -147,9 +147,9 @@ export class MachineDesk implements Desk {
     return useNamespaces(this.config, this.contextName, byKubeconfig);
   }
 
-  async alone<T>(work: () => Promise<T>): Promise<T> {
-    mkdirSync(this.folder, { recursive: true });
-    const release = await waitForLock(this.ports.clock, join(this.folder, "lock"), "exclusive");
+  async withLock<T>(work: () => Promise<T>): Promise<T> {
+    mkdirSync(this.dir, { recursive: true });
+    const release = await waitForLock(this.deps.clock, join(this.dir, "lock"), "exclusive");
     try {
       return await work();
     } finally {
@@ -159,19 +159,19 @@ export class MachineDesk implements Desk {
 
   /** Whether another process is already watching the lab, so that this one only has to read the journal. */
   get isWatched(): boolean {
-    return isWatched(this.folder);
+    return isWatched(this.dir);
   }
 
   claimWatch(): boolean {
-    return claimWatch(this.folder);
+    return claimWatch(this.dir);
   }
 
   releaseWatch(): void {
-    releaseWatch(this.folder);
+    releaseWatch(this.dir);
   }
 
   watchLoad(): { isBusy(): boolean; stop(): void } {
-    const load = new HostLoad(this.ports.clock, hostCpus, LOAD_MS);
+    const load = new HostLoad(this.deps.clock, hostCpus, LOAD_MS);
     return { isBusy: () => load.summary().isBusy, stop: () => load.stop() };
   }
 

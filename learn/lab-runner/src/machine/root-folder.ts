@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { run } from "@flotilla/process/command.ts";
-import { TutorError } from "../errors.ts";
+import { LabError } from "../errors.ts";
 
 /**
  * Writes an image rootfs with busybox's shell and tools.
@@ -10,14 +10,14 @@ import { TutorError } from "../errors.ts";
  * @param path the PATH to search for busybox
  * @throws LabError if busybox is not installed on the host
  */
-export async function writeRootFolder(root: string, folders: readonly string[], path: string): Promise<void> {
+export async function writeRootfs(root: string, dirs: readonly string[], path: string): Promise<void> {
   rmSync(root, { recursive: true, force: true });
-  for (const name of ["bin", "etc", "tmp", "proc", "sys", "dev", ...folders]) mkdirSync(join(root, name), { recursive: true });
+  for (const name of ["bin", "etc", "tmp", "proc", "sys", "dev", ...dirs]) mkdirSync(join(root, name), { recursive: true });
   const busybox = path
     .split(delimiter)
-    .map((folder) => join(folder, "busybox"))
+    .map((dir) => join(dir, "busybox"))
     .find(existsSync);
-  if (!busybox) throw new TutorError((words) => words.needsProgram("busybox", "busybox-static"));
+  if (!busybox) throw new LabError((words) => words.needsProgram("busybox", "busybox-static"));
   await copyBinary(root, busybox);
   const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {

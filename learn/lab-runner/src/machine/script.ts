@@ -13,7 +13,7 @@ export interface ScriptOptions {
 const TEXT_MAX = 100_000;
 
 /** Runs shell scripts in which `flotilla` and `kubectl` target the lab's cluster and namespace. */
-export const machineScripts = (options: ScriptOptions): Scripts => ({ run: (script, signal) => runScript(script, options, signal) });
+export const hostScripts = (options: ScriptOptions): Scripts => ({ run: (script, signal) => runScript(script, options, signal) });
 
 /** Defines a `flotilla` function that targets this cluster. `flotilla hosts` takes no cluster name. */
 const preludeOf = ({ flotilla, cluster }: ScriptOptions): string => {

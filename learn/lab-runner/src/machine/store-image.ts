@@ -1,7 +1,7 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
-import { writeRootFolder } from "./root-folder.ts";
+import { writeRootfs } from "./root-folder.ts";
 
 /** Resource limits for a lab's etcd, which holds only a few keys. */
 const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4 --v8-pool-size=1";
@@ -14,8 +14,8 @@ const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
  * @param dist the directory of Flotilla's bundles
  * @throws LabError
  */
-export async function writeStoreFiles(root: string, dist: string, path: string): Promise<void> {
-  await writeRootFolder(root, ["app", "data"], path);
+export async function writeEtcdFiles(root: string, dist: string, path: string): Promise<void> {
+  await writeRootfs(root, ["app", "data"], path);
   await copyBinary(root, process.execPath);
   for (const program of ["etcd", "bcrypt-worker", "etcdctl"])
     for (const file of [`${program}.mjs`, `${program}.js`]) copyFileSync(join(dist, file), join(root, "app", file));

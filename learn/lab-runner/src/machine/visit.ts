@@ -3,7 +3,7 @@ import { request } from "node:http";
 const TIMEOUT_MS = 2_000;
 
 /** Returns the trimmed body of an HTTP GET, over a new connection. Rejects unless the status is 200. */
-export const visit = (url: string): Promise<string> =>
+export const httpGet = (url: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const sent = request(url, { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
       let text = "";

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
 /** This file identifies the process that watches the lab. */
-const watcherFile = (folder: string): string => join(folder, "watcher.json");
+const watcherFile = (dir: string): string => join(dir, "watcher.json");
 
-function watcher(folder: string): ProcessId | undefined {
-  const file = watcherFile(folder);
+function watcher(dir: string): ProcessId | undefined {
+  const file = watcherFile(dir);
   try {
     const found = JSON.parse(readFileSync(file, "utf8")) as ProcessId;
     return isAlive(found) ? found : undefined;
@@ -17,16 +17,16 @@ function watcher(folder: string): ProcessId | undefined {
 }
 
 /** Whether another process is already watching the lab. @param dir the cluster's lab state directory */
-export const isWatched = (folder: string): boolean => ![undefined, process.pid].includes(watcher(folder)?.pid);
+export const isWatched = (dir: string): boolean => ![undefined, process.pid].includes(watcher(dir)?.pid);
 
 /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
-export function claimWatch(folder: string): boolean {
-  const found = watcher(folder);
+export function claimWatch(dir: string): boolean {
+  const found = watcher(dir);
   if (found) return found.pid === process.pid;
-  writeFileSync(watcherFile(folder), JSON.stringify(readStat(process.pid)));
+  writeFileSync(watcherFile(dir), JSON.stringify(readStat(process.pid)));
   return true;
 }
 
-export function releaseWatch(folder: string): void {
-  if (!isWatched(folder)) rmSync(watcherFile(folder), { force: true });
+export function releaseWatch(dir: string): void {
+  if (!isWatched(dir)) rmSync(watcherFile(dir), { force: true });
 }

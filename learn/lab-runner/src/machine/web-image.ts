@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { digest } from "../record/signature.ts";
-import { writeRootFolder } from "./root-folder.ts";
+import { writeRootfs } from "./root-folder.ts";
 
 /** A web server that responds with its version and the pod's name. After SIGTERM it keeps serving for DRAIN seconds. */
 const WEB = `#!/bin/sh
@@ -15,6 +15,6 @@ export const WEB_DIGEST = digest(WEB);
 
 /** Writes the rootfs of the image `lab/web`: busybox and the script above. @throws LabError */
 export async function writeWebFiles(root: string, path: string): Promise<void> {
-  await writeRootFolder(root, ["www", "data"], path);
+  await writeRootfs(root, ["www", "data"], path);
   writeFileSync(join(root, "bin/web"), WEB, { mode: 0o755 });
 }

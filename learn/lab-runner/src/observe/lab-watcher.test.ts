@@ -5,7 +5,7 @@ import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { readLab } from "@flotilla/labs";
 import { FakeClock } from "@flotilla/testing";
 import type { Control } from "../lab/control.ts";
-import { LabWatcher, type ObserverPorts } from "./lab-watcher.ts";
+import { LabWatcher, type LabWatcherDeps } from "./lab-watcher.ts";
 
 const LAB = readLab(
   `
@@ -27,7 +27,7 @@ test("an unresponsive source is reported until it responds", async () => {
   const clock = new FakeClock();
   let answer = async (): Promise<string> => Promise.reject(new Error("flotillad ended meanwhile"));
   const control = { leader: () => answer() } as unknown as Control;
-  const ports: ObserverPorts = {
+  const deps: LabWatcherDeps = {
     clock,
     random: seededRandom(1),
     log: silentLogger,
@@ -38,7 +38,7 @@ test("an unresponsive source is reported until it responds", async () => {
     namespace: "lab-leads",
     values: {},
   };
-  const labWatcher = new LabWatcher(ports, LAB, () => {});
+  const labWatcher = new LabWatcher(deps, LAB, () => {});
   assert.deepEqual(labWatcher.unseen, ["pods"]);
   labWatcher.follow(LAB.spec.steps[0]!);
   assert.equal(labWatcher.hasBegun, false);
@@ -47,6 +47,6 @@ test("an unresponsive source is reported until it responds", async () => {
   assert.ok(labWatcher.hasBegun, "a failure also shows how the cluster is");
   answer = async () => "cp2_5";
   await clock.advanceAsync(100);
-  assert.deepEqual([labWatcher.unseen, labWatcher.look().etcdLeader], [[], "cp2"]);
+  assert.deepEqual([labWatcher.unseen, labWatcher.observation().etcdLeader], [[], "cp2"]);
   labWatcher.close();
 });

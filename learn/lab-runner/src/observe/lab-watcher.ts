@@ -3,20 +3,20 @@ import * as kinds from "@flotilla/api/kinds/types.ts";
 import { beforeFirst, type Clock, type Logger, type Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
 import type { Lab, Observation, Step } from "@flotilla/labs";
-import { TutorError } from "../errors.ts";
+import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import type { Scripts } from "../lab/scripts.ts";
 import { ProbeRun } from "./probe.ts";
 import { repeat } from "./repeat.ts";
 
 /** etcd elections take a fraction of a second, so its leader is polled often. The other leaders hold leases that last seconds. */
-const STORE_MS = 25;
+const ETCD_POLL_MS = 25;
 const LEASES_MS = 100;
 const STATUS_MS = 250;
 const COMMAND_MS = 500;
 const NO_ANSWER = "no answer yet";
 
-export interface ObserverPorts {
+export interface LabWatcherDeps {
   clock: Clock;
   random: Random;
   log: Logger;
@@ -33,61 +33,61 @@ export interface ObserverPorts {
 function typeOf(resource: string): ResourceType<KubeObject> {
   const all: unknown[] = Object.values(kinds);
   const found = all.find((kind) => (kind as ResourceType).resource === resource && (kind as ResourceType).stored !== false);
-  if (!found) throw new TutorError(`spec.observe: there is no resource "${resource}"`);
+  if (!found) throw new LabError(`spec.observe: there is no resource "${resource}"`);
   return found as ResourceType<KubeObject>;
 }
 
 /** Watches what the steps of a lab need to know about the cluster. */
 export class LabWatcher {
-  private readonly ports: ObserverPorts;
+  private readonly deps: LabWatcherDeps;
   private readonly informers: Map<string, Informer<KubeObject>>;
   private readonly changed: () => void;
-  private readonly end = new AbortController();
+  private readonly stopped = new AbortController();
   private step = new AbortController();
-  private parts: Partial<Observation> = {};
+  private observed: Partial<Observation> = {};
   private probes = new Map<string, ProbeRun>();
   private hasCommand = false;
   /** Why a source is currently unavailable, by its variable name in expressions. */
   private readonly failures = new Map<string, string>();
 
   /** @param changed called on every change */
-  constructor(ports: ObserverPorts, { spec }: Lab, changed: () => void) {
-    this.ports = ports;
+  constructor(deps: LabWatcherDeps, { spec }: Lab, changed: () => void) {
+    this.deps = deps;
     this.changed = changed;
-    const factory = createInformerFactory({ ...ports, client: ports.api });
+    const factory = createInformerFactory({ ...deps, client: deps.api });
     this.informers = new Map(
       spec.observe.map((resource) => {
         const type = typeOf(resource);
-        const informer = factory.informer(type, type.namespaced ? { namespace: ports.namespace } : {});
+        const informer = factory.informer(type, type.namespaced ? { namespace: deps.namespace } : {});
         informer.subscribe({ add: changed, update: changed, delete: changed });
         return [resource, informer];
       }),
     );
-    factory.start(this.end.signal);
+    factory.start(this.stopped.signal);
   }
 
   /** Starts observing what this step needs, and discards the previous step's measurements. */
   follow(step: Step): void {
     this.step.abort();
     this.step = new AbortController();
-    this.parts = {};
+    this.observed = {};
     this.failures.clear();
     this.hasCommand = step.command !== undefined;
     const { signal } = this.step;
-    const { clock, control } = this.ports;
+    const { clock, control } = this.deps;
     const uses = (variable: string) =>
       [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) => e?.uses(variable));
-    const poll = (what: string, period_ms: number, look: () => Promise<Partial<Observation>>) => {
+    const poll = (what: string, period_ms: number, read: () => Promise<Partial<Observation>>) => {
       this.failures.set(what, NO_ANSWER);
       void repeat(
         clock,
         period_ms,
         async () => {
-          const found = await look().catch((error: Error) => error);
+          const found = await read().catch((error: Error) => error);
           if (signal.aborted) return;
           if (found instanceof Error) return void this.failures.set(what, found.message);
           this.failures.delete(what);
-          Object.assign(this.parts, found);
+          Object.assign(this.observed, found);
           this.changed();
         },
         signal,
@@ -95,7 +95,7 @@ export class LabWatcher {
     };
     const machineOf = (identity: string) => beforeFirst(identity, "_");
     if (uses("etcdLeader") || uses("term")) {
-      poll("etcdLeader", STORE_MS, async () => {
+      poll("etcdLeader", ETCD_POLL_MS, async () => {
         const [etcdLeader = "", term] = (await control.leader("etcd")).split("_");
         return { etcdLeader, ...(term && { term: Number(term) }) };
       });
@@ -110,9 +110,9 @@ export class LabWatcher {
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;
-      poll("command", COMMAND_MS, async () => ({ output: (await this.ports.scripts.run(command, signal)).output.trim() }));
+      poll("command", COMMAND_MS, async () => ({ output: (await this.deps.scripts.run(command, signal)).output.trim() }));
     }
-    this.probes = new Map(step.probes.map((probe) => [probe.name, new ProbeRun(probe, this.ports, signal, this.changed)]));
+    this.probes = new Map(step.probes.map((probe) => [probe.name, new ProbeRun(probe, this.deps, signal, this.changed)]));
   }
 
   /** Whether all informers have synced. */
@@ -128,7 +128,7 @@ export class LabWatcher {
 
   /** Whether the step's command has run at least once, if it has one. */
   get hasOutput(): boolean {
-    return !this.hasCommand || this.parts.output !== undefined;
+    return !this.hasCommand || this.observed.output !== undefined;
   }
 
   /** Whether every source has been polled once, and every probe has succeeded or failed once. */
@@ -137,10 +137,10 @@ export class LabWatcher {
     return this.ready && hasLooked && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);
   }
 
-  look(): Observation {
+  observation(): Observation {
     return {
-      at_ms: this.ports.clock.now(),
-      ...this.parts,
+      at_ms: this.deps.clock.now(),
+      ...this.observed,
       objects: Object.fromEntries([...this.informers].map(([resource, { lister }]) => [resource, lister.list()])),
       probe: Object.fromEntries([...this.probes].map(([name, run]) => [name, run.result])),
     };
@@ -148,7 +148,7 @@ export class LabWatcher {
 
   close(): void {
     this.step.abort();
-    this.end.abort();
+    this.stopped.abort();
   }
 }
 

@@ -11,7 +11,7 @@ const COUNTER = "lab-writes";
 /** Bounds the number of distinct response bodies that are counted. */
 const ANSWERS_MAX = 100;
 
-export interface ProbePorts {
+export interface ProbeDeps {
   clock: Clock;
   api: ApiClient;
   control: Control;
@@ -31,9 +31,9 @@ export class ProbeRun {
   private first: { at_ms: number; text: string } | undefined;
   private last: { at_ms: number; text: string } | undefined;
 
-  constructor(probe: Probe, ports: ProbePorts, signal: AbortSignal, changed: () => void) {
-    this.clock = ports.clock;
-    const attempt = probe.write ? writer(ports) : reader(probe.http!, ports);
+  constructor(probe: Probe, deps: ProbeDeps, signal: AbortSignal, changed: () => void) {
+    this.clock = deps.clock;
+    const attempt = probe.write ? writer(deps) : reader(probe.http!, deps);
     const once = async () => {
       try {
         this.succeeded(await attempt());
@@ -42,7 +42,7 @@ export class ProbeRun {
       }
       changed();
     };
-    void repeat(ports.clock, probe.every_ms, once, signal);
+    void repeat(deps.clock, probe.every_ms, once, signal);
   }
 
   private succeeded(text: string): void {
@@ -84,7 +84,7 @@ function rates(first: string, last: string, seconds: number): Record<string, num
 }
 
 /** Patches a ConfigMap to force an etcd write. */
-function writer({ api, clock, namespace }: ProbePorts): () => Promise<string> {
+function writer({ api, clock, namespace }: ProbeDeps): () => Promise<string> {
   let count = 0;
   const write = async (signal: AbortSignal) => {
     const data = { count: String(++count) };
@@ -100,11 +100,14 @@ function writer({ api, clock, namespace }: ProbePorts): () => Promise<string> {
 }
 
 /** Sends an HTTP GET to a Service. */
-function reader({ service, path }: NonNullable<Probe["http"]>, { control, namespace, values, ask }: ProbePorts): () => Promise<string> {
+function reader(
+  { service, path }: NonNullable<Probe["http"]>,
+  { control, namespace, values, ask: httpGet }: ProbeDeps,
+): () => Promise<string> {
   const name = service.startsWith("$") ? String(values[service.slice(1)]) : service;
   let url: string | undefined;
   return async () => {
     url ??= new URL(path, await control.serviceUrl(namespace, name)).href;
-    return ask(url);
+    return httpGet(url);
   };
 }

@@ -24,13 +24,13 @@ spec:
   "lab.yaml",
 );
 const LABS = new Map([[LAB.name, LAB]]);
-const folder = mkdtempSync(join(tmpdir(), "flotilla-results-"));
-after(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-results-"));
+after(() => rmSync(dir, { recursive: true }));
 
 let runs = 0;
 /** Writes the journal of a whole run, and returns the results that the student hands in. */
 function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, student)): Results {
-  const home = join(folder, student);
+  const home = join(dir, student);
   const key = SigningKey.open(join(home, "key.pem"));
   const entries: Entry[] = [
     { at_ms: 0, type: "started", run: String(++runs), lab: LAB.name, student, values },
@@ -74,9 +74,9 @@ test("another student's values are detected", () => {
 });
 
 test("two processes may append concurrently", () => {
-  const archive = fileArchive(folder);
+  const archive = fileArchive(dir);
   const path = archive.pathFor("two");
-  const key = SigningKey.open(join(folder, "key.pem"));
+  const key = SigningKey.open(join(dir, "key.pem"));
   const [a, b] = [new Journal(archive, path, key), new Journal(archive, path, key)];
   a.append([{ at_ms: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
   b.append([{ at_ms: 1, type: "hinted", step: "predict" }]);

@@ -1,6 +1,6 @@
 import { sleep } from "@flotilla/base";
 import { advance, type Lab, type Missing, missingIn, type Run, replay } from "@flotilla/labs";
-import type { Desk } from "../lab/desk.ts";
+import type { LabEnvironment } from "../lab/desk.ts";
 import { namespaceOf } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";
@@ -12,8 +12,8 @@ export const PAUSE_MS = 100;
  * Watches the cluster and records the learner's progress in the journal. While another process is the watcher, this one only reads the
  * journal, because duplicate probes would interfere with each other.
  */
-export class Conductor {
-  private readonly desk: Desk;
+export class ProgressTracker {
+  private readonly labEnv: LabEnvironment;
   private readonly lab: Lab;
   private readonly journal: Journal;
   private readonly finishesSteps: boolean;
@@ -22,9 +22,9 @@ export class Conductor {
   private wake = new AbortController();
 
   /** @param finishesSteps if false, only facts are recorded, and another command completes the step and reports it */
-  constructor(desk: Desk, lab: Lab, journal: Journal, finishesSteps = true) {
+  constructor(labEnv: LabEnvironment, lab: Lab, journal: Journal, finishesSteps = true) {
     this.finishesSteps = finishesSteps;
-    this.desk = desk;
+    this.labEnv = labEnv;
     this.lab = lab;
     this.journal = journal;
   }
@@ -39,13 +39,13 @@ export class Conductor {
       this.wake = new AbortController();
       const run = this.look();
       if (isEnough(run)) return;
-      await sleep(this.desk.ports.clock, PAUSE_MS, this.wake.signal);
+      await sleep(this.labEnv.deps.clock, PAUSE_MS, this.wake.signal);
     }
   }
 
   private look(): Run {
     const before = this.run;
-    if (!this.desk.claimWatch()) {
+    if (!this.labEnv.claimWatch()) {
       this.rest();
       return before;
     }
@@ -56,7 +56,7 @@ export class Conductor {
       this.labWatcher.follow(step);
     }
     if (this.labWatcher.ready) {
-      const entries = advance(this.lab, before, this.labWatcher.look());
+      const entries = advance(this.lab, before, this.labWatcher.observation());
       this.journal.append(entries.filter(({ type }) => this.finishesSteps || type !== "done"));
     }
     return this.run;
@@ -64,9 +64,9 @@ export class Conductor {
 
   private observe({ values }: Run): LabWatcher {
     const namespace = namespaceOf(this.lab.name);
-    const scripts = this.desk.scripts(namespace, values);
-    const { api, control, ports, ask } = this.desk;
-    return new LabWatcher({ ...ports, api, control, ask, scripts, namespace, values }, this.lab, () => this.wake.abort());
+    const scripts = this.labEnv.scripts(namespace, values);
+    const { api, control, deps, ask } = this.labEnv;
+    return new LabWatcher({ ...deps, api, control, ask, scripts, namespace, values }, this.lab, () => this.wake.abort());
   }
 
   private rest(): void {
@@ -94,12 +94,12 @@ export class Conductor {
   missing(): Missing[] {
     const { run } = this;
     const step = this.lab.spec.steps[run.step];
-    const nothing = { at_ms: this.desk.ports.clock.now(), objects: {} };
-    return step ? missingIn(step, run, this.labWatcher?.look() ?? nothing) : [];
+    const nothing = { at_ms: this.labEnv.deps.clock.now(), objects: {} };
+    return step ? missingIn(step, run, this.labWatcher?.observation() ?? nothing) : [];
   }
 
   close(): void {
     this.rest();
-    this.desk.releaseWatch();
+    this.labEnv.releaseWatch();
   }
 }

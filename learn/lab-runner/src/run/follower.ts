@@ -1,7 +1,7 @@
 import { type Clock, Mutex, sleep } from "@flotilla/base";
 import {
   type Classroom,
-  type ClassroomNews,
+  type ClassroomUpdate,
   type Entry,
   type LabCommand,
   type LabRow,
@@ -11,14 +11,14 @@ import {
   replay,
   viewOf,
 } from "@flotilla/labs";
-import { TutorError } from "../errors.ts";
-import { type FoundLab, findFolder } from "../lab/catalog.ts";
-import type { Current, Desk } from "../lab/desk.ts";
-import { begin, currentOf, end, journalAt } from "../lab/prepare.ts";
+import { LabError } from "../errors.ts";
+import { type FoundLab, findLabDir } from "../lab/catalog.ts";
+import type { ActiveLab, LabEnvironment } from "../lab/desk.ts";
+import { currentOf, journalAt, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { progressOf, resultsOf } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import { MESSAGES } from "../words/messages.ts";
-import { Conductor } from "./conductor.ts";
+import { ProgressTracker } from "./conductor.ts";
 
 const PAUSE_MS = 200;
 const DEFAULT_CLUSTER = "flotilla";
@@ -31,30 +31,30 @@ interface OpenLab {
 }
 
 /** Streams the state of the labs to another process, regardless of who started them, and executes its commands. */
-export class Follower {
-  private readonly desk: Desk;
+export class LabServer {
+  private readonly labEnv: LabEnvironment;
   private readonly clock: Clock;
-  private readonly tell: (news: ClassroomNews) => void;
+  private readonly tell: (news: ClassroomUpdate) => void;
   private told = "";
   private labs: LabRow[] = [];
   private open: OpenLab | undefined;
   private working: Classroom["working"];
-  private load: ReturnType<Desk["watchLoad"]> | undefined;
+  private load: ReturnType<LabEnvironment["watchLoad"]> | undefined;
   /** Serializes commands that change the cluster. */
   private readonly mutex = new Mutex();
 
-  constructor(desk: Desk, tell: (news: ClassroomNews) => void) {
-    this.desk = desk;
-    this.clock = desk.ports.clock;
-    this.tell = tell;
+  constructor(labEnv: LabEnvironment, notify: (news: ClassroomUpdate) => void) {
+    this.labEnv = labEnv;
+    this.clock = labEnv.deps.clock;
+    this.tell = notify;
   }
 
   /** Runs until the signal aborts, then waits for pending cluster changes. */
   async run(signal: AbortSignal): Promise<void> {
-    this.labs = progressOf(this.desk);
-    this.load = this.desk.watchLoad();
+    this.labs = progressOf(this.labEnv);
+    this.load = this.labEnv.watchLoad();
     while (!signal.aborted) {
-      const current = this.desk.ongoing();
+      const current = this.labEnv.ongoing();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
       const { open } = this;
       const run = open && runOf(open);
@@ -67,32 +67,32 @@ export class Follower {
     await this.mutex.drained();
   }
 
-  private changeTo(current: Current | undefined): void {
-    this.open = current && { found: this.desk.load(current.folder), journal: journalAt(this.desk, current.journal) };
-    this.labs = progressOf(this.desk);
+  private changeTo(current: ActiveLab | undefined): void {
+    this.open = current && { found: this.labEnv.load(current.dir), journal: journalAt(this.labEnv, current.journal) };
+    this.labs = progressOf(this.labEnv);
   }
 
   /** Tracks progress until the lab is complete or stopped. */
   private async conduct(open: OpenLab, signal: AbortSignal): Promise<void> {
-    const conductor = new Conductor(this.desk, open.found.lab, open.journal);
+    const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
     const isOver = (run: Run) => {
-      const current = this.desk.ongoing();
+      const current = this.labEnv.ongoing();
       this.show(current);
       return this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run);
     };
     try {
-      await conductor.until(isOver, signal);
+      await tracker.until(isOver, signal);
     } catch (error) {
       // `lab test` removes its journal together with the lab.
-      if (this.desk.ongoing()?.journal === open.journal.path) throw error;
+      if (this.labEnv.ongoing()?.journal === open.journal.path) throw error;
     } finally {
-      conductor.close();
+      tracker.close();
     }
   }
 
-  private show(current: Current | undefined): void {
-    const { student, language } = this.desk;
-    const preparing = current?.preparing && this.desk.isAlive(current.preparing);
+  private show(current: ActiveLab | undefined): void {
+    const { student, language } = this.labEnv;
+    const preparing = current?.preparing && this.labEnv.isAlive(current.preparing);
     const working = this.working ?? (preparing ? "preparing" : undefined);
     const classroom: Classroom = {
       student,
@@ -112,16 +112,16 @@ export class Follower {
       case "start":
         return this.change("preparing", command.action, command.lab, () => this.begin(this.find(command.lab)));
       case "reset":
-        return this.change("preparing", command.action, "", () => this.begin(currentOf(this.desk).folder));
+        return this.change("preparing", command.action, "", () => this.begin(currentOf(this.labEnv).dir));
       case "stop":
-        return this.change("ending", command.action, "", async () => void (await end(this.desk)));
+        return this.change("ending", command.action, "", async () => void (await tearDownLab(this.labEnv)));
       case "student":
-        this.desk.rememberStudent(command.name);
-        this.labs = progressOf(this.desk);
+        this.labEnv.rememberStudent(command.name);
+        this.labs = progressOf(this.labEnv);
         return;
       case "results": {
-        const { student, language } = this.desk;
-        const results = resultsOf(this.desk);
+        const { student, language } = this.labEnv;
+        const results = resultsOf(this.labEnv);
         return this.tell(results ? { results } : { problem: MESSAGES[language].noResults(student) });
       }
       case "answer":
@@ -138,25 +138,25 @@ export class Follower {
   }
 
   private find(word: string): string {
-    const folder = findFolder(this.desk.folders, word);
-    if (!folder) throw new TutorError((words) => words.noLab(word));
-    return folder;
+    const dir = findLabDir(this.labEnv.dirs, word);
+    if (!dir) throw new LabError((words) => words.noLab(word));
+    return dir;
   }
 
-  private async begin(folder: string): Promise<void> {
-    const desk = this.desk;
+  private async begin(dir: string): Promise<void> {
+    const labEnv = this.labEnv;
     try {
-      await begin(desk, desk.load(folder), desk.archive, () => {});
+      await setUpLab(labEnv, labEnv.load(dir), labEnv.archive, () => {});
     } catch (error) {
       // Roll back the partial setup. If that fails too, the original error is still the one reported.
-      if (desk.ongoing()?.preparing) await end(desk).catch(() => {});
+      if (labEnv.ongoing()?.preparing) await tearDownLab(labEnv).catch(() => {});
       throw error;
     }
   }
 
   /** Queues a long-running change, then reports the equivalent CLI command. */
   private change(working: Classroom["working"], done: "start" | "reset" | "stop", lab: string, change: () => Promise<void>): void {
-    const { cluster } = this.desk;
+    const { cluster } = this.labEnv;
     const name = cluster === DEFAULT_CLUSTER ? "" : `--name ${cluster}`;
     const command = ["flotilla lab", done, lab, name].filter(Boolean).join(" ");
     void this.mutex.runExclusive(async () => {
@@ -165,7 +165,7 @@ export class Follower {
         await change();
         this.tell({ done, command });
       } catch (error) {
-        this.tell({ problem: TutorError.messageOf(error, this.desk.language) });
+        this.tell({ problem: LabError.messageOf(error, this.labEnv.language) });
       }
       this.working = undefined;
     });

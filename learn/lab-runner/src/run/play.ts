@@ -1,16 +1,16 @@
 import { allCaptures, type Clock, sleep } from "@flotilla/base";
 import { type Lab, type Run, replay, verdictsOf } from "@flotilla/labs";
 import type { FoundLab } from "../lab/catalog.ts";
-import type { Desk } from "../lab/desk.ts";
-import { begin, end, namespaceOf } from "../lab/prepare.ts";
+import type { LabEnvironment } from "../lab/desk.ts";
+import { namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
-import { Conductor, PAUSE_MS } from "./conductor.ts";
+import { PAUSE_MS, ProgressTracker } from "./conductor.ts";
 
 /** A step must stay incomplete for this long before its solution runs. */
 const IDLE_MS = 400;
 /** Timeout for the first observation, which can be slow on a loaded host. */
-const FIRST_LOOK_MS = 15_000;
+const FIRST_POLL_TIMEOUT_MS = 15_000;
 
 /**
  * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each step must be incomplete before its
@@ -19,31 +19,37 @@ const FIRST_LOOK_MS = 15_000;
  * @param limit_ms how long a step may take after its solution
  */
 export async function play(
-  desk: Desk,
+  labEnv: LabEnvironment,
   found: FoundLab,
   { archive, limit_ms, signal }: { archive: Archive; limit_ms: number; signal: AbortSignal },
 ): Promise<string | undefined> {
   try {
-    const journal = await begin(desk, found, archive, () => {});
-    return (await playSteps(desk, found.lab, journal, limit_ms, signal)) ?? gapsInTexts(desk, found, replay(found.lab, journal.read()));
+    const journal = await setUpLab(labEnv, found, archive, () => {});
+    return (await playSteps(labEnv, found.lab, journal, limit_ms, signal)) ?? gapsInTexts(labEnv, found, replay(found.lab, journal.read()));
   } finally {
-    await end(desk, false);
+    await tearDownLab(labEnv, false);
     for (const path of archive.list()) archive.remove(path);
   }
 }
 
-async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: number, signal: AbortSignal): Promise<string | undefined> {
-  const { clock } = desk.ports;
-  const conductor = new Conductor(desk, lab, journal);
-  const scripts = desk.scripts(namespaceOf(lab.name), conductor.run.values);
+async function playSteps(
+  labEnv: LabEnvironment,
+  lab: Lab,
+  journal: Journal,
+  limit_ms: number,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { clock } = labEnv.deps;
+  const tracker = new ProgressTracker(labEnv, lab, journal);
+  const scripts = labEnv.scripts(namespaceOf(lab.name), tracker.run.values);
   try {
     for (const [i, { name, solution, record }] of lab.spec.steps.entries()) {
       const isDone = (run: Run) => run.step > i;
       const over = new AbortController();
-      const watching = conductor.until(isDone, AbortSignal.any([signal, over.signal]));
-      await firstLook(conductor, clock, signal);
+      const watching = tracker.until(isDone, AbortSignal.any([signal, over.signal]));
+      await waitForFirstPoll(tracker, clock, signal);
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
-      if (isDone(conductor.run)) return `step "${name}" was done before its solution`;
+      if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
       const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
       journal.append(answersIn(output).map(([question, value]) => ({ at_ms: clock.now(), type: "answered", question, value })));
       // The step's measurements may still be running when the script exits.
@@ -51,15 +57,15 @@ async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: numbe
       over.abort();
       await watching;
       if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
-      if (!isDone(conductor.run)) {
-        const unseen = record.map((one) => one.name).filter((one) => !(one in conductor.run.seen));
+      if (!isDone(tracker.run)) {
+        const unseen = record.map((one) => one.name).filter((one) => !(one in tracker.run.seen));
         const recorded = unseen.length > 0 ? `. It did not record ${unseen.join(", ")}` : "";
-        return `step "${name}" was not done after its solution: ${JSON.stringify(conductor.missing())}${recorded}`;
+        return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
       }
     }
     return undefined;
   } finally {
-    conductor.close();
+    tracker.close();
   }
 }
 
@@ -67,9 +73,9 @@ async function playSteps(desk: Desk, lab: Lab, journal: Journal, limit_ms: numbe
  * Waits until every source of the step has been polled once. Otherwise a step that records the state before its solution could miss it and
  * never complete.
  */
-async function firstLook(conductor: Conductor, clock: Clock, signal: AbortSignal): Promise<void> {
-  const end_ms = clock.now() + FIRST_LOOK_MS;
-  while (!conductor.hasBegun && clock.now() < end_ms && !signal.aborted) await sleep(clock, PAUSE_MS, signal);
+async function waitForFirstPoll(tracker: ProgressTracker, clock: Clock, signal: AbortSignal): Promise<void> {
+  const end_ms = clock.now() + FIRST_POLL_TIMEOUT_MS;
+  while (!tracker.hasBegun && clock.now() < end_ms && !signal.aborted) await sleep(clock, PAUSE_MS, signal);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */
@@ -79,12 +85,12 @@ const answersIn = (output: string): [string, string][] =>
   allCaptures(/^answer (\w+)=(.*)$/gm, output, 2).map(([name, value]) => [name, value]);
 
 /** Finds predictions that can't be evaluated, and unknown placeholders in both translations. */
-function gapsInTexts(desk: Desk, { folder, lab }: FoundLab, run: Run): string | undefined {
+function gapsInTexts(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
   const judged = verdictsOf(lab, run).map(({ question }) => question.name);
   const open = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !judged.includes(name));
   if (open) return `the run doesn't show the truth for the prediction "${open.name}"`;
   for (const language of ["en", "es"] as const) {
-    const text = JSON.stringify(desk.load(folder, language).guide);
+    const text = JSON.stringify(labEnv.load(dir, language).guide);
     const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)
       .map(([name]) => name)
       .find((name) => !(name in run.values) && !(name in run.seen));

@@ -3,13 +3,13 @@ import type { Readable } from "node:stream";
 import type { Lab, Run } from "@flotilla/labs";
 import { HostLoad } from "@flotilla/process";
 import type { FoundLab } from "../lab/catalog.ts";
-import type { Desk } from "../lab/desk.ts";
+import type { LabEnvironment } from "../lab/desk.ts";
 import type { Journal } from "../record/journal.ts";
 import type { Screen } from "../screen/screen.ts";
-import { Conductor } from "./conductor.ts";
+import { ProgressTracker } from "./conductor.ts";
 
-export interface WatchPorts {
-  desk: Desk;
+export interface WatchDeps {
+  labEnv: LabEnvironment;
   screen: Screen;
   /** The learner's input, or undefined if not interactive. */
   input: Readable | undefined;
@@ -17,27 +17,27 @@ export interface WatchPorts {
 }
 
 /** Shows each step and reads answers until the lab is complete or stopped. Resolves to whether it is complete. */
-export async function watch({ desk, screen, input, signal }: WatchPorts, found: FoundLab, journal: Journal): Promise<boolean> {
+export async function watch({ labEnv, screen, input, signal }: WatchDeps, found: FoundLab, journal: Journal): Promise<boolean> {
   const { lab } = found;
-  const conductor = new Conductor(desk, lab, journal);
+  const tracker = new ProgressTracker(labEnv, lab, journal);
   const keyboard = input && createInterface({ input });
-  keyboard?.on("line", (line) => typed(line.trim(), conductor.run));
+  keyboard?.on("line", (line) => typed(line.trim(), tracker.run));
   const write = (entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }) =>
-    journal.append([{ at_ms: desk.ports.clock.now(), ...entry }]);
+    journal.append([{ at_ms: labEnv.deps.clock.now(), ...entry }]);
   const typed = (line: string, run: Run) => {
     const step = lab.spec.steps[run.step];
     if (!step || line === "") return;
-    const question = openQuestion(lab, run, conductor);
+    const question = openQuestion(lab, run, tracker);
     if (line === "?") write({ type: "hinted", step: step.name });
     else if (question) write({ type: "answered", question, value: line });
     else screen.say(screen.words.secondTerminal);
   };
 
   /** Host load during the current step. */
-  let load = new HostLoad(desk.ports.clock);
+  let load = new HostLoad(labEnv.deps.clock);
   let shown: Run | undefined;
   const show = (run: Run) => {
-    if (desk.ongoing()?.journal !== journal.path) return true;
+    if (labEnv.ongoing()?.journal !== journal.path) return true;
     const before = shown;
     shown = run;
     const last = lab.spec.steps.length;
@@ -46,7 +46,7 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
       const summary = load.summary();
       if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.say(screen.words.busy(summary));
       load.stop();
-      load = new HostLoad(desk.ports.clock);
+      load = new HostLoad(labEnv.deps.clock);
     }
     if (run.step === last) {
       screen.finished(run);
@@ -56,19 +56,19 @@ export async function watch({ desk, screen, input, signal }: WatchPorts, found: 
       screen.step(found, run);
       if (input) screen.say(screen.words.askHint);
     } else if (hintsRead(run) > hintsRead(before)) screen.hints(found, run, "last");
-    else if (tries(run) > tries(before) && conductor.missing().some(({ kind }) => kind === "wrong-answer")) screen.say(screen.words.wrong);
+    else if (tries(run) > tries(before) && tracker.missing().some(({ kind }) => kind === "wrong-answer")) screen.say(screen.words.wrong);
     else if (tries(run) === tries(before)) return false;
-    const question = input && openQuestion(lab, run, conductor);
+    const question = input && openQuestion(lab, run, tracker);
     if (question) screen.raw(`${question}> `);
     return false;
   };
   try {
-    await conductor.until(show, signal);
-    return conductor.run.step === lab.spec.steps.length;
+    await tracker.until(show, signal);
+    return tracker.run.step === lab.spec.steps.length;
   } finally {
     load.stop();
     keyboard?.close();
-    conductor.close();
+    tracker.close();
   }
 }
 
@@ -77,8 +77,8 @@ const hintsRead = (run: Run): number => sum(run.hints.values());
 const tries = (run: Run): number => sum([...run.answers.values()].map((answer) => answer.tries));
 
 /** Returns the current step's first question that is unanswered or answered incorrectly. */
-function openQuestion({ spec }: Lab, run: Run, conductor: Conductor): string | undefined {
+function openQuestion({ spec }: Lab, run: Run, tracker: ProgressTracker): string | undefined {
   const { predict = [], ask = [] } = spec.steps[run.step] ?? {};
-  const open = conductor.missing().flatMap((missing) => ("question" in missing ? [missing.question] : []));
+  const open = tracker.missing().flatMap((missing) => ("question" in missing ? [missing.question] : []));
   return [...predict, ...ask].find(({ name }) => open.includes(name))?.name;
 }

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { formatted } from "./markdown.ts";
 
 test("flotilla is replaced wherever it appears in a command", () => {
-  const shown = (text: string) => formatted(text, { colours: false, program: "./flotilla --name b" });
+  const shown = (text: string) => formatted(text, { colors: false, program: "./flotilla --name b" });
   assert.equal(shown("```\nflotilla status\n```"), "    ./flotilla --name b status");
   assert.equal(shown("See `flotilla status`."), "See `./flotilla --name b status`.");
   assert.equal(shown("```\ncurl $(flotilla service web --url)\n```"), "    curl $(./flotilla --name b service web --url)");
@@ -13,13 +13,13 @@ test("flotilla is replaced wherever it appears in a command", () => {
 
 test("links show their URL", () => {
   const link = "It [happened in 2019](https://example.com/issues/1).";
-  assert.equal(formatted(link, { colours: false, program: "flotilla" }), "It happened in 2019 (https://example.com/issues/1).");
+  assert.equal(formatted(link, { colors: false, program: "flotilla" }), "It happened in 2019 (https://example.com/issues/1).");
 });
 
 test("lines wrap between words, and list items get a hanging indent", () => {
-  const look = { colours: true, program: "flotilla" };
+  const style = { colours: true, program: "flotilla" };
   const word = "**abcdefgh**"; // 8 letters and a blank: ten of them are 92 wide with the number, which just fits
-  const lines = formatted(`9. ${Array(12).fill(word).join(" ")}\n10. b`, look).split("\n");
+  const lines = formatted(`9. ${Array(12).fill(word).join(" ")}\n10. b`, style).split("\n");
   const plain = lines.map((line) => stripVTControlCharacters(line));
   assert.deepEqual(plain, [`9. ${Array(10).fill("abcdefgh").join(" ")}`, `  ${Array(2).fill("abcdefgh").join(" ")}`, "10. b"]);
   assert.match(lines[0]!, /\x1b\[1mabcdefgh/);

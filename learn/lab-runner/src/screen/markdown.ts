@@ -3,53 +3,53 @@ import { type Block, type Inline, readMarkdown } from "@flotilla/labs/markdown.t
 
 const WIDTH = 92;
 
-export interface Look {
+export interface Style {
   /** Whether the output supports ANSI colors. */
-  colours: boolean;
+  colors: boolean;
   /** Replaces `flotilla` in commands, so that they can be pasted. */
   program: string;
 }
 
 /** Formats the Markdown of lab texts for a terminal: code, bold text, links, lists and paragraphs. */
-export function formatted(markdown: string, { colours, program }: Look): string {
+export function formatted(markdown: string, { colors, program }: Style): string {
   const spelled = markdown.replaceAll(/(^|`|: |\$\(|; do )flotilla (?=[a-z])/gm, (_, before: string) => `${before}${program} `);
   return readMarkdown(spelled)
-    .map((block) => blockText(block, colours))
+    .map((block) => blockText(block, colors))
     .join("\n\n");
 }
 
-function blockText(block: Block, colours: boolean): string {
+function blockText(block: Block, colors: boolean): string {
   switch (block.kind) {
     case "code":
       return block.text
         .split("\n")
-        .map((line) => `    ${styled("cyan", line, colours)}`)
+        .map((line) => `    ${styled("cyan", line, colors)}`)
         .join("\n");
     case "list":
       return block.items
-        .map((item, i) => wrapped(`${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colours)}`, "  "))
+        .map((item, i) => wrapped(`${block.ordered ? `${block.start + i}.` : "-"} ${lineText(item, colors)}`, "  "))
         .join("\n");
     default:
-      return wrapped(lineText(block.parts, colours), "");
+      return wrapped(lineText(block.parts, colors), "");
   }
 }
 
-const lineText = (parts: readonly Inline[], colours: boolean): string => parts.map((part) => inlineText(part, colours)).join("");
+const lineText = (parts: readonly Inline[], colors: boolean): string => parts.map((part) => inlineText(part, colors)).join("");
 
-function inlineText(part: Inline, colours: boolean): string {
+function inlineText(part: Inline, colors: boolean): string {
   if (typeof part === "string") return part;
   switch (part.kind) {
     case "code":
-      return colours ? styled("cyan", part.text, colours) : `\`${part.text}\``;
+      return colors ? styled("cyan", part.text, colors) : `\`${part.text}\``;
     case "link":
       return `${part.text} (${part.to})`; // many terminals make URLs clickable
     default:
-      return styled(part.kind === "strong" ? "bold" : "italic", lineText(part.parts, colours), colours);
+      return styled(part.kind === "strong" ? "bold" : "italic", lineText(part.parts, colors), colors);
   }
 }
 
-const styled = (format: Parameters<typeof styleText>[0], text: string, colours: boolean): string =>
-  colours ? styleText(format, text, { validateStream: false }) : text;
+const styled = (format: Parameters<typeof styleText>[0], text: string, colors: boolean): string =>
+  colors ? styleText(format, text, { validateStream: false }) : text;
 
 /** Wraps text at word boundaries. @param indent prefixes all lines but the first */
 function wrapped(text: string, indent: string): string {

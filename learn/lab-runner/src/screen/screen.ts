@@ -1,8 +1,8 @@
 import { fill, type Lab, type Language, minutesOf, type Run, type Section, shown, verdictsOfStep } from "@flotilla/labs";
-import type { TutorConfig } from "../config.ts";
+import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { MESSAGES } from "../words/messages.ts";
-import { formatted, type Look } from "./markdown.ts";
+import { formatted, type Style } from "./markdown.ts";
 
 const DEFAULT_CLUSTER = "flotilla";
 
@@ -11,26 +11,26 @@ export class Screen {
   readonly words;
   private readonly language: Language;
   private readonly print: (text: string) => void;
-  private readonly look: Look;
+  private readonly style: Style;
   /** Formatting for commands on hosts that a lab creates, which belong to no `flotilla up` cluster. */
-  private readonly onHosts: Look;
+  private readonly onHosts: Style;
 
-  constructor({ language, terminal, program, cluster }: TutorConfig, print: (text: string) => void) {
+  constructor({ language, terminal, program, cluster }: LabRunnerConfig, print: (text: string) => void) {
     this.words = MESSAGES[language];
     this.language = language;
     this.print = print;
-    this.onHosts = { colours: terminal, program };
-    this.look = { colours: terminal, program: cluster === DEFAULT_CLUSTER ? program : `${program} --name ${cluster}` };
+    this.onHosts = { colors: terminal, program };
+    this.style = { colors: terminal, program: cluster === DEFAULT_CLUSTER ? program : `${program} --name ${cluster}` };
   }
 
   /** Prints one or more paragraphs of Markdown. */
-  say(markdown: string, look = this.look): void {
-    this.print(`${formatted(markdown, look)}\n\n`);
+  say(markdown: string, style = this.style): void {
+    this.print(`${formatted(markdown, style)}\n\n`);
   }
 
   /** Prints a text of a lab. */
-  private tell({ spec }: Lab, markdown: string): void {
-    this.say(markdown, spec.needs.ownHosts ? this.onHosts : this.look);
+  private sayLabText({ spec }: Lab, markdown: string): void {
+    this.say(markdown, spec.needs.ownHosts ? this.onHosts : this.style);
   }
 
   raw(text: string): void {
@@ -39,15 +39,15 @@ export class Screen {
 
   intro({ lab, guide, number }: FoundLab, run: Run): void {
     this.say(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.words.minutes(lab.spec.minutes)})`);
-    if (guide.intro) this.tell(lab, this.filled(guide.intro, run));
+    if (guide.intro) this.sayLabText(lab, this.filled(guide.intro, run));
   }
 
   step({ lab, guide }: FoundLab, run: Run): void {
     const { title, text, questions } = guide.sections[run.step]!;
     this.say(`**${this.words.step(run.step + 1, guide.sections.length)}: ${title}**`);
-    if (text) this.tell(lab, this.filled(text, run));
+    if (text) this.sayLabText(lab, this.filled(text, run));
     const asked = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
-    if (asked.length > 0) this.tell(lab, this.filled(asked.join("\n"), run));
+    if (asked.length > 0) this.sayLabText(lab, this.filled(asked.join("\n"), run));
   }
 
   /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
@@ -58,7 +58,7 @@ export class Screen {
       this.say(
         `${this.questionText(guide.sections, question.name, run)} ${this.words.compared(answer, shown(truth, this.language), right)}`,
       );
-    if (explanation) this.tell(lab, this.filled(explanation, run));
+    if (explanation) this.sayLabText(lab, this.filled(explanation, run));
   }
 
   finished(run: Run): void {
@@ -72,7 +72,7 @@ export class Screen {
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
       const hint = hints[number - 1];
-      if (hint !== undefined) this.tell(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
+      if (hint !== undefined) this.sayLabText(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
     }
   }
 

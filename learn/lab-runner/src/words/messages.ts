@@ -31,13 +31,13 @@ export interface Messages {
   verdict: Record<NonNullable<Report["problem"]> | "good", string>;
   limits: string;
   noLab: (word: string) => string;
-  noneGoingOn: string;
+  noneRunning: string;
   stillPreparing: string;
   notPrepared: string;
   needsMachines: (controlPlanes: number, workers: number) => string;
   needsRealMachines: string;
   namespaceTaken: (name: string) => string;
-  namespaceStays: (name: string) => string;
+  namespaceStuck: (name: string) => string;
   needsProgram: (name: string, debianPackage: string) => string;
 }
 
@@ -86,7 +86,7 @@ export const MESSAGES: Record<Language, Messages> = {
     limits:
       "This check detects edits and copies. It can't prove that a run really took place, since the key that signs it is on the learner's host.",
     noLab: (word) => `lab "${word}" not found; list labs with: flotilla lab ls`,
-    noneGoingOn: "no lab is running; choose one with: flotilla lab ls",
+    noneRunning: "no lab is running; choose one with: flotilla lab ls",
     stillPreparing: "the lab is still being prepared",
     notPrepared: "lab setup didn't complete; restart the lab with: flotilla lab reset",
     needsMachines: (controlPlanes, workers) =>
@@ -94,7 +94,7 @@ export const MESSAGES: Record<Language, Messages> = {
     needsRealMachines: "this lab needs real nodes; start a local cluster with: npm start",
     namespaceTaken: (name) =>
       `the namespace ${name} was not created by a lab, and this lab needs its name; if you no longer need it: kubectl delete namespace ${name}`,
-    namespaceStays: (name) => `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
+    namespaceStuck: (name) => `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
     needsProgram: (name, debianPackage) => `labs require ${name}; install it (on Debian and Ubuntu: apt-get install ${debianPackage})`,
   },
   es: {
@@ -140,7 +140,7 @@ export const MESSAGES: Record<Language, Messages> = {
     limits:
       "Así se descubren cambios y copias. No demuestra que la ejecución haya ocurrido de verdad, porque la clave que la firma está en el host del estudiante.",
     noLab: (word) => `no existe la práctica "${word}"; míralas con: flotilla lab ls`,
-    noneGoingOn: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
+    noneRunning: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
     stillPreparing: "la práctica aún se está preparando",
     notPrepared: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
     needsMachines: (controlPlanes, workers) =>
@@ -148,7 +148,7 @@ export const MESSAGES: Record<Language, Messages> = {
     needsRealMachines: "esta práctica necesita nodos reales; arranca un clúster local con: npm start",
     namespaceTaken: (name) =>
       `el namespace ${name} no lo creó una práctica, y esta necesita su nombre; si ya no lo necesitas: kubectl delete namespace ${name}`,
-    namespaceStays: (name) => `el namespace ${name} está atascado en Terminating; mira por qué con: flotilla why namespace/${name}`,
+    namespaceStuck: (name) => `el namespace ${name} está atascado en Terminating; mira por qué con: flotilla why namespace/${name}`,
     needsProgram: (name, debianPackage) =>
       `las prácticas necesitan ${name}; instálalo (en Debian y Ubuntu: apt-get install ${debianPackage})`,
   },

@@ -1,5 +1,5 @@
 import type { FaultLeases } from "@flotilla/control";
-import type { Current } from "@flotilla/lab-runner/core";
+import type { ActiveLab } from "@flotilla/lab-runner/core";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
@@ -9,7 +9,7 @@ import type { SavedFiles } from "./memory-files.ts";
 
 /** A lab in progress. */
 export interface SavedLab {
-  readonly current: Current;
+  readonly current: ActiveLab;
   /** The entries of its journal. */
   readonly entries: readonly LabEntry[];
 }

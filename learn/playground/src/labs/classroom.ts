@@ -1,5 +1,5 @@
 import { Mutex } from "@flotilla/base";
-import type { Current } from "@flotilla/lab-runner/core";
+import type { ActiveLab } from "@flotilla/lab-runner/core";
 import type { Site } from "../dashboard/site.ts";
 import type { Shelf } from "./storage.ts";
 
@@ -11,7 +11,7 @@ export class Classroom {
   readonly site: Site;
   readonly files: LabFiles;
   readonly shelf: Shelf;
-  current: Current | undefined;
+  current: ActiveLab | undefined;
   /** The environment that watches the lab. */
   watcher: object | undefined;
   /** Operations on the lab run one at a time. */

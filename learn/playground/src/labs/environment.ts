@@ -1,14 +1,14 @@
 import { silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import {
+  type ActiveLab,
   type Control,
-  type Current,
   controlOver,
-  type Desk,
-  type DeskPorts,
   type FoundLab,
   inOrder,
-  readFolder,
+  type LabEnvironment,
+  type LabEnvironmentDeps,
+  readLabDir,
   type Scripts,
   type Signer,
 } from "@flotilla/lab-runner/core";
@@ -24,15 +24,15 @@ import { signerOf } from "./signing-key.ts";
 import type { Shelf } from "./storage.ts";
 
 /** The lab environment of a cluster in a browser tab. */
-export class TabDesk implements Desk {
-  readonly ports: DeskPorts;
+export class TabDesk implements LabEnvironment {
+  readonly deps: LabEnvironmentDeps;
   readonly language: Language;
   readonly cluster = "flotilla";
   readonly control: Control;
   readonly archive: Shelf;
   readonly key: Signer;
   readonly self: ProcessId;
-  readonly folders: readonly string[];
+  readonly dirs: readonly string[];
   private readonly room: Classroom;
   private readonly found = new Map<string, FoundLab>();
 
@@ -41,11 +41,11 @@ export class TabDesk implements Desk {
     this.room = room;
     this.language = language;
     this.self = { pid: 1, start_ticks: String(site.simulator.epoch_ms) };
-    this.ports = { clock: site.clock, random: site.simulator.random, log: silentLogger };
+    this.deps = { clock: site.clock, random: site.simulator.random, log: silentLogger };
     this.control = controlOver(controlOf(site));
     this.archive = shelf;
     this.key = signerOf(Buffer.from(shelf.key, "base64"));
-    this.folders = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));
+    this.dirs = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));
   }
 
   get student(): string {
@@ -80,20 +80,20 @@ export class TabDesk implements Desk {
 
   load(folder: string, language = this.language): FoundLab {
     const key = `${folder} ${language}`;
-    const found = this.found.get(key) ?? readFolder(folder, language, (path) => this.room.files[path] ?? "");
+    const found = this.found.get(key) ?? readLabDir(folder, language, (path) => this.room.files[path] ?? "");
     this.found.set(key, found);
     return found;
   }
 
-  ongoing(): Current | undefined {
+  ongoing(): ActiveLab | undefined {
     return this.room.current;
   }
 
-  setCurrent(current: Current | undefined): void {
+  setCurrent(current: ActiveLab | undefined): void {
     this.room.current = current;
   }
 
-  alone<T>(work: () => Promise<T>): Promise<T> {
+  withLock<T>(work: () => Promise<T>): Promise<T> {
     return this.room.mutex.runExclusive(work);
   }
 

@@ -23,6 +23,6 @@ for (const lab of PLAYED) {
 test("at least 24 labs work in a browser tab, and the others name the command that starts real nodes", async () => {
   const { desk } = cluster;
   assert.ok(cluster.labs([]).length >= 24);
-  const other = desk.folders.find((folder) => desk.load(folder).lab.spec.needs.realMachines)!;
+  const other = desk.dirs.find((folder) => desk.load(folder).lab.spec.needs.realMachines)!;
   assert.match((await cluster.play(other)) ?? "", /this lab needs real nodes; .*npm start/);
 });

@@ -1,5 +1,5 @@
-import { Follower, TutorError } from "@flotilla/lab-runner/core";
-import type { ClassroomNews, LabCommand } from "@flotilla/labs";
+import { LabError, LabServer } from "@flotilla/lab-runner/core";
+import type { ClassroomUpdate, LabCommand } from "@flotilla/labs";
 import type { PageSocket } from "../dashboard/messages.ts";
 import type { Site } from "../dashboard/site.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";
@@ -35,16 +35,16 @@ export function labsOf(site: Site, { files, keeper, randomKey }: LabPorts): (soc
 
 /** Connects the dashboard to the tutor, as `flotilla lab follow` does on a real host. */
 async function follow(opened: Promise<Classroom>, socket: PageSocket, language: "en" | "es"): Promise<void> {
-  const tell = (news: ClassroomNews) => socket.send(JSON.stringify(news));
+  const tell = (news: ClassroomUpdate) => socket.send(JSON.stringify(news));
   const over = new AbortController();
   socket.on("close", () => over.abort());
   let execute = (_command: LabCommand) => {}; // the dashboard hasn't received any labs yet
   socket.on("text", (text) => execute(JSON.parse(text) as LabCommand));
   try {
-    const follower = new Follower(new TabDesk(await opened, language), tell);
+    const follower = new LabServer(new TabDesk(await opened, language), tell);
     execute = (command) => follower.execute(command);
     await follower.run(over.signal);
   } catch (error) {
-    tell({ problem: TutorError.messageOf(error, language) });
+    tell({ problem: LabError.messageOf(error, language) });
   }
 }

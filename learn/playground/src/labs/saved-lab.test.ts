@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Classroom, ClassroomNews, LabCommand } from "@flotilla/labs";
+import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs";
 import { type Opened, openCluster } from "../dashboard/open.ts";
 import { saveSite } from "../dashboard/save.ts";
 import type { SavedCluster } from "../dashboard/saved.ts";
@@ -31,7 +31,7 @@ function openLabs({ site }: Opened, byte: number) {
   const socket = {
     bufferedAmount: 0,
     send(text: string) {
-      const news = JSON.parse(text) as ClassroomNews;
+      const news = JSON.parse(text) as ClassroomUpdate;
       if ("classroom" in news) classroom = news.classroom;
     },
     on(event: string, listener: (text: string) => void) {

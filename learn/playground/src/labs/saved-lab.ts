@@ -15,9 +15,9 @@ export function saveLab(desk: TabDesk): SavedLab | undefined {
  * because a teacher only accepts results that are signed with the learner's own key.
  */
 export function resumeLab(desk: TabDesk, { current, entries }: SavedLab): void {
-  const { archive, ports } = desk;
+  const { archive, deps: ports } = desk;
   const run = uuid(ports.random);
-  const { lab } = desk.load(current.folder);
+  const { lab } = desk.load(current.dir);
   const journal = journalAt(desk, archive.pathFor(`${lab.name}-${run}`));
   journal.append(entries.map((entry): Entry => (entry.type === "started" ? { ...entry, run } : entry)));
   const [first] = entries;

@@ -1,4 +1,4 @@
-import { findFolder, play } from "@flotilla/lab-runner/core";
+import { findLabDir, play } from "@flotilla/lab-runner/core";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
 import { TabDesk } from "../labs/environment.ts";
 import { FORGETFUL, Shelf } from "../labs/storage.ts";
@@ -28,8 +28,8 @@ export class LabCluster {
   /** Returns the directories of the labs with these numbers, or of all labs that work without real nodes. */
   labs(numbers: readonly string[]): string[] {
     const { desk } = this;
-    if (numbers.length === 0) return desk.folders.filter((folder) => !desk.load(folder).lab.spec.needs.realMachines);
-    return numbers.map((number) => findFolder(desk.folders, number)!);
+    if (numbers.length === 0) return desk.dirs.filter((folder) => !desk.load(folder).lab.spec.needs.realMachines);
+    return numbers.map((number) => findLabDir(desk.dirs, number)!);
   }
 
   /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */

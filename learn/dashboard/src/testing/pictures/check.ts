@@ -7,10 +7,10 @@ import { PNG } from "pngjs";
 import { differenceOf, LIMIT } from "./compare.ts";
 import { writeSmall } from "./small-png.ts";
 
-const ROOM = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
-const ROOT = dirname(dirname(ROOM));
+const WORKSPACE = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
+const ROOT = dirname(dirname(WORKSPACE));
 /** The golden screenshots. */
-const FOLDER = join(ROOM, "pictures");
+const DIR = join(WORKSPACE, "pictures");
 /** Mismatching screenshots are written here. */
 const DIFFERENT = join(ROOT, "dist/pictures");
 const RENEW = "UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts";
@@ -22,9 +22,9 @@ const PAUSE_MS = 100;
  * @param take takes a screenshot of the page, which may still be loading
  */
 export async function checkPicture(name: string, take: () => Promise<Buffer>): Promise<void> {
-  const file = join(FOLDER, `${name}.png`);
+  const file = join(DIR, `${name}.png`);
   if (process.env["UPDATE_TESTDATA"]) {
-    mkdirSync(FOLDER, { recursive: true });
+    mkdirSync(DIR, { recursive: true });
     return writeFileSync(file, writeSmall(await settled(take)));
   }
   const expected = PNG.sync.read(readFileSync(file));
