@@ -3,7 +3,7 @@ import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 /**
  * The interface through which every component talks to the API server, over gRPC or REST (upstream: client-go's dynamic client).
  *
- * A call that the server refuses throws an ApiError, whose `reason` is named below. Every call can also fail with Unauthorized,
+ * A call that the server rejects throws an ApiError, whose `reason` is named below. Every call can also fail with Unauthorized,
  * Forbidden, TooManyRequests, Timeout, ServiceUnavailable or InternalError. After a timeout or a broken connection, a write may or may
  * not have been applied.
  *

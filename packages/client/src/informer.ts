@@ -18,7 +18,7 @@ export interface EventHandler<T> {
 export interface Informer<T> {
   readonly type: ResourceType<T>;
   readonly lister: Lister<T>;
-  /** Calls the handler's `add` for each object already known, then follows the changes. Returns a function that unsubscribes. */
+  /** Calls the handler's `add` for each object already known, then notifies it of changes. Returns a function that unsubscribes. */
   subscribe(handler: EventHandler<T>): () => void;
   /** Lists and watches until the signal aborts, and reconnects if the connection breaks. */
   start(signal: AbortSignal): void;

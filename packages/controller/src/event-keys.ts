@@ -6,7 +6,7 @@ type Meta = Pick<KubeObject, "metadata">;
 /** A source of events about the objects of one kind: an informer, or the API server's watch cache. */
 export interface EventSource<T> {
   /**
-   * Calls the handler's `add` for each object that exists already, then follows the changes. Returns a function that
+   * Calls the handler's `add` for each object that exists already, then notifies it of changes. Returns a function that
    * unsubscribes.
    */
   subscribe(handler: EventHandler<T>): () => void;

@@ -11,7 +11,7 @@ interface Expected {
 
 /**
  * Remembers which creations and deletions a controller has requested but not yet seen in its cache. Without this, a ReplicaSet
- * whose cache is behind would create its pods twice.
+ * whose cache is stale would create its pods twice.
  * Invariants: counts are never negative, and a key without open expectations has no entry.
  */
 export class ControllerExpectations {

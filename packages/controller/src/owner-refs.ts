@@ -44,7 +44,7 @@ export function planClaims<T extends { metadata: KubeObject["metadata"] }>(
   return claims;
 }
 
-/** The patch contains the object's uid, so that the API server refuses it if another object has taken the same name. */
+/** The patch contains the object's uid, so that the API server rejects it if another object has taken the same name. */
 export function adoptPatch(object: { metadata: { uid?: string } }, ref: OwnerReference): object {
   return { metadata: { uid: object.metadata.uid, ownerReferences: [ref] } };
 }

@@ -160,7 +160,7 @@ export class Reconciler {
   }
 }
 
-/** Whether the API server refused to create an object because its namespace is being deleted. */
+/** Whether the API server rejected to create an object because its namespace is being deleted. */
 export function isNamespaceTerminating(error: unknown): boolean {
   return isApiError(error) && (error.status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating");
 }

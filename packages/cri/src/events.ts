@@ -6,7 +6,7 @@ export interface ContainerEvent {
 }
 
 export interface EventListener {
-  happened(event: ContainerEvent): void;
+  onEvent(event: ContainerEvent): void;
   /** Called if events may have been dropped. The listener gets no further events and has to resubscribe. */
   lost(error: Error): void;
 }
@@ -22,7 +22,7 @@ export class ContainerEvents {
   }
 
   emit(kind: ContainerEvent["kind"], id: string, sandboxId: string): void {
-    for (const listener of this.listeners) listener.happened({ kind, id, sandboxId });
+    for (const listener of this.listeners) listener.onEvent({ kind, id, sandboxId });
   }
 
   lost(error: Error): void {

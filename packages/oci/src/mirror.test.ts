@@ -18,7 +18,7 @@ before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
   const made = new Map([["made.example/pause", await imageFromBinary("/pause", Buffer.from("program"), process.arch)]]);
-  mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), config, made });
+  mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), config, builtin: made });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });
 after(() => {

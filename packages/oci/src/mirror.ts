@@ -15,7 +15,7 @@ export interface MirrorOptions {
   dial: Dial;
   config: Pick<PullConfig, "registriesFile" | "dockerConfigFile">;
   /** Images that exist in no registry, by their registry and repository, such as "flotilla.dev/pause". They have every tag. */
-  made: ReadonlyMap<string, InMemoryImage>;
+  builtin: ReadonlyMap<string, InMemoryImage>;
 }
 
 /** The cache size for repositories and manifests. containerd requests each manifest two or three times. */
@@ -72,7 +72,7 @@ export function serveMirror(options: MirrorOptions): Server {
     if (!kind) return void response.writeHead(url.pathname === "/v2/" ? 200 : 404).end();
     const reference: ImageReference = { registry: url.searchParams.get("ns") ?? "docker.io", repository };
     const clientCredentials = basicCredentials(request.headers.authorization);
-    const builtin = options.made.get(`${reference.registry}/${repository}`);
+    const builtin = options.builtin.get(`${reference.registry}/${repository}`);
     if (builtin) {
       const digest = name.startsWith("sha256:") ? name : builtin.digest;
       const blob = builtin.blobs.get(digest);

@@ -41,7 +41,7 @@ test("only one process holds a lock, and the kernel releases it when that proces
   await once(other, "exit");
   assert.equal(lock.tryAcquire(), true);
   assert.equal(lock.tryAcquire(), false, "it is taken already");
-  lock.free();
+  lock.release();
   assert.equal(lock.tryAcquire(), true);
   assert.deepEqual([readdirSync(join(path, "..")), statSync(path).size], [["0"], 0]);
 });

@@ -44,7 +44,7 @@ export class FileLock {
     return true;
   }
 
-  free(): void {
+  release(): void {
     if (!this.held) return;
     this.database.exec("ROLLBACK");
     this.held = false;

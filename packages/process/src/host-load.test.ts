@@ -25,7 +25,7 @@ test("the host is busy if the run queue is long most of the time, not just durin
 
 test("load caused by the measurement itself is excluded", () => {
   const { load, pass } = setUp();
-  const end = load.leaveOut();
+  const end = load.suspend();
   pass(20, 40);
   end();
   end();
@@ -42,6 +42,6 @@ test("old samples can be dropped with a sliding window", () => {
 });
 
 test("the number of runnable processes is read from the kernel", () => {
-  const wanting = hostCpus.wanting();
+  const wanting = hostCpus.runnable();
   assert.ok(Number.isInteger(wanting) && wanting >= 0, String(wanting));
 });

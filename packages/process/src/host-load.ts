@@ -25,14 +25,14 @@ export interface LoadSummary {
 export interface CpuStats {
   cores: number;
   /** The current number of runnable processes, excluding the caller. */
-  wanting: () => number;
+  runnable: () => number;
 }
 
 export const hostCpus: CpuStats = {
   // Marked pure, so that browser bundles can tree-shake it.
   cores: /* @__PURE__ */ availableParallelism(),
   // The fourth field is "running/all", as proc(5) describes it.
-  wanting: () => Number(/ (\d+)\/\d+ /.exec(readFileSync("/proc/loadavg", "utf8"))?.[1] ?? 1) - 1,
+  runnable: () => Number(/ (\d+)\/\d+ /.exec(readFileSync("/proc/loadavg", "utf8"))?.[1] ?? 1) - 1,
 };
 
 /** Samples the host's CPU load from construction until `stop`. */
@@ -54,7 +54,7 @@ export class HostLoad {
   }
 
   /** Suspends sampling until the returned function is called, while the measurement itself needs the CPU. */
-  leaveOut(): () => void {
+  suspend(): () => void {
     this.suspensions++;
     let isOver = false;
     return () => {
@@ -79,7 +79,7 @@ export class HostLoad {
     const due_ms = this.clock.monotonic() + SAMPLE_MS;
     return this.clock.setTimeout(() => {
       const late_ms = Math.max(0, this.clock.monotonic() - due_ms);
-      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.wanting() / this.cpus.cores, late_ms });
+      if (this.suspensions === 0) this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, late_ms });
       if (this.samples.length > this.samplesMax) this.samples.shift();
       this.timer = this.next();
     }, SAMPLE_MS);

@@ -8,7 +8,7 @@ import { createControllerManager } from "./assemble.ts";
 import { defaultConfig } from "./config.ts";
 import { CONTROLLERS, selectControllers } from "./controllers.ts";
 
-test("--controllers accepts names, old names, a minus sign and a star, and refuses unknown names", () => {
+test("--controllers accepts names, old names, a minus sign and a star, and rejects unknown names", () => {
   const names = (...wanted: string[]) => selectControllers(wanted).map((c) => c.name);
   assert.equal(names("*").length, CONTROLLERS.length);
   assert.deepEqual(names("deployment", "replicaset-controller"), ["deployment-controller", "replicaset-controller"]);

@@ -11,7 +11,7 @@ export interface OutcomeDeps {
   log: Logger;
 }
 
-/** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender refuses. */
+/** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender rejects. */
 export async function bind(deps: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
   if (binders.length === 0 || !(await bindByExtender(deps, pod, nodeName, binders))) {

@@ -51,7 +51,7 @@ export const cheapest = (candidates: readonly Preemption[]): Preemption => candi
 function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const nominated = nodes.find((n) => n.name === pod.status?.nominatedNodeName);
-  // Waiting for the victims is of no use if the node would refuse the pod without them, too.
+  // Waiting for the victims is of no use if the node would reject the pod without them, too.
   if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;
   const hasTerminatingVictim = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
   return hasTerminatingVictim ? "not eligible due to a terminating pod on the nominated node." : undefined;

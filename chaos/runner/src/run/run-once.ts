@@ -136,7 +136,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
 async function watchStrike(strike: Strike, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
   const watched = await observer.expect(strike);
   if (!consumesCpu(strike)) return watched;
-  const end = load.leaveOut();
+  const end = load.suspend();
   const healed = () => {
     end();
     watched.healed();

@@ -13,7 +13,7 @@ import { PAUSE } from "../nodes/index.ts";
 export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
   const made = new Map([[PAUSE.repository, await imageFromBinary("/pause", pauseBinary(process.arch), process.arch)]]);
   const config = { registriesFile: layout.registriesFile, dockerConfigFile: dockerConfig };
-  const server = serveMirror({ dial: dialDirectly(proxies), config, made });
+  const server = serveMirror({ dial: dialDirectly(proxies), config, builtin: made });
   await listenUnix(server, layout.mirrorSocket);
   return server;
 }

@@ -60,6 +60,6 @@ function certificateUser(socket: TLSSocket): User | undefined {
   return name ? { name, groups: [...[O ?? []].flat(), AUTHENTICATED] } : undefined;
 }
 
-/** Whether the client sent a certificate that fails verification. Such a request is refused, not treated as anonymous. */
+/** Whether the client sent a certificate that fails verification. Such a request is rejected, not treated as anonymous. */
 const badCertificate = (socket: TLSSocket): boolean =>
   socket.authorized === false && Object.keys(socket.getPeerCertificate() ?? {}).length > 0;

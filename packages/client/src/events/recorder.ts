@@ -170,7 +170,7 @@ function withDetails(
   return { ...event, ...added, message: noteOf(event.message) };
 }
 
-/** Shortens a message, because the API server refuses an event with an eventTime whose message has too many bytes. */
+/** Shortens a message, because the API server rejects an event with an eventTime whose message has too many bytes. */
 function noteOf(message: string): string {
   if (byteLength(message) <= NOTE_BYTES_MAX) return message;
   const { read } = new TextEncoder().encodeInto(message, new Uint8Array(NOTE_BYTES_MAX - ELLIPSIS.length));

@@ -52,7 +52,7 @@ test("status and spec are written separately, and generation follows the spec", 
   assert.deepEqual([two.status?.phase, two.spec?.containers[0]?.image, two.metadata.generation], ["Running", "newer", 2]);
 });
 
-test("objects get their defaults, and invalid ones are refused", async () => {
+test("objects get their defaults, and invalid ones are rejected", async () => {
   const api = new FakeApiClient(new FakeClock());
   const made = await api.create(Pods, pod("a"));
   assert.deepEqual([made.spec?.restartPolicy, made.status?.phase], ["Always", "Pending"]);

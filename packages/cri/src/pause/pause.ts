@@ -20,8 +20,8 @@ import { assembleX64 } from "./x64.ts";
  */
 export function pauseBinary(arch: string): Buffer {
   const programs: Record<string, () => Program> = {
-    x64: () => ({ machine: "x64", code: assembleX64() }),
-    arm64: () => ({ machine: "arm64", code: assembleArm64() }),
+    x64: () => ({ arch: "x64", code: assembleX64() }),
+    arm64: () => ({ arch: "arm64", code: assembleArm64() }),
   };
   const program = programs[arch];
   if (!program) throw new Error(`no pause binary for architecture "${arch}"; known: ${Object.keys(programs).join(", ")}`);

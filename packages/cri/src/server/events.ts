@@ -30,7 +30,7 @@ export function streamEvents(runtime: Runtime, clock: Clock, replies: ResponseSt
     else fail(new Error("the client reads the events too slowly"));
   };
   const unsubscribe = runtime.watch({
-    happened(event) {
+    onEvent(event) {
       if (sending.pending >= QUEUED_MAX) return fail(new Error("there are more events than can be sent"));
       const at_ms = clock.now();
       void sending.runExclusive(() => send(event, at_ms).catch(fail));

@@ -1,6 +1,6 @@
 /** The code of a static ELF executable, which has a single segment with header, code and data. */
 export interface Program {
-  machine: "x64" | "arm64";
+  arch: "x64" | "arm64";
   code: Uint8Array;
 }
 
@@ -17,7 +17,7 @@ export function elfFile(program: Program): Buffer {
   file.write("\x7fELF", 0, "latin1");
   file.set([2, 1, 1, 0], 4); // 64 bit, little-endian, version 1, System V
   file.writeUInt16LE(2, 16); // ET_EXEC
-  file.writeUInt16LE(E_MACHINE[program.machine], 18);
+  file.writeUInt16LE(E_MACHINE[program.arch], 18);
   file.writeUInt32LE(1, 20);
   file.writeBigUInt64LE(BigInt(CODE_ADDRESS), 24); // entry
   file.writeBigUInt64LE(BigInt(EHDR_SIZE), 32); // program headers follow

@@ -54,7 +54,7 @@ export function buildProgram(arch: string, steps: readonly Step[], reportTo: num
   const { calls } = layOut(steps, numbers, 0);
   const length = assemble(calls, reportTo).length;
   const final = layOut(steps, numbers, CODE_ADDRESS + length);
-  return elfFile({ machine: arch as Architecture, code: Buffer.concat([assemble(final.calls, reportTo), final.data]) });
+  return elfFile({ arch: arch as Architecture, code: Buffer.concat([assemble(final.calls, reportTo), final.data]) });
 }
 
 /** Places the data of all steps at the address `base`. */

@@ -27,7 +27,7 @@ export function inNetwork<T>(file: string, workDir: string, code: () => T): T {
       return code();
     } finally {
       closeSync(other);
-      if (!isIn(original)) restore.make();
+      if (!isIn(original)) restore.invoke();
       assertIn(original);
     }
   } finally {
@@ -49,7 +49,7 @@ function assertIn(namespace: number): void {
 export function makeSystemCalls(workDir: string, calls: readonly SystemCall[]): void {
   const library = new SyscallLibrary(workDir, calls);
   try {
-    library.make();
+    library.invoke();
   } finally {
     library.close();
   }
@@ -70,7 +70,7 @@ class SyscallLibrary {
     }
   }
 
-  make(): void {
+  invoke(): void {
     try {
       process.dlopen({ exports: {} }, `/proc/self/fd/${this.descriptor}`);
     } catch (error) {

@@ -158,7 +158,8 @@ export class FlowController {
     const { flowSchemas, priorityLevels } = this.deps;
     const version = `${flowSchemas.lastRevision}.${flowSchemas.size}.${priorityLevels.lastRevision}.${priorityLevels.size}`;
     if (version === this.setup.version) return;
-    const stored = <T>(cache: WatchCache, folder: string) => [...cache.readable(resourcePrefix(folder))].map((entry) => entry.object as T);
+    const stored = <T>(cache: WatchCache, resource: string) =>
+      [...cache.readable(resourcePrefix(resource))].map((entry) => entry.object as T);
     const schemas = stored<FlowSchema>(flowSchemas, "flowschemas");
     const levels = stored<PriorityLevelConfiguration>(priorityLevels, "prioritylevelconfigurations");
     this.configure(

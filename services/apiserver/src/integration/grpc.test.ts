@@ -191,7 +191,7 @@ describe("one API over two transports", () => {
     let error = await reply();
     // The API server picks up a new APIService asynchronously.
     while (isApiError(error, "NotFound")) error = await reply();
-    assert.equal(error.message, "widgets.example.com/v1 is served by an extension API server, which is reached over REST alone");
+    assert.equal(error.message, "widgets.example.com/v1 is served by an extension API server, which is only reachable over REST");
     await assert.rejects(clients.get("REST")!.list(widgets), (e) => isApiError(e, "ServiceUnavailable"));
   });
 });

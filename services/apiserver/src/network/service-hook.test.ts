@@ -39,8 +39,8 @@ function rig(families = IPV4) {
     ports: new Allocator(store, random, numberRecords("node-ports"), { first: 30_000, last: 32_767, reserved: 86 }),
   });
   const owned = () =>
-    ["ipaddresses", "allocations"].flatMap((folder) =>
-      Array.from(store.cache(folder).scan(resourcePrefix(folder)), ({ key }) => key.split("/").at(-1)),
+    ["ipaddresses", "allocations"].flatMap((resource) =>
+      Array.from(store.cache(resource).scan(resourcePrefix(resource)), ({ key }) => key.split("/").at(-1)),
     );
   const kernel = { store, hooks: new Map([["services", hook]]) };
   const keyOf = ({ metadata }: KubeObject) => resourcePrefix("services", metadata.namespace) + metadata.name;

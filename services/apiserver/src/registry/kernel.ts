@@ -27,7 +27,7 @@ export interface Kernel {
 declare const cachesAreFilled: unique symbol;
 
 /**
- * A kernel whose caches are synced. The server's controllers require this type, because with empty caches they would create or delete the
+ * A server context whose caches are synced. The server's controllers require this type, because with empty caches they would create or delete the
  * wrong objects. Only `fillCaches` returns it.
  */
 export type LoadedKernel = Kernel & { readonly [cachesAreFilled]: true };

@@ -10,13 +10,13 @@ import { UsageCollector } from "./collector.ts";
 function setUp() {
   const clock = new FakeClock();
   const kubelet = { delay_ms: 0, calls: 0 };
-  const ask = async (): Promise<IncomingMessage> => {
+  const request = async (): Promise<IncomingMessage> => {
     const workingSetBytes = ++kubelet.calls;
     await new Promise<void>((resolve) => clock.setTimeout(resolve, kubelet.delay_ms));
     const text = JSON.stringify({ node: { memory: { workingSetBytes } }, pods: [] });
     return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: 200 }) as unknown as IncomingMessage;
   };
-  const collector = new UsageCollector(clock, silentLogger, { request: ask });
+  const collector = new UsageCollector(clock, silentLogger, { request });
   /** Streams need turns of the event loop, which the clock doesn't give them. */
   const pass = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);

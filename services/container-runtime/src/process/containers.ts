@@ -5,7 +5,7 @@ import { type ContainerConfig, ContainerState, type PodSandboxConfig } from "@fl
 import { stopSignalOf } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
 import { findContainer, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
-import { ExitMonitor } from "./ends.ts";
+import { ExitMonitor } from "./exit-monitor.ts";
 import { useImages } from "./image-volumes.ts";
 import { ensureCgroups, isReady } from "./sandboxes.ts";
 import { type Started, startProcesses } from "./start.ts";

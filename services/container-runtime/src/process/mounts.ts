@@ -9,10 +9,10 @@ import { bindTree } from "./bind-tree.ts";
 import { DEVICES } from "./devices.ts";
 import type { Overlay, PlannedMount } from "./image-volumes.ts";
 import { type KernelMount, MS, RESTRICTED_FLAGS, type RootPlan, type VolumeMount } from "./mount-plan.ts";
+import { kernelAtLeast } from "./no-symlinks.ts";
 import { stageOf } from "./root-steps.ts";
 import type { ContainerRecord } from "./state.ts";
 import { type IdRange, toNodeId } from "./user-namespace.ts";
-import { kernelAtLeast } from "./without-links.ts";
 
 function plainPath(path: string): string {
   return normalize(path).replace(/(.)\/$/, "$1");

@@ -2,7 +2,7 @@ import { basename, dirname } from "node:path";
 import { assert, isNonEmpty } from "@flotilla/base";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { type KernelMount, MS, RESTRICTED_FLAGS, type RootPlan, type VolumeMount } from "./mount-plan.ts";
-import { openNoSymlinks } from "./without-links.ts";
+import { openNoSymlinks } from "./no-symlinks.ts";
 
 const CLONE_NEWNS = 0x20000;
 const MNT_DETACH = 2;

@@ -5,7 +5,7 @@ import { execute } from "@flotilla/linux/launcher/execute.ts";
 import type { Step } from "@flotilla/linux/launcher/program.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
-import { openNoSymlinks } from "./without-links.ts";
+import { openNoSymlinks } from "./no-symlinks.ts";
 
 /** The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged node IDs starting at `first`. */
 export interface IdRange {

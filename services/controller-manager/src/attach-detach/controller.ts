@@ -79,7 +79,7 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   });
 }
 
-/** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be behind. */
+/** Deletes an attachment unless its node has mounted the volume. The node is read from the server, because the cache may be stale. */
 async function detach(
   client: ApiClient,
   sources: AttachmentSources,

@@ -7,7 +7,7 @@ import { hasCondition } from "./approve.ts";
 import { decodeRequest, requestPem } from "./approving-controller.ts";
 import { SIGNER_RULES } from "./signer-rules.ts";
 
-/** The signers accept no other purposes. Only "legacy-unknown" would, but the API refuses requests for it. */
+/** The signers accept no other purposes. Only "legacy-unknown" would, but the API rejects requests for it. */
 const USAGE_NAMES: Record<string, Usage> = { "client auth": "client", "server auth": "server" };
 const KEY_USAGES: readonly KeyUsage[] = ["digital signature", "key encipherment"];
 const SYSTEM_MASTERS = "system:masters";

@@ -73,9 +73,9 @@ export function planStart(
   const { due_ms, tooMany } = schedule.latest(opened_ms, now_ms);
   const next_ms = schedule.next_ms(due_ms ?? last_ms);
   const later = next_ms === undefined || next_ms > now_ms ? next_ms : schedule.next_ms(now_ms);
-  const plan = { replace: false, notes: [] as PendingEvent[], ...(later === undefined ? {} : { next_ms: later }) };
+  const plan = { replace: false, events: [] as PendingEvent[], ...(later === undefined ? {} : { next_ms: later }) };
   if (due_ms === undefined) return plan;
-  const warn = (reason: string, message: string) => plan.notes.push({ type: "Warning", reason, message });
+  const warn = (reason: string, message: string) => plan.events.push({ type: "Warning", reason, message });
   if (tooMany) warn("TooManyMissedTimes", "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
   const name = jobName(cronJob, due_ms);
   const isCreated = (status.active ?? []).some((each) => each.name === name);
@@ -83,7 +83,7 @@ export function planStart(
   if (isCreated) return plan;
   if (isRunning && concurrencyPolicy === "Forbid") {
     const message = "Not starting job because prior execution is running and concurrency policy is Forbid";
-    plan.notes.push({ type: "Normal", reason: "JobAlreadyActive", message });
+    plan.events.push({ type: "Normal", reason: "JobAlreadyActive", message });
     return plan;
   }
   return { ...plan, due_ms, replace: isRunning && concurrencyPolicy === "Replace" };

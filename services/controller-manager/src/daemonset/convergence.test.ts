@@ -61,7 +61,7 @@ function world(random: Random) {
     wait: () => c.run(pick(100, 5_000)),
   };
   const step = async () => {
-    // The refused calls are meant for the controllers, but the simulated users and kubelets get them, too.
+    // The rejected calls are meant for the controllers, but the simulated users and kubelets get them, too.
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });

@@ -276,7 +276,7 @@ test("a daemon pod's required node affinity is replaced with its node's name", (
   });
 });
 
-test("a deleted revision of the current template is created again", async () => {
+test("a deleted revision of the current template is recreated", async () => {
   const c = cluster();
   await c.api.create(DaemonSets, set("a"));
   await c.run();

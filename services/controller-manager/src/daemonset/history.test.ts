@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ControllerRevision, DaemonSet, Pod } from "@flotilla/api";
+import type { ControllerRevision, DaemonSet, Pod, Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { planHistory } from "./history.ts";
 import { HASH_LABEL, hashOf } from "./template.ts";
 
-const set = (image: string, revisionHistoryLimit = 10): DaemonSet => {
+const set = (image: string, revisionHistoryLimit = 10): Stored<DaemonSet> => {
   const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image }] } };
   return {
     metadata: { name: "d", namespace: "ns", uid: "u" },
     spec: { revisionHistoryLimit, selector: { matchLabels: { app: "d" } }, template },
-  } as DaemonSet;
+  } as Stored<DaemonSet>;
 };
 const past = (image: string, revision: number) => asStored<ControllerRevision>({ ...planHistory(set(image), [], []).create!, revision });
 const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } }, spec: { containers: [] } });

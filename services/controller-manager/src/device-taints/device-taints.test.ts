@@ -93,7 +93,7 @@ test("a pod stays if the taint is removed before the toleration expires, and a n
 });
 
 /**
- * Changes taints, claims and pods at random, while the API server refuses some calls. Afterwards exactly those pods are left whose
+ * Changes taints, claims and pods at random, while the API server rejects some calls. Afterwards exactly those pods are left whose
  * devices have no NoExecute taint, or whose claims tolerate it without a limit.
  */
 async function converges(random: Random): Promise<void> {

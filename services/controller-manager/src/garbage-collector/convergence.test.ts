@@ -59,7 +59,7 @@ function world(random: Random) {
   });
   c.api.react("delete", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
-    // The server refuses this deletion itself, since it is based on an older version.
+    // The server rejects this deletion itself, since it is based on an older version.
     if (byUser || !found || found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion) return undefined;
     const owners = found.object.metadata.ownerReferences ?? [];
     if (owners.length === 0) faults.push(`deleted ${name}, which nobody owned`);

@@ -15,7 +15,7 @@ import { startAutoscalerController } from "./controller.ts";
 
 const labels = { app: "web" };
 
-/** Creates a Deployment whose pods each request 100m of cpu and use as much as `cpu` says. */
+/** Creates a Deployment whose pods each request 100m of CPU and use as much as `cpu` says. */
 async function world(spec: object, replicas = 2) {
   const c = startControllers([startAutoscalerController]);
   let cpu = "50m";

@@ -34,7 +34,7 @@ export class MetricsSource {
   }
 
   /**
-   * Returns the cpu or memory usage of each pod, or of one of its containers (metrics.k8s.io). Pods without complete measurements
+   * Returns the CPU or memory usage of each pod, or of one of its containers (metrics.k8s.io). Pods without complete measurements
    * are left out.
    */
   async resource(resource: string, namespace: string, selector: string, container?: string): Promise<PodValues> {

@@ -18,7 +18,7 @@ export interface Tolerance {
 }
 
 export interface ReadinessDelays {
-  /** During this time after a pod's start, its cpu usage only counts if the pod was ready for the whole measurement window. */
+  /** During this time after a pod's start, its CPU usage only counts if the pod was ready for the whole measurement window. */
   cpuInitialization_ms: number;
   /** A pod that became unready within this time after its start counts as never having been ready. */
   initialDelay_ms: number;
@@ -70,7 +70,7 @@ export function proposeFromPods(
 }
 
 /**
- * Sorts the pods into ready, unready and missing ones. Terminating and failed pods are ignored. For cpu, pods that are still
+ * Sorts the pods into ready, unready and missing ones. Terminating and failed pods are ignored. For CPU, pods that are still
  * starting count as unready.
  */
 export function groupPods(

@@ -6,11 +6,11 @@ import { COMPLETION_INDEX, FAILURES, IGNORED_FAILURES, inheritedCount, TRACKING_
 import type { JobView } from "./view.ts";
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
-/** generateName appends five characters, and a pod's name should fit into a host name of 63. */
+/** generateName appends five characters, and a pod's name should fit into a hostname of 63. */
 const PREFIX_CHARS_MAX = 58;
 
 /**
- * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its host name and an environment
+ * Creates a Job's pod. In an indexed Job, the pod gets its index as an annotation, a label, its hostname and an environment
  * variable.
  */
 export function podOf(view: JobView, index: number | undefined): Pod {

@@ -62,7 +62,7 @@ test("a claim gets a directory on its node, and a helper pod removes it after th
   const [helper] = w.api.all(Pods);
   assert.equal(helper!.spec!.nodeName, "w1");
   assert.deepEqual(helper!.spec!.containers[0]!.command, ["rm", "-rf", "--", `/m/w1/volumes/${name}`]);
-  assert.equal(w.api.all(PersistentVolumes)[0]!.status?.phase, "Released", "the object stays as long as the folder");
+  assert.equal(w.api.all(PersistentVolumes)[0]!.status?.phase, "Released", "the object stays as long as the directory");
   await w.api.updateStatus(Pods, { ...helper!, status: { phase: "Succeeded" } });
   await w.run();
   assert.deepEqual([...w.api.all(PersistentVolumes), ...w.api.all(Pods)], []);

@@ -31,7 +31,7 @@ export type ClaimStep =
 
 export interface ClaimView {
   volumes: readonly Stored<PersistentVolume>[];
-  classes: readonly Stored<StorageClass>[];
+  classes: readonly StorageClass[];
   /** Pods that use the claim. */
   pods: readonly Pod[];
 }
@@ -79,7 +79,7 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
   const defaultClass = className === undefined ? defaultStorageClassOf(classes) : undefined;
-  if (defaultClass) return { kind: "assign-class", className: defaultClass.metadata.name };
+  if (defaultClass?.metadata.name) return { kind: "assign-class", className: defaultClass.metadata.name };
   if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) return { kind: "wait", event: waitingForConsumer(pods) };
   if (!className) {
     return { kind: "wait", event: normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set") };

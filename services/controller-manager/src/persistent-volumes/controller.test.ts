@@ -96,7 +96,7 @@ test("a claim can request a volume by name, and a volume can be reserved for a c
   w.stop.abort();
 });
 
-test("a requested volume that does not match is refused with the reason", async () => {
+test("a requested volume that does not match is rejected with the reason", async () => {
   const w = await world({ volumes: [volume("v", "1Gi")], claims: [claim("a", "2Gi", { volumeName: "v" })] });
   assert.deepEqual(w.events(), ['Warning VolumeMismatch Cannot bind to requested volume "v": requested PV is too small']);
   w.stop.abort();

@@ -76,7 +76,7 @@ const claims: [
 for (const [name, given, volumes, classes, expected] of claims) {
   test(`a claim and ${name}`, () => {
     const step = planClaim(given, { volumes, classes, pods: [] });
-    assert.equal("note" in step && step.event ? `${step.kind} ${step.event.reason}` : step.kind, expected);
+    assert.equal("event" in step && step.event ? `${step.kind} ${step.event.reason}` : step.kind, expected);
   });
 }
 

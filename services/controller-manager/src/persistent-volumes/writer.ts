@@ -66,7 +66,7 @@ export class BindingWriter {
       // After binding, the claim's size only changes through an expansion.
       const isNew = claim.status?.phase !== phase;
       status.capacity = isNew ? usableCapacity(volume) : capacity;
-      // The class is only set on binding. Later, the driver reports when the volume has got another class.
+      // The class is only set on binding. Later, the driver reports when the volume has another class.
       const attributes = volume.spec?.volumeAttributesClassName;
       if (isNew && attributes) status.currentVolumeAttributesClassName = attributes;
     }

@@ -83,7 +83,7 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const refuse = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
-      // If a deletion is refused, the pod stays, while others from the same attempt are deleted.
+      // If a deletion is rejected, the pod stays, while others from the same attempt are deleted.
       informed = false;
       if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
       stop();

@@ -58,7 +58,7 @@ export function podReference(pod: Pod) {
   return { kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name, uid: pod.metadata.uid };
 }
 
-/** Returns the pod's own host name in DNS. A pod has one if its subdomain is the name of the service. */
+/** Returns the pod's own hostname in DNS. A pod has one if its subdomain is the name of the service. */
 export function podHostname(service: Service, pod: Pod): string | undefined {
   const { hostname, subdomain } = pod.spec ?? {};
   return hostname && subdomain === service.metadata.name && service.metadata.namespace === pod.metadata.namespace ? hostname : undefined;

@@ -104,7 +104,7 @@ test("Endpoints have a managed-by label, and are deleted with their service even
   later.stop.abort();
 });
 
-test("headless services give pods their host names, and publishNotReadyAddresses includes unready pods", async () => {
+test("headless services give pods their hostnames, and publishNotReadyAddresses includes unready pods", async () => {
   const c = setup();
   c.api.seed(Services, service({ clusterIP: "None", publishNotReadyAddresses: true, ports: undefined }));
   c.api.seed(Pods, pod("a", "10.0.0.1", false, { hostname: "a-0", subdomain: "web" }));
@@ -194,7 +194,7 @@ test("endpoints contain the time of their last change", async () => {
   c.stop.abort();
 });
 
-test("a service that is created again gets slices of its own", async () => {
+test("a service that is recreated gets slices of its own", async () => {
   const c = setup();
   c.api.seed(Services, service());
   await c.run();
@@ -317,7 +317,7 @@ test("at most a thousand addresses with the same ports are mirrored, the ready o
   c.stop.abort();
 });
 
-test("a refused slice is reported on its service", async () => {
+test("a rejected slice is reported on its service", async () => {
   const c = setup();
   c.api.react("create", "endpointslices", () => {
     throw apiError("Forbidden", "exceeded quota");

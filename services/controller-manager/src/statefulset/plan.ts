@@ -98,7 +98,7 @@ function slot(view: StatefulSetView, ordinal: number): Slot {
   return pod ? { pod, exists: true } : { pod: statefulPod(view.set, ordinal, revisionFor(view, ordinal)), exists: false };
 }
 
-/** Returns the revision for a new pod. A pod below the partition is created again with its old revision. */
+/** Returns the revision for a new pod. A pod below the partition is recreated with its old revision. */
 function revisionFor({ set, pods, current, update }: StatefulSetView, ordinal: number): Revision {
   const { type = "RollingUpdate", rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return update;

@@ -52,7 +52,7 @@ function lockedSlots(locks: readonly FileLock[]): Slots {
   return {
     tryAcquire(spareOne) {
       const lock = (spareOne ? allButOne : locks).find((each) => each.tryAcquire());
-      return lock && (() => lock.free());
+      return lock && (() => lock.release());
     },
   };
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { DeviceClasses, Nodes, type PodSpec, Pods, ResourceClaims, ResourceSlices } from "@flotilla/api";
+import { asStored } from "@flotilla/client/fake/index.ts";
 import { readConfiguration } from "../configuration/read.ts";
 import { DEFAULT_PLUGINS } from "../plugins/index.ts";
 import { setUp } from "../testing/harness.ts";
@@ -20,7 +21,7 @@ const gpuClass = (name: string, creationTimestamp = "2026-01-01T00:00:00Z") => (
 
 test("the newest class that offers a resource counts; every class also offers one of its own name", () => {
   const classes = [gpuClass("a"), gpuClass("new", "2026-02-01T00:00:00Z"), gpuClass("b")];
-  const found = (name: string) => classOffering(name, classes)?.metadata.name;
+  const found = (name: string) => classOffering(name, classes.map(asStored))?.metadata.name;
   assert.deepEqual([found(GPU), found("deviceclass.resource.kubernetes.io/b"), found("example.com/other")], ["new", "b", undefined]);
 });
 

@@ -80,7 +80,7 @@ export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
   return reached.sort((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
 }
 
-function reaches({ nodeSelection: nodeSelection }: Pick<PooledDevice, "reach">, node: Node): boolean {
+function reaches({ nodeSelection: nodeSelection }: Pick<PooledDevice, "nodeSelection">, node: Node): boolean {
   if (nodeSelection.allNodes) return true;
   if (nodeSelection.nodeName) return nodeSelection.nodeName === node.metadata.name;
   return selects(nodeSelection.nodeSelector, node);
@@ -94,7 +94,7 @@ export const selects = (selector: NodeSelector | undefined, node: Node): boolean
  * Returns the selector of the nodes that can use all these devices, or undefined if every node can. The devices' selectors have one
  * term each, so their requirements can be joined in one term. If a device belongs to one node, the selector only names that node.
  */
-export function commonNodes(devices: readonly Pick<PooledDevice, "reach">[]): NodeSelector | undefined {
+export function commonNodes(devices: readonly Pick<PooledDevice, "nodeSelection">[]): NodeSelector | undefined {
   const nodeName = devices.find(({ nodeSelection }) => nodeSelection.nodeName)?.nodeSelection.nodeName;
   if (nodeName) return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] }] };
   const terms = devices.flatMap(({ nodeSelection }) => nodeSelection.nodeSelector?.nodeSelectorTerms ?? []);

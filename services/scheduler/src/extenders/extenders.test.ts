@@ -32,7 +32,7 @@ async function withExtender(t: TestContext, extender: string, verbs: Verbs) {
   return { ...s, asked: queried };
 }
 
-test("an extender can refuse nodes and prefer others", async (t) => {
+test("an extender can reject nodes and prefer others", async (t) => {
   const s = await withExtender(t, "filterVerb: filter, prioritizeVerb: rank, weight: 100, nodeCacheCapable: true", {
     filter: ({ NodeNames }) => ({ NodeNames: NodeNames.filter((name: string) => name !== "w1"), FailedNodes: { w1: "too old" } }),
     rank: ({ NodeNames }) => NodeNames.map((name: string) => ({ Host: name, Score: name === "w3" ? 10 : 0 })),

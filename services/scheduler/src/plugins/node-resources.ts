@@ -28,7 +28,7 @@ function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [
   };
 }
 
-/** Prefers nodes on which the pod brings the used shares of cpu and memory closer together. */
+/** Prefers nodes on which the pod brings the used shares of CPU and memory closer together. */
 export const balancedAllocation: Plugin = {
   name: "NodeResourcesBalancedAllocation",
   retryOn: [],
@@ -41,7 +41,7 @@ export const balancedAllocation: Plugin = {
   },
 };
 
-/** Returns 100 if the same shares of cpu and memory are in use, and 50 if one is used up and the other is unused. */
+/** Returns 100 if the same shares of CPU and memory are in use, and 50 if one is used up and the other is unused. */
 function balanceOf(node: NodeInfo, added: (name: string) => number): number {
   const [cpu, memory] = ["cpu", "memory"].map((name) => {
     const capacity = node.allocatable.get(name);

@@ -76,7 +76,7 @@ export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInf
   // With a shape, upstream leaves resources that score 0 out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
   const requesting = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
-  // Resources that the pod doesn't request are left out, except cpu and memory, which every pod needs.
+  // Resources that the pod doesn't request are left out, except CPU and memory, which every pod needs.
   const counted = strategy.resources.filter(({ name }) => isEstimated(name) || requesting(name) > 0);
   return (node) => {
     let sum = 0;

@@ -63,5 +63,5 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
   };
 }
 
-/** Returns a pod's container list with this cpu request. */
+/** Returns a pod's container list with this CPU request. */
 export const requesting = (cpu: string) => ({ containers: [{ name: "c", image: "i", resources: { requests: { cpu } } }] });

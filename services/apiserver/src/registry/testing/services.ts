@@ -34,8 +34,8 @@ export function servicesRig({ random, hard, cidr, ports, before = [], after = []
     admission: createAdmission([...before, resourceQuota(kernel), ...after]),
     hooks: new Map([["services", hook]]),
   });
-  const recorded = (folder: string, pool = "") =>
-    Array.from(store.cache(folder).scan(resourcePrefix(folder, pool)), ({ name }) => name).sort();
+  const recorded = (resource: string, pool = "") =>
+    Array.from(store.cache(resource).scan(resourcePrefix(resource, pool)), ({ name }) => name).sort();
   /** Everything that is reserved for Services at the moment. */
   const reserved = () => ({
     ports: recorded("allocations", "node-ports"),
