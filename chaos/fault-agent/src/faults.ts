@@ -2,9 +2,9 @@ import type { AgentTask } from "@flotilla/rpc/control/agent";
 import type { FaultDeps, RunningFault, StartFault } from "./agent.ts";
 import { startClockFault } from "./clock/clock-fault.ts";
 import { startDnsFault } from "./dns/dns-fault.ts";
+import { startEtcdWatchFault } from "./etcd-watch/etcd-watch-fault.ts";
 import { startHttpFault } from "./http/http-fault.ts";
 import { startLinkFault } from "./link/link-fault.ts";
-import { startEtcdWatchFault } from "./store-watch/etcd-watch-fault.ts";
 import { startStressFault } from "./stress/stress-fault.ts";
 
 type Kind = NonNullable<AgentTask["kind"]>;

@@ -2,8 +2,8 @@ import { ConfigMaps, type StatefulSet, StatefulSets, type Stored } from "@flotil
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient, InformerFactory } from "@flotilla/client";
 import { semanticEqual } from "@flotilla/controller";
-import type { ClusterLocator } from "../door/cluster-locator.ts";
 import { tokenOf } from "../links.ts";
+import type { ClusterLocator } from "../proxy/cluster-locator.ts";
 import { CLASSROOM, STUDENT } from "../types.ts";
 import type { LabResults } from "./lab-client.ts";
 import { PROGRESS, progressOf, RESULTS } from "./progress.ts";
