@@ -4,16 +4,16 @@ import { MESSAGES, type Messages } from "./words/messages.ts";
 /** An error that the learner can act on, with a localized message. */
 export class LabError extends Error {
   override name = "TutorError";
-  private readonly tell: (words: Messages) => string;
+  private readonly localize: (words: Messages) => string;
 
   /** @param text selects a localized message; a plain English string for errors aimed at lab authors */
   constructor(text: string | ((words: Messages) => string), options?: ErrorOptions) {
-    const notify = typeof text === "string" ? () => text : text;
-    super(notify(MESSAGES.en), options);
-    this.tell = notify;
+    const localize = typeof text === "string" ? () => text : text;
+    super(localize(MESSAGES.en), options);
+    this.localize = localize;
   }
 
   static messageOf(error: unknown, language: Language): string {
-    return error instanceof LabError ? error.tell(MESSAGES[language]) : (error as Error).message;
+    return error instanceof LabError ? error.localize(MESSAGES[language]) : (error as Error).message;
   }
 }

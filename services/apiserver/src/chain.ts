@@ -7,8 +7,8 @@ import type { Authorizer } from "./authz/authorizer.ts";
 import type { Readiness } from "./bootstrap/readiness.ts";
 import type { Documents } from "./documents/documents.ts";
 import type { Limits } from "./fairness/create.ts";
+import type { ServerContext } from "./registry/context.ts";
 import { dispatch, type SpecialOperations } from "./registry/dispatch.ts";
-import type { Kernel } from "./registry/kernel.ts";
 import type { Call } from "./request/call.ts";
 import { accessDenied } from "./request/errors.ts";
 import type { Reply } from "./request/reply.ts";
@@ -20,7 +20,7 @@ export interface ChainDeps {
   limits: Limits;
   /** Undefined if auditing is disabled. */
   audit: Audit | undefined;
-  kernel: Kernel;
+  ctx: ServerContext;
   special: SpecialOperations;
   documents: Documents;
   aggregator: Pick<Aggregator, "route">;
@@ -77,7 +77,7 @@ const aggregate: Filter = (deps, call, next) => {
 
 const serve: Filter = async (deps, call) => {
   if (!call.info.isResource) return deps.limits.page?.(call) ?? deps.documents.serve(call);
-  return dispatch(deps.kernel, deps.special, call);
+  return dispatch(deps.ctx, deps.special, call);
 };
 
 /** The handler chain for every request, over HTTP or gRPC, in order. Admission is not a filter: it runs inside the writes in registry/. */

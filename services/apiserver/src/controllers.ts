@@ -13,11 +13,11 @@ import { ensureFlowControl } from "./fairness/bootstrap.ts";
 import { startFlowControl } from "./fairness/controller.ts";
 import { ReservationRepair } from "./network/reservation-repair.ts";
 import type { ServiceNetwork } from "./network/service-hook.ts";
-import { fillCaches, type Kernel } from "./registry/kernel.ts";
+import { fillCaches, type ServerContext } from "./registry/context.ts";
 import type { Certificates } from "./tls/certificates.ts";
 
 export interface ControllersDeps {
-  kernel: Kernel;
+  ctx: ServerContext;
   network: ServiceNetwork;
   aggregator: Aggregator;
   certificates: Pick<Certificates, "current" | "onRenewed">;
@@ -46,43 +46,43 @@ export class Controllers {
   async start(): Promise<void> {
     const { network, aggregator, certificates, hooks } = this.deps;
     const { signal } = this.stopping;
-    const retried = (work: () => Promise<void>) => retryUntilSuccess(this.deps.kernel, signal, work);
-    const kernel = await fillCaches(this.deps.kernel);
+    const retried = (work: () => Promise<void>) => retryUntilSuccess(this.deps.ctx, signal, work);
+    const ctx = await fillCaches(this.deps.ctx);
     // Admission plugins read what they need from the caches.
     hooks.finish("generic-apiserver-start-informers", "storage-readiness", "start-apiserver-admission-initializer");
 
     // Objects in the form of an older version are rewritten before anything else reads them.
-    await retried(() => upgradeStored(kernel));
-    startCustomResources(kernel, signal);
+    await retried(() => upgradeStored(ctx));
+    startCustomResources(ctx, signal);
     hooks.finish("start-apiextensions-informers", "start-apiextensions-controllers", "crd-informer-synced");
     await retried(async () => {
       await Promise.all([
-        ensureNamespaces(kernel),
-        ensurePriorityClasses(kernel).then(() => hooks.finish("scheduling/bootstrap-system-priority-classes")),
-        ensureRbac(kernel).then(() => hooks.finish("rbac/bootstrap-roles")),
-        ensureFlowControl(kernel).then(() => hooks.finish("priority-and-fairness-config-producer")),
+        ensureNamespaces(ctx),
+        ensurePriorityClasses(ctx).then(() => hooks.finish("scheduling/bootstrap-system-priority-classes")),
+        ensureRbac(ctx).then(() => hooks.finish("rbac/bootstrap-roles")),
+        ensureFlowControl(ctx).then(() => hooks.finish("priority-and-fairness-config-producer")),
       ]);
     });
 
     // This creates the ServiceCIDR, without which no address can be recorded.
-    const service = new KubernetesService(kernel, this.advertised);
+    const service = new KubernetesService(ctx, this.advertised);
     this.service = service;
     await retried(() => service.start(signal));
     hooks.finish("bootstrap-controller", "start-kubernetes-service-cidr-controller");
-    await retried(() => new ReservationRepair(kernel, network).start(signal));
+    await retried(() => new ReservationRepair(ctx, network).start(signal));
     hooks.finish("start-service-ip-repair-controllers");
     // The server is ready when its caches show what the steps above have written.
-    await retried(() => kernel.store.fresh());
+    await retried(() => ctx.store.fresh());
 
-    aggregator.start(kernel, signal);
+    aggregator.start(ctx, signal);
     hooks.finish(...AGGREGATOR_HOOKS);
-    startFlowControl(kernel, signal);
+    startFlowControl(ctx, signal);
     hooks.finish("priority-and-fairness-config-consumer");
-    keepNamespaces(kernel, signal);
+    keepNamespaces(ctx, signal);
     hooks.finish("start-system-namespaces-controller");
-    startLegacyTokenTracking(kernel, signal);
+    startLegacyTokenTracking(ctx, signal);
     hooks.finish("start-legacy-token-tracking-controller");
-    await startAuthenticationConfig(kernel, certificates, this.settings.aggregation.requestHeader, signal);
+    await startAuthenticationConfig(ctx, certificates, this.settings.aggregation.requestHeader, signal);
     hooks.finish("start-cluster-authentication-info-controller");
   }
 

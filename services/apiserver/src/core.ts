@@ -21,7 +21,7 @@ import { createLimits } from "./fairness/create.ts";
 import { RequestMetrics, servedBy } from "./http/metrics.ts";
 import { createServiceNetwork } from "./network/create.ts";
 import { serviceHook } from "./network/service-hook.ts";
-import type { Kernel } from "./registry/kernel.ts";
+import type { ServerContext } from "./registry/context.ts";
 import type { Call, User } from "./request/call.ts";
 import type { Reply } from "./request/reply.ts";
 import { controlPlane } from "./special/component-status.ts";
@@ -89,15 +89,15 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     ["events", eventHook(store, clock, config.eventTtl_seconds, log)],
   ]);
   const { minRequestTimeout_seconds } = config;
-  const kernel: Kernel = { clock, random, log, definitions, store, authorizer, admission, hooks, minRequestTimeout_seconds };
+  const ctx: ServerContext = { clock, random, log, definitions, store, authorizer, admission, hooks, minRequestTimeout_seconds };
 
   // The remaining filters and the handlers.
-  const legacyTokens = new LegacyTokenUse(kernel);
+  const legacyTokens = new LegacyTokenUse(ctx);
   const authentication = createAuthentication(deps, config, { store, metrics, legacyTokens });
   const { authenticator, tokens } = authentication;
   const limits = createLimits(clock, definitions, store, metrics, config);
   const audit = createAudit(deps, config.audit, { definitions, metrics });
-  const aggregator = new Aggregator(kernel, config.aggregation.proxy);
+  const aggregator = new Aggregator(ctx, config.aggregation.proxy);
   const kubelets = deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
   const special = specialOperations({
     authorizer,
@@ -120,9 +120,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     serverAddress,
     issuer: tokens.discovery(`https://${serverAddress}`),
   });
-  const handle = createChain({ readiness, authenticator, authorizer, limits, audit, kernel, special, documents, aggregator });
+  const handle = createChain({ readiness, authenticator, authorizer, limits, audit, ctx, special, documents, aggregator });
 
-  const controllers = new Controllers({ kernel, network, aggregator, certificates, hooks: startHooks }, config);
+  const controllers = new Controllers({ ctx, network, aggregator, certificates, hooks: startHooks }, config);
   const begin = async () => {
     await controllers.start();
     readiness.markReady();

@@ -39,7 +39,7 @@ test("each step reconciles the cluster to its scene, regardless of the previous 
   assert.deepEqual(await asked("one", { leader: "cp2" }), ["stop cp2"]);
   assert.deepEqual(await asked("two", { leader: "cp1", off: ["cp2"] }), ["stop cp3"]);
   assert.deepEqual(await asked("cut", { off: ["cp2", "cp3"] }, "cp1"), ["start cp2", "start cp3", "cut cp1 cp2", "cut cp1 cp3"]);
-  assert.deepEqual(await asked("mend", { leader: "cp2", cut: "cp1" }, "cp1"), ["heal"]);
+  assert.deepEqual(await asked("heal", { leader: "cp2", cut: "cp1" }, "cp1"), ["heal"]);
   assert.deepEqual(await asked("one", { leader: "cp2", off: ["cp1"], cut: "cp3" }), ["heal", "start cp1", "stop cp2"]);
 });
 
@@ -52,6 +52,6 @@ test("a step is complete when the cluster reaches the expected state", () => {
   assert.ok(isShown("two", { off: ["cp1", "cp2"] }, { leader: "cp3" }));
   assert.ok(!isShown("cut", { leader: "cp3", cut: "cp3" }, {}, "cp3"));
   assert.ok(isShown("cut", { leader: "cp1", cut: "cp3" }, {}, "cp3"));
-  assert.ok(!isShown("mend", { leader: "cp1", cut: "cp3" }, {}, "cp3"));
-  assert.ok(isShown("mend", { leader: "cp1" }, {}, "cp3"));
+  assert.ok(!isShown("heal", { leader: "cp1", cut: "cp3" }, {}, "cp3"));
+  assert.ok(isShown("heal", { leader: "cp1" }, {}, "cp3"));
 });

@@ -11,7 +11,7 @@ interface Scene {
 }
 
 export interface Step {
-  name: "write" | "one" | "two" | "cut" | "mend";
+  name: "write" | "one" | "two" | "cut" | "heal";
   scene(roles: Roles, names: readonly string[]): Scene;
   /** Whether the cluster has reached the state that the step demonstrates. */
   isShown(fleet: Fleet, before: Roles): boolean;
@@ -75,7 +75,7 @@ export const STEPS: readonly Step[] = [
       controlPlanes.some(({ name, faults }) => name === isolated && faults.length > 0),
   },
   {
-    name: "mend",
+    name: "heal",
     scene: () => ({ off: [] }),
     isShown: ({ leader, last, controlPlanes }, { isolated }) => {
       const machine = controlPlanes.find(({ name }) => name === isolated);

@@ -47,7 +47,7 @@ export function useGuide(): GuideState {
     isReady: fleet.workers.length > 0 && fleet.workers.every(({ entry }) => entry.ready),
     begin(choice) {
       if (played) return;
-      const before = step.name === "two" ? { ...roles, alone: roles.leader } : roles;
+      const before = step.name === "two" ? { ...roles, isolated: roles.leader } : roles;
       setPlayed({ before, choice });
       play(step, fleet, before, dashboard.requests).catch((error: Error) => {
         dashboard.answer.value = { ok: false, message: error.message };

@@ -59,7 +59,7 @@ export function Headline() {
 }
 
 function sentence(fleet: Fleet, state: string | undefined, texts: Texts): string {
-  if (state === undefined) return texts.page.noStore;
+  if (state === undefined) return texts.page.noState;
   if (state === "stopped") return texts.now.stopped;
   if (fleet.leader) return texts.now.leads(fleet.leader);
   if (state === "starting") return texts.now.starting;

@@ -34,7 +34,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           );
         })}
       </ul>
-      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={words.atHome} />}
+      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={words.needsLocalCluster} />}
       <label class="student">
         {words.student}{" "}
         <input

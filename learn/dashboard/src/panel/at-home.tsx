@@ -11,7 +11,7 @@ export function LocalClusterRequired({ of }: { of: "experiments" }) {
     <>
       <PanelHeader title={page[of]} />
       <p>{words.about}</p>
-      <StartLocalCluster about={page.atHome} />
+      <StartLocalCluster about={page.needsLocalCluster} />
     </>
   );
 }

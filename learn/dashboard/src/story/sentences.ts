@@ -17,7 +17,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
   for (const { component, machine, after_ms } of takeovers.slice(0, 2)) {
     sentences.push(story.component(machine, componentName(component, texts), duration(after_ms)));
   }
-  if (writes) sentences.push(writes.until === undefined ? story.writesStand : story.writes(duration(writes.until - writes.from)));
+  if (writes) sentences.push(writes.until === undefined ? story.writesUnavailable : story.writes(duration(writes.until - writes.from)));
   if (lasted_ms !== undefined) sentences.push(story.lasted(duration(lasted_ms)));
   if (back_ms !== undefined && sentences.length === 1) sentences.push(story.back(duration(back_ms)));
   return sentences;

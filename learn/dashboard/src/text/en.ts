@@ -40,12 +40,13 @@ export const en = {
     close: "Close",
     connecting: "Connecting to flotillad …",
     startsHere: "Starting a Kubernetes cluster in this tab …",
-    atHome: "This requires a cluster with real nodes. To start one, run this command in a checkout of Flotilla on your computer:",
+    needsLocalCluster:
+      "This requires a cluster with real nodes. To start one, run this command in a checkout of Flotilla on your computer:",
     lost: "flotillad is not responding. Showing the last known state while reconnecting.",
     copy: "Copy",
     sameAs: "Equivalent command:",
     refused: "Request failed:",
-    noStore: "No cluster state has been received yet.",
+    noState: "No cluster state has been received yet.",
   },
   unknown: {
     objects: "No API server is reachable. Showing the last known state of pods and Services.",

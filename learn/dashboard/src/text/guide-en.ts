@@ -48,7 +48,7 @@ export const guideEn = {
       result: ({ isolated }: Roles, { leader, other }: Roles, _choice: number) =>
         `The cluster is now partitioned. ${leader} and ${other} have a quorum, so they keep accepting writes. ${isolated} is in the minority, so it accepts none. **If one member were enough, both sides would commit conflicting writes**. This is called split brain.`,
     },
-    mend: {
+    heal: {
       title: "Heal the partition",
       task: ({ isolated: isolated }: Roles) =>
         `The other two members have continued without ${isolated}. What happens when it can reach them again?`,

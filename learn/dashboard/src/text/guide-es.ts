@@ -39,7 +39,7 @@ export const guideEs: typeof guideEn = {
       result: ({ isolated }, { leader, other }) =>
         `El clúster está particionado. ${leader} y ${other} tienen quórum, así que siguen aceptando escrituras. ${isolated} está en minoría y no acepta ninguna. **Si bastara un miembro, los dos lados confirmarían escrituras contradictorias**. Esto se llama split brain.`,
     },
-    mend: {
+    heal: {
       title: "Repara la red",
       task: ({ isolated: isolated }) => `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
       choices: ({ isolated: isolated }) => [`Reconectar ${isolated}`],

@@ -9,7 +9,7 @@ export const labsEn = {
   progress: (done: number, steps: number) => `${done} of ${steps} steps done`,
   needs: (controlPlanes: number, workers: number) => `needs a larger cluster (control planes: ${controlPlanes}, workers: ${workers})`,
   needsRealMachines: "needs real nodes",
-  atHome: "Some labs need real nodes. To start such a cluster, run this command in a checkout of Flotilla on your computer:",
+  needsLocalCluster: "Some labs need real nodes. To start such a cluster, run this command in a checkout of Flotilla on your computer:",
   start: "Start",
   student: "Your name",
   studentHint: "Determines the names and numbers in your labs, and identifies your results for your teacher.",

@@ -10,7 +10,8 @@ export const labsEs: typeof labsEn = {
   progress: (done, steps) => `${done} de ${steps} pasos hechos`,
   needs: (controlPlanes, workers) => `necesita un clúster mayor (planos de control: ${controlPlanes}, workers: ${workers})`,
   needsRealMachines: "necesita nodos reales",
-  atHome: "Algunas prácticas necesitan nodos reales. Para iniciar un clúster así, ejecuta este comando en una copia local de Flotilla:",
+  needsLocalCluster:
+    "Algunas prácticas necesitan nodos reales. Para iniciar un clúster así, ejecuta este comando en una copia local de Flotilla:",
   start: "Empezar",
   student: "Tu nombre",
   studentHint: "De él dependen los nombres y números de tus prácticas, y aparece en los resultados que entregas.",

@@ -11,7 +11,7 @@ export const storyEn = {
   led: (machine: string, after: string) => `${machine} was elected after ${after}.`,
   ledAgain: (machine: string, after: string) => `${machine} was reelected after ${after}.`,
   writes: (time: string) => `Writes were unavailable for ${time}.`,
-  writesStand: "Writes are unavailable.",
+  writesUnavailable: "Writes are unavailable.",
   component: (machine: string, what: string, after: string) => `${machine} became the ${what} leader after ${after}.`,
   back: (after: string) => `It recovered after ${after}.`,
   waiting: "No leader has been elected yet.",

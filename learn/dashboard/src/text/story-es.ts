@@ -12,7 +12,7 @@ export const storyEs: typeof storyEn = {
   led: (machine, after) => `${machine} fue elegido líder tras ${after}.`,
   ledAgain: (machine, after) => `${machine} fue reelegido tras ${after}.`,
   writes: (time) => `Las escrituras no estuvieron disponibles durante ${time}.`,
-  writesStand: "Las escrituras no están disponibles.",
+  writesUnavailable: "Las escrituras no están disponibles.",
   component: (machine, what, after) => `${machine} pasó a ser líder de ${what} tras ${after}.`,
   back: (after) => `Se recuperó tras ${after}.`,
   waiting: "Todavía no hay líder.",

@@ -42,7 +42,7 @@ export interface LabEnvironment {
   readonly control: Control;
   readonly api: ApiClient;
   /** Returns the body of an HTTP GET. Opens a new connection for each request, because Services balance per connection. */
-  ask(url: string): Promise<string>;
+  httpGet(url: string): Promise<string>;
   /** Returns a script runner whose `kubectl` and `flotilla` target this cluster and namespace. `values` become shell variables. */
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts;
   /** Builds the images that a lab needs, unless they exist. */

@@ -14,10 +14,10 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
   api.react("deletecollection", "pods", () => assert.fail("the pods are deleted"));
   const labEnv = {
     api,
-    ports: { clock },
+    deps: { clock },
     control: { status: async () => ({ machines: [] }) },
     ongoing: () => undefined,
-    alone: (work: () => Promise<unknown>) => work(),
+    withLock: (work: () => Promise<unknown>) => work(),
   } as unknown as LabEnvironment;
   const found = { lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
   await assert.rejects(setUpLab(labEnv, found, labEnv.archive, assert.fail), /the namespace lab-components was not created by a lab/);

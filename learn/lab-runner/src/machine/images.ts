@@ -25,7 +25,7 @@ export interface ImageDeps {
   dist: string;
   scripts: Scripts;
   env: Record<string, string>;
-  tell: (text: string) => void;
+  notify: (text: string) => void;
 }
 
 /** Builds the images that a lab needs, unless they exist. None is pulled from a registry. */
@@ -95,7 +95,7 @@ async function makeWeb(runtime: string, deps: ImageDeps): Promise<void> {
 }
 
 async function makeDockercoins(runtime: string, deps: ImageDeps): Promise<void> {
-  const { dir, root, scripts, tell: notify } = deps;
+  const { dir, root, scripts, notify } = deps;
   const program = join(root, "examples/dockercoins/build.sh");
   // The source directory may belong to another user, or be part of a Docker image, whose files can't back another image.
   const out = join(dir, "dockercoins");

@@ -6,10 +6,10 @@ import { findLab, labDirs, loadLab } from "./lab-folders.ts";
 
 const LABS = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs");
 
-for (const folder of labDirs(LABS)) {
+for (const dir of labDirs(LABS)) {
   test(`${basename(dir)}: both translations match lab.yaml and each other`, () => {
-    const [en, es] = [loadLab(folder, "en"), loadLab(folder, "es")];
-    assert.equal(basename(folder), `${en.number}-${en.lab.name}`);
+    const [en, es] = [loadLab(dir, "en"), loadLab(dir, "es")];
+    assert.equal(basename(dir), `${en.number}-${en.lab.name}`);
     const commands = ({ guide }: typeof en) =>
       guide.sections.map(({ text }) =>
         [...text.matchAll(/^(kubectl|flotilla) .*$/gm)].map(([line]) => line.replace(/ [A-ZÁ]{4,}(?= |$)/, " NAME")),

@@ -39,7 +39,7 @@ export class HostLabEnvironment implements LabEnvironment {
   readonly archive: Archive;
   readonly self: ProcessId = readStat(process.pid)!;
   readonly isAlive = isAlive;
-  readonly ask = httpGet;
+  readonly httpGet = httpGet;
   /** The directory for state that outlives clusters: journals and their signing key. */
   private readonly home: string;
   private openControl: Control | undefined;
@@ -136,7 +136,7 @@ export class HostLabEnvironment implements LabEnvironment {
   makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void> {
     const { control, dir } = this;
     const { labs, dist, env } = this.config;
-    return makeImages(names, { control, dir: dir, root: join(labs, ".."), dist, scripts, env, tell: notify });
+    return makeImages(names, { control, dir: dir, root: join(labs, ".."), dist, scripts, env, notify });
   }
 
   namespaces(): Promise<Record<string, string>> {

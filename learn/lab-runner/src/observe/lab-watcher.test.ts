@@ -34,7 +34,7 @@ test("an unresponsive source is reported until it responds", async () => {
     api: new FakeApiClient(clock),
     control,
     scripts: { run: async () => ({ code: 0, output: "", errors: "" }) },
-    ask: async () => "",
+    httpGet: async () => "",
     namespace: "lab-leads",
     values: {},
   };

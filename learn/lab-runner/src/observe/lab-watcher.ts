@@ -23,7 +23,7 @@ export interface LabWatcherDeps {
   api: ApiClient;
   control: Control;
   scripts: Scripts;
-  ask: (url: string) => Promise<string>;
+  httpGet: (url: string) => Promise<string>;
   namespace: string;
   /** The learner's values. A probe may name a Service by one of them, as `$app`. */
   values: Readonly<Record<string, unknown>>;

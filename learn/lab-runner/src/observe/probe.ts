@@ -15,7 +15,7 @@ export interface ProbeDeps {
   clock: Clock;
   api: ApiClient;
   control: Control;
-  ask: (url: string) => Promise<string>;
+  httpGet: (url: string) => Promise<string>;
   namespace: string;
   values: Readonly<Record<string, unknown>>;
 }
@@ -100,10 +100,7 @@ function writer({ api, clock, namespace }: ProbeDeps): () => Promise<string> {
 }
 
 /** Sends an HTTP GET to a Service. */
-function reader(
-  { service, path }: NonNullable<Probe["http"]>,
-  { control, namespace, values, ask: httpGet }: ProbeDeps,
-): () => Promise<string> {
+function reader({ service, path }: NonNullable<Probe["http"]>, { control, namespace, values, httpGet }: ProbeDeps): () => Promise<string> {
   const name = service.startsWith("$") ? String(values[service.slice(1)]) : service;
   let url: string | undefined;
   return async () => {

@@ -37,16 +37,16 @@ export class ProgressTracker {
   async until(isEnough: (run: Run) => boolean, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.wake = new AbortController();
-      const run = this.look();
+      const run = this.check();
       if (isEnough(run)) return;
       await sleep(this.labEnv.deps.clock, PAUSE_MS, this.wake.signal);
     }
   }
 
-  private look(): Run {
+  private check(): Run {
     const before = this.run;
     if (!this.labEnv.claimWatch()) {
-      this.rest();
+      this.stopWatching();
       return before;
     }
     this.labWatcher ??= this.observe(before);
@@ -65,11 +65,11 @@ export class ProgressTracker {
   private observe({ values }: Run): LabWatcher {
     const namespace = namespaceOf(this.lab.name);
     const scripts = this.labEnv.scripts(namespace, values);
-    const { api, control, deps, ask } = this.labEnv;
-    return new LabWatcher({ ...deps, api, control, ask, scripts, namespace, values }, this.lab, () => this.wake.abort());
+    const { api, control, deps, httpGet } = this.labEnv;
+    return new LabWatcher({ ...deps, api, control, httpGet, scripts, namespace, values }, this.lab, () => this.wake.abort());
   }
 
-  private rest(): void {
+  private stopWatching(): void {
     this.labWatcher?.close();
     this.labWatcher = undefined;
     this.followed = -1;
@@ -99,7 +99,7 @@ export class ProgressTracker {
   }
 
   close(): void {
-    this.rest();
+    this.stopWatching();
     this.labEnv.releaseWatch();
   }
 }

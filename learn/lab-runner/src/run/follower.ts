@@ -34,8 +34,8 @@ interface OpenLab {
 export class LabServer {
   private readonly labEnv: LabEnvironment;
   private readonly clock: Clock;
-  private readonly tell: (news: ClassroomUpdate) => void;
-  private told = "";
+  private readonly notify: (news: ClassroomUpdate) => void;
+  private lastSent = "";
   private labs: LabRow[] = [];
   private open: OpenLab | undefined;
   private working: Classroom["working"];
@@ -46,7 +46,7 @@ export class LabServer {
   constructor(labEnv: LabEnvironment, notify: (news: ClassroomUpdate) => void) {
     this.labEnv = labEnv;
     this.clock = labEnv.deps.clock;
-    this.tell = notify;
+    this.notify = notify;
   }
 
   /** Runs until the signal aborts, then waits for pending cluster changes. */
@@ -60,7 +60,7 @@ export class LabServer {
       const run = open && runOf(open);
       this.show(current);
       const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
-      if (isReady) await this.conduct(open, signal);
+      if (isReady) await this.track(open, signal);
       else await sleep(this.clock, PAUSE_MS, signal);
     }
     this.load.stop();
@@ -73,7 +73,7 @@ export class LabServer {
   }
 
   /** Tracks progress until the lab is complete or stopped. */
-  private async conduct(open: OpenLab, signal: AbortSignal): Promise<void> {
+  private async track(open: OpenLab, signal: AbortSignal): Promise<void> {
     const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
     const isOver = (run: Run) => {
       const current = this.labEnv.ongoing();
@@ -103,8 +103,8 @@ export class LabServer {
       ...(this.open && !working && this.load?.isBusy() && { isBusy: true }),
     };
     const text = JSON.stringify(classroom);
-    if (text !== this.told) this.tell({ classroom });
-    this.told = text;
+    if (text !== this.lastSent) this.notify({ classroom });
+    this.lastSent = text;
   }
 
   execute(command: LabCommand): void {
@@ -122,7 +122,7 @@ export class LabServer {
       case "results": {
         const { student, language } = this.labEnv;
         const results = resultsOf(this.labEnv);
-        return this.tell(results ? { results } : { problem: MESSAGES[language].noResults(student) });
+        return this.notify(results ? { results } : { problem: MESSAGES[language].noResults(student) });
       }
       case "answer":
         return this.note({ type: "answered", question: command.question, value: command.value });
@@ -163,9 +163,9 @@ export class LabServer {
       this.working = working;
       try {
         await change();
-        this.tell({ done, command });
+        this.notify({ done, command });
       } catch (error) {
-        this.tell({ problem: LabError.messageOf(error, this.labEnv.language) });
+        this.notify({ problem: LabError.messageOf(error, this.labEnv.language) });
       }
       this.working = undefined;
     });

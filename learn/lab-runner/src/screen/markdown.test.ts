@@ -17,7 +17,7 @@ test("links show their URL", () => {
 });
 
 test("lines wrap between words, and list items get a hanging indent", () => {
-  const style = { colours: true, program: "flotilla" };
+  const style = { colors: true, program: "flotilla" };
   const word = "**abcdefgh**"; // 8 letters and a blank: ten of them are 92 wide with the number, which just fits
   const lines = formatted(`9. ${Array(12).fill(word).join(" ")}\n10. b`, style).split("\n");
   const plain = lines.map((line) => stripVTControlCharacters(line));

@@ -60,7 +60,7 @@ export class TabDesk implements LabEnvironment {
     return this.room.site.apiClient();
   }
 
-  ask = (url: string): Promise<string> => visit(this.room.site, url);
+  httpGet = (url: string): Promise<string> => visit(this.room.site, url);
 
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
     return labScripts(this.room.site, namespace, values);

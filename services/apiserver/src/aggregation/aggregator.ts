@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import { zip } from "@flotilla/base";
 import { ownKey, Reconciler, type Result } from "@flotilla/controller";
-import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
+import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import type { Call } from "../request/call.ts";
 import { noSuchPath } from "../request/errors.ts";
@@ -43,14 +43,14 @@ interface Remote extends RemoteVersion {
  * 2. `revision` changes whenever something changes that discovery or OpenAPI show.
  */
 export class Aggregator {
-  private readonly kernel: Kernel;
+  private readonly ctx: ServerContext;
   private readonly client: RemoteClient;
   private readonly byName = new Map<string, Remote>();
   revision = 0;
 
-  constructor(kernel: Kernel, client: ProxyClient) {
-    this.kernel = kernel;
-    this.client = new RemoteClient(kernel.store, kernel.random, client);
+  constructor(ctx: ServerContext, client: ProxyClient) {
+    this.ctx = ctx;
+    this.client = new RemoteClient(ctx.store, ctx.random, client);
   }
 
   get remotes(): readonly RemoteVersion[] {
@@ -58,15 +58,15 @@ export class Aggregator {
   }
 
   /** Watches APIServices until the signal aborts. */
-  start(kernel: LoadedKernel, signal: AbortSignal): void {
-    const { store } = kernel;
+  start(ctx: SyncedServerContext, signal: AbortSignal): void {
+    const { store } = ctx;
     const services = cachedEvents(store, "apiservices");
     services.subscribe({
       add: (api) => this.changed(api.metadata.name, api),
       update: (api) => this.changed(api.metadata.name, api),
       delete: ({ metadata }) => this.forget(metadata.name),
     });
-    const availability = new Reconciler(kernel, {
+    const availability = new Reconciler(ctx, {
       name: "apiservice-availability",
       workers: WORKERS,
       reconcile: (name) => this.probe(name),
@@ -78,7 +78,7 @@ export class Aggregator {
       this.apiServicesUsing(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),
     );
     availability.start(signal);
-    startLocalServices(kernel, signal);
+    startLocalServices(ctx, signal);
   }
 
   /**
@@ -116,7 +116,7 @@ export class Aggregator {
   get priorities(): Priorities {
     const groups = new Map<string, number>();
     const versions = new Map<string, number>();
-    for (const { spec } of cachedObjects(this.kernel.store, "apiservices")) {
+    for (const { spec } of cachedObjects(this.ctx.store, "apiservices")) {
       if (!spec) continue;
       const { group = "", version = "", groupPriorityMinimum, versionPriority } = spec;
       groups.set(group, Math.max(groups.get(group) ?? 0, groupPriorityMinimum));
@@ -181,8 +181,8 @@ export class Aggregator {
   }
 
   private async checkAvailability(remote: Remote): Promise<Verdict> {
-    const { namespace = "", name = "" } = remote.api.spec!.service!;
-    const { store } = this.kernel;
+    const { namespace = "", name = "" } = serviceOf(remote.api);
+    const { store } = this.ctx;
     const service = cachedObject(store, "services", namespace, name);
     const slices = cachedObjects(store, "endpointslices", namespace).filter(
       ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name,
@@ -202,16 +202,16 @@ export class Aggregator {
   }
 
   private get definition(): ResourceDefinition {
-    return this.kernel.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
+    return this.ctx.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
   }
 
   private async writeCondition(name: string, verdict: Verdict): Promise<void> {
-    await modifyStored(this.kernel, this.definition, "", name, (current) => {
+    await modifyStored(this.ctx, this.definition, "", name, (current) => {
       const api = current as APIService;
       const before = findCondition(api.status?.conditions, "Available");
       if (before && before.status === verdict.status && before.reason === verdict.reason && before.message === verdict.message)
         return undefined;
-      const lastTransitionTime = transitionTime(before, verdict.status, this.kernel.clock.now());
+      const lastTransitionTime = transitionTime(before, verdict.status, this.ctx.clock.now());
       const { message, reason, status } = verdict;
       return { ...current, status: { conditions: [{ lastTransitionTime, message, reason, status, type: "Available" }] } };
     });

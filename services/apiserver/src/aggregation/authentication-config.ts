@@ -3,8 +3,8 @@ import { jsonEqual } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
+import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cachedChanges } from "../storage/cached.ts";
 import { certificatesOf } from "../tls/ca-bundle.ts";
@@ -24,26 +24,26 @@ type Data = Record<string, string>;
  * ConfigMap has been written for the first time, or when the signal has aborted.
  */
 export async function startAuthenticationConfig(
-  kernel: LoadedKernel,
+  ctx: SyncedServerContext,
   certificates: Pick<Certificates, "current" | "onRenewed">,
   header: RequestHeaderConfig,
   signal: AbortSignal,
 ): Promise<void> {
-  const { store, clock } = kernel;
-  const definition = kernel.definitions.get("", "v1", "configmaps");
+  const { store, clock } = ctx;
+  const definition = ctx.definitions.get("", "v1", "configmaps");
   const written = Promise.withResolvers<void>();
 
-  const controller = new Reconciler(kernel, {
+  const controller = new Reconciler(ctx, {
     name: "authentication-config",
     reconcile: async () => {
       const own = trustData(certificates.current.ca, header);
-      await ensure(kernel, definition, NAMESPACE, {
+      await ensure(ctx, definition, NAMESPACE, {
         kind: "ConfigMap",
         apiVersion: "v1",
         metadata: { name: NAME, namespace: NAMESPACE },
         data: own,
       });
-      await modifyStored(kernel, definition, NAMESPACE, NAME, (live) => {
+      await modifyStored(ctx, definition, NAMESPACE, NAME, (live) => {
         const known = (live["data"] ?? {}) as Data;
         const data = combined(known, own, clock.now());
         return jsonEqual(data, known) ? undefined : { ...live, data };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import { startLocalServices } from "./autoregister.ts";
 
@@ -11,11 +11,11 @@ const crd = (...served: string[]) => ({
 });
 
 test("each locally served version gets an APIService, and user-created ones are not modified", async () => {
-  const { store, kernel, run, stop } = kernelRig();
+  const { store, kernel: ctx, run, stop } = serverRig();
   const theirs = { metadata: { name: "v1.theirs.example.com" }, spec: { service: { name: "s", namespace: "n" } } };
   store.seed("apiservices", theirs);
   store.failWrites(3);
-  startLocalServices(kernel, stop.signal);
+  startLocalServices(ctx, stop.signal);
   const names = (group: string) =>
     cachedObjects(store, "apiservices")
       .map(({ metadata }) => metadata.name!)

@@ -2,8 +2,8 @@ import type { APIService, KubeObject } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import { isEstablished } from "../extensions/status.ts";
+import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { LoadedKernel } from "../registry/kernel.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { cacheOf, keyOf } from "../storage/keys.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";
@@ -20,14 +20,14 @@ const LEFT_TO_ADDONS = new Set(["metrics.k8s.io"]);
  * Maintains an APIService for each locally served group and version (kube-aggregator's autoregister controller). Those of built-in groups
  * are created once, at startup. Those of custom resources follow their CRDs.
  */
-export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): void {
-  const { store } = kernel;
-  const definition = kernel.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
-  const builtinKinds = kernel.definitions.all().filter(({ custom, group }) => !custom && group !== AGGREGATOR_GROUP);
+export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal): void {
+  const { store } = ctx;
+  const definition = ctx.definitions.get(AGGREGATOR_GROUP, "v1", "apiservices");
+  const builtinKinds = ctx.definitions.all().filter(({ custom, group }) => !custom && group !== AGGREGATOR_GROUP);
   const builtin = new Map(builtinKinds.map(({ group, version }) => [`${version}.${group}`, { group, version }]));
   const created = new Set<string>();
 
-  const controller = new Reconciler(kernel, {
+  const controller = new Reconciler(ctx, {
     name: "local-apiservices",
     reconcile: async (name) => {
       const of = builtin.get(name);
@@ -35,13 +35,13 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
         // If a user deletes the APIService of a built-in group, it isn't recreated.
         if (created.has(name)) return;
         if (LEFT_TO_ADDONS.has(of.group)) await removeManaged(name);
-        else await ensure(kernel, definition, "", localService(of, builtinPriority(of.group, of.version), "onstart", kernel.clock.now()));
+        else await ensure(ctx, definition, "", localService(of, builtinPriority(of.group, of.version), "onstart", ctx.clock.now()));
         created.add(name);
         return;
       }
       const custom = cachedObjects(store, "customresourcedefinitions").filter(isEstablished).flatMap(servedVersions);
       const served = custom.find((each) => nameOf(each) === name);
-      if (served) await ensure(kernel, definition, "", localService(served, CUSTOM_PRIORITY, "true", kernel.clock.now()));
+      if (served) await ensure(ctx, definition, "", localService(served, CUSTOM_PRIORITY, "true", ctx.clock.now()));
       else await removeManaged(name);
     },
   });
@@ -50,7 +50,7 @@ export function startLocalServices(kernel: LoadedKernel, signal: AbortSignal): v
   async function removeManaged(name: string): Promise<void> {
     const api = cachedObject(store, "apiservices", "", name);
     if (api?.metadata.labels?.[MANAGED_LABEL] === undefined || api.spec?.service) return;
-    const entry = cacheOf(kernel, definition).get(keyOf(definition, "", name));
+    const entry = cacheOf(ctx, definition).get(keyOf(definition, "", name));
     if (entry) await store.remove(entry.key, entry.revision);
   }
 

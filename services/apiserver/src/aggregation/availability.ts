@@ -20,7 +20,7 @@ export function checkServiceEndpoints(
   service: Service | undefined,
   slices: readonly EndpointSlice[],
 ): Verdict | undefined {
-  const { namespace, name, port = 443 } = api.spec!.service!;
+  const { namespace, name, port = 443 } = serviceOf(api);
   const shown = `service/${name} in ${JSON.stringify(namespace)}`;
   if (!service) return unavailable("ServiceNotFound", `${shown} is not present`);
   if (service.spec?.type === "ExternalName") return undefined;
@@ -36,6 +36,12 @@ export function checkServiceEndpoints(
   return ready
     ? undefined
     : unavailable("MissingEndpoints", `endpoints for ${shown} have no addresses with port name ${JSON.stringify(found.name ?? "")}`);
+}
+
+/** Returns the Service reference of an extension server's APIService. Local APIServices have none. */
+export function serviceOf({ metadata, spec }: APIService) {
+  if (!spec?.service) throw new Error(`APIService ${metadata.name} has no service`);
+  return spec.service;
 }
 
 export const discoveryFailed = (url: string, why: string): Verdict =>

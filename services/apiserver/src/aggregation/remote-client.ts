@@ -32,7 +32,7 @@ export class RemoteClient {
    * @throws ApiError ServiceUnavailable if the server's Service has no endpoint.
    */
   destination(api: APIService, path: string, headers: Record<string, string | string[]>): Destination {
-    const { namespace = "", name = "", port = 443 } = api.spec!.service!;
+    const { namespace = "", name = "", port = 443 } = serviceOf(api);
     const { host, port: at } = this.address(namespace, name, port);
     const servername = `${name}.${namespace}.svc`;
     return { scheme: "https", host, port: at, path, headers: { ...headers, host: servername }, tls: this.tls(api, servername) };

@@ -5,17 +5,17 @@ import { numberRecords } from "../network/allocation-records.ts";
 import { Allocator } from "../network/allocator.ts";
 import { ServiceAddresses } from "../network/service-addresses.ts";
 import { serviceHook } from "../network/service-hook.ts";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { KubernetesService } from "./kubernetes-service.ts";
 
 test("the endpoints are the running servers, and a server that stops is removed immediately", async () => {
-  const { store, kernel, run, stop } = kernelRig();
+  const { store, kernel: ctx, run, stop } = serverRig();
   const serviceRanges = [parseCidr("10.96.0.0/16")!];
-  const ports = new Allocator(kernel.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });
-  const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(kernel), ports };
+  const ports = new Allocator(ctx.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });
+  const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(ctx), ports };
   const hooks = new Map([["services", serviceHook(network)]]);
-  const server = (address: string) => new KubernetesService({ ...kernel, hooks }, { address, port: 6443, serviceRanges });
+  const server = (address: string) => new KubernetesService({ ...ctx, hooks }, { address, port: 6443, serviceRanges });
   const told = () =>
     (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) => s.addresses!.map(({ ip }) => ip));
 

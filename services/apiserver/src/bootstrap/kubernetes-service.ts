@@ -1,8 +1,8 @@
 import { isNotFound, jsonEqual, type KubeObject } from "@flotilla/api";
 import { addressAt, familyOf, type IpRange, raceTimeout } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
+import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
 import { cachedEvents, cachedObjects } from "../storage/cached.ts";
@@ -32,22 +32,22 @@ export interface Advertised {
  * etcd, and every server writes the same endpoints from these keys.
  */
 export class KubernetesService {
-  private readonly kernel: LoadedKernel;
+  private readonly ctx: SyncedServerContext;
   private readonly advertised: Advertised;
   private lease: string | undefined;
   private loops: Reconciler[] = [];
 
-  constructor(kernel: LoadedKernel, advertised: Advertised) {
-    this.kernel = kernel;
+  constructor(ctx: SyncedServerContext, advertised: Advertised) {
+    this.ctx = ctx;
     this.advertised = advertised;
   }
 
   /** Resolves when the Service exists and this server is registered. Both are maintained until the signal aborts. */
   async start(signal: AbortSignal): Promise<void> {
-    const { kernel } = this;
+    const { ctx } = this;
     await this.ensureService();
     await this.refresh();
-    const endpoints = new Reconciler(kernel, {
+    const endpoints = new Reconciler(ctx, {
       name: "kubernetes-endpoints",
       reconcile: async () => {
         await this.writeEndpoints();
@@ -55,12 +55,12 @@ export class KubernetesService {
         return { requeueAfter_ms: ENSURE_MS };
       },
     });
-    endpoints.watch(cachedEvents(kernel.store, "masterleases"), () => NAME);
+    endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME);
     endpoints.start(signal);
     this.loops = [
       endpoints,
-      repeat(kernel, signal, { name: "apiserver-lease", period_ms: REFRESH_MS, work: () => this.refresh() }),
-      repeat(kernel, signal, { name: "kubernetes-service", period_ms: ENSURE_MS, work: () => this.ensureService() }),
+      repeat(ctx, signal, { name: "apiserver-lease", period_ms: REFRESH_MS, work: () => this.refresh() }),
+      repeat(ctx, signal, { name: "kubernetes-service", period_ms: ENSURE_MS, work: () => this.ensureService() }),
     ];
   }
 
@@ -68,7 +68,7 @@ export class KubernetesService {
    * Removes this server's address, so that no more clients connect to it. The signal of `start` must have been aborted before.
    */
   async leave(): Promise<void> {
-    const { store, clock, log } = this.kernel;
+    const { store, clock, log } = this.ctx;
     const leave = async () => {
       await Promise.all(this.loops.map((loop) => loop.stopped()));
       const entry = store.cache(LEASES).get(this.key);
@@ -86,12 +86,12 @@ export class KubernetesService {
   }
 
   private async refresh(): Promise<void> {
-    if (this.lease !== undefined && (await this.kernel.store.keepAlive(this.lease)) > 0) return;
+    if (this.lease !== undefined && (await this.ctx.store.keepAlive(this.lease)) > 0) return;
     await this.register();
   }
 
   private async register(): Promise<void> {
-    const { store } = this.kernel;
+    const { store } = this.ctx;
     const lease = await store.grantLease(TTL_SECONDS);
     const value = Buffer.from(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", metadata: { name: this.advertised.address } }));
     const current = await store.read(this.key);
@@ -100,9 +100,9 @@ export class KubernetesService {
   }
 
   private async ensureService(): Promise<void> {
-    await ensureServiceRange(this.kernel, this.advertised.serviceRanges);
-    const definition = this.kernel.definitions.get("", "v1", "services");
-    if (cacheOf(this.kernel, definition).get(keyOf(definition, NAMESPACE, NAME))) return;
+    await ensureServiceRange(this.ctx, this.advertised.serviceRanges);
+    const definition = this.ctx.definitions.get("", "v1", "services");
+    if (cacheOf(this.ctx, definition).get(keyOf(definition, NAMESPACE, NAME))) return;
     const object: KubeObject = {
       kind: "Service",
       apiVersion: "v1",
@@ -116,11 +116,11 @@ export class KubernetesService {
       },
       status: { loadBalancer: {} },
     };
-    await ensure(this.kernel, definition, NAMESPACE, object);
+    await ensure(this.ctx, definition, NAMESPACE, object);
   }
 
   private async writeEndpoints(): Promise<void> {
-    const addresses = cachedObjects(this.kernel.store, LEASES).map(({ metadata }) => metadata.name);
+    const addresses = cachedObjects(this.ctx.store, LEASES).map(({ metadata }) => metadata.name);
     const ports = [{ name: "https", port: this.advertised.port, protocol: "TCP" }];
     const endpoints = {
       kind: "Endpoints",
@@ -139,7 +139,7 @@ export class KubernetesService {
   }
 
   private async write(group: string, resource: string, object: KubeObject): Promise<void> {
-    const definition = this.kernel.definitions.get(group, "v1", resource);
+    const definition = this.ctx.definitions.get(group, "v1", resource);
     const { metadata, ...content } = object;
     const change = (current: KubeObject) => {
       const next = {
@@ -150,14 +150,14 @@ export class KubernetesService {
       return jsonEqual(next, current) ? undefined : next;
     };
     try {
-      await modifyStored(this.kernel, definition, NAMESPACE, NAME, change);
+      await modifyStored(this.ctx, definition, NAMESPACE, NAME, change);
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      const created = await ensure(this.kernel, definition, NAMESPACE, {
+      const created = await ensure(this.ctx, definition, NAMESPACE, {
         ...object,
         metadata: { ...metadata, name: NAME, namespace: NAMESPACE },
       });
-      if (!created) await modifyStored(this.kernel, definition, NAMESPACE, NAME, change);
+      if (!created) await modifyStored(this.ctx, definition, NAMESPACE, NAME, change);
     }
   }
 }

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ConfigMap, Secret } from "@flotilla/api";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { LegacyTokenUse, startLegacyTokenTracking } from "./legacy-tokens.ts";
 
 test("a Secret is labeled with the day of its token's last use, with one write per day", async () => {
-  const { kernel, store, run, clock } = kernelRig();
+  const { kernel: ctx, store, run, clock } = serverRig();
   store.seed("secrets", { metadata: { name: "old", namespace: "ns", uid: "s1", labels: { a: "1" } } });
-  const use = new LegacyTokenUse(kernel);
+  const use = new LegacyTokenUse(ctx);
   const secret = () => cachedObject(store, "secrets", "ns", "old") as Secret;
   for (let i = 0; i < 10; i++) use.note(secret());
   await run(100);
@@ -23,10 +23,10 @@ test("a Secret is labeled with the day of its token's last use, with one write p
 });
 
 test("a ConfigMap records when tracking began; it is repaired and recreated", async () => {
-  const { kernel, store, run, stop, clock } = kernelRig();
+  const { kernel: ctx, store, run, stop, clock } = serverRig();
   const name = "kube-apiserver-legacy-service-account-token-tracking";
   const since = () => (cachedObject(store, "configmaps", "kube-system", name) as ConfigMap | undefined)?.data;
-  startLegacyTokenTracking(kernel, stop.signal);
+  startLegacyTokenTracking(ctx, stop.signal);
   await run(1_000);
   const day = { since: new Date(clock.now()).toISOString().slice(0, 10) };
   assert.deepEqual(since(), day);

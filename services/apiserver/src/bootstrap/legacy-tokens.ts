@@ -1,8 +1,8 @@
 import { type ConfigMap, isNotFound, LAST_USED, type Secret, trackManagedFields } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
+import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cachedChanges } from "../storage/cached.ts";
 
@@ -13,19 +13,19 @@ const DAY = /^\d{4}-\d{2}-\d{2}$/;
 
 const dayOf = (time_ms: number): string => rfc3339(time_ms).slice(0, 10);
 
-type LegacyTokenDeps = Pick<Kernel, "clock" | "log" | "definitions" | "store">;
+type LegacyTokenDeps = Pick<ServerContext, "clock" | "log" | "definitions" | "store">;
 
 /**
  * Labels Secrets with the day on which their token was last used (KEP-2799), so that administrators and the controller manager can find
  * unused tokens.
  */
 export class LegacyTokenUse {
-  private readonly kernel: LegacyTokenDeps;
+  private readonly ctx: LegacyTokenDeps;
   /** UIDs of the Secrets that are being labeled, so that many simultaneous requests cause one write. */
   private readonly labeling = new Set<string>();
 
-  constructor(kernel: LegacyTokenDeps) {
-    this.kernel = kernel;
+  constructor(ctx: LegacyTokenDeps) {
+    this.ctx = ctx;
   }
 
   /** Returns immediately. The request with the token doesn't wait for the label. */
@@ -35,24 +35,24 @@ export class LegacyTokenUse {
     this.labeling.add(uid);
     void this.label(namespace, name, uid)
       .catch((error) => {
-        if (!isNotFound(error)) this.kernel.log.error("cannot label a service account token with its last use", { namespace, name, error });
+        if (!isNotFound(error)) this.ctx.log.error("cannot label a service account token with its last use", { namespace, name, error });
       })
       .finally(() => this.labeling.delete(uid));
   }
 
   /** Whether the Secret has the label of today. Another server, whose clock is ahead, may already have written tomorrow's. */
   private isRecent(day: string | undefined): boolean {
-    const now_ms = this.kernel.clock.now();
+    const now_ms = this.ctx.clock.now();
     return day === dayOf(now_ms) || day === dayOf(now_ms + DAY_MS);
   }
 
   private async label(namespace: string, name: string, uid: string): Promise<void> {
-    const { kernel } = this;
-    const definition = kernel.definitions.get("", "v1", "secrets");
-    await modifyStored(kernel, definition, namespace, name, (current) => {
+    const { ctx } = this;
+    const definition = ctx.definitions.get("", "v1", "secrets");
+    await modifyStored(ctx, definition, namespace, name, (current) => {
       const { metadata } = current;
       if (metadata.uid !== uid || this.isRecent(metadata.labels?.[LAST_USED])) return undefined;
-      const now_ms = kernel.clock.now();
+      const now_ms = ctx.clock.now();
       const labels = { ...metadata.labels, [LAST_USED]: dayOf(now_ms) };
       const labeled = { ...current, metadata: { ...metadata, labels } };
       trackManagedFields(definition, labeled, current, { manager: "kube-apiserver", now_ms });
@@ -64,21 +64,21 @@ export class LegacyTokenUse {
 /**
  * Maintains the ConfigMap that records when token tracking began. A token only counts as unused after it has been tracked for long enough.
  */
-export function startLegacyTokenTracking(kernel: LoadedKernel, signal: AbortSignal): void {
-  const definition = kernel.definitions.get("", "v1", "configmaps");
-  const controller = new Reconciler(kernel, {
+export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: AbortSignal): void {
+  const definition = ctx.definitions.get("", "v1", "configmaps");
+  const controller = new Reconciler(ctx, {
     name: "legacy_token_tracking_controller",
     reconcile: async () => {
-      const data = { since: dayOf(kernel.clock.now()) };
+      const data = { since: dayOf(ctx.clock.now()) };
       const metadata = { name: NAME, namespace: NAMESPACE };
-      if (await ensure(kernel, definition, NAMESPACE, { kind: "ConfigMap", apiVersion: "v1", metadata, data })) return;
-      await modifyStored(kernel, definition, NAMESPACE, NAME, (current) => {
+      if (await ensure(ctx, definition, NAMESPACE, { kind: "ConfigMap", apiVersion: "v1", metadata, data })) return;
+      await modifyStored(ctx, definition, NAMESPACE, NAME, (current) => {
         const known = (current as ConfigMap).data;
         return DAY.test(known?.["since"] ?? "") ? undefined : { ...current, data: { ...known, ...data } };
       });
     },
   });
-  controller.watch(cachedChanges(kernel.store, "configmaps", { namespace: NAMESPACE, name: NAME }), () => NAME);
+  controller.watch(cachedChanges(ctx.store, "configmaps", { namespace: NAMESPACE, name: NAME }), () => NAME);
   controller.queue.add(NAME);
   controller.start(signal);
 }

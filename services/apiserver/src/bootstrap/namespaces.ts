@@ -1,5 +1,5 @@
+import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { LoadedKernel } from "../registry/kernel.ts";
 import { repeat } from "../registry/repeat.ts";
 
 const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
@@ -20,16 +20,16 @@ const PRIORITY_CLASSES = [
 const ENSURE_MS = 60_000;
 
 /** Creates a system namespace again after it has been deleted, which is possible for kube-node-lease. */
-export function keepNamespaces(kernel: LoadedKernel, signal: AbortSignal): void {
-  repeat(kernel, signal, { name: "system-namespaces", period_ms: ENSURE_MS, work: () => ensureNamespaces(kernel) });
+export function keepNamespaces(ctx: SyncedServerContext, signal: AbortSignal): void {
+  repeat(ctx, signal, { name: "system-namespaces", period_ms: ENSURE_MS, work: () => ensureNamespaces(ctx) });
 }
 
 /** Creates the namespaces that every cluster has. Several servers may do this at the same time. */
-export async function ensureNamespaces(kernel: LoadedKernel): Promise<void> {
-  const definition = kernel.definitions.get("", "v1", "namespaces");
+export async function ensureNamespaces(ctx: SyncedServerContext): Promise<void> {
+  const definition = ctx.definitions.get("", "v1", "namespaces");
   await Promise.all(
     NAMESPACES.map((name) =>
-      ensure(kernel, definition, "", {
+      ensure(ctx, definition, "", {
         kind: "Namespace",
         apiVersion: "v1",
         metadata: { name, labels: { "kubernetes.io/metadata.name": name } },
@@ -40,12 +40,12 @@ export async function ensureNamespaces(kernel: LoadedKernel): Promise<void> {
   );
 }
 
-export async function ensurePriorityClasses(kernel: LoadedKernel): Promise<void> {
-  const definition = kernel.definitions.find("scheduling.k8s.io", "v1", "priorityclasses");
+export async function ensurePriorityClasses(ctx: SyncedServerContext): Promise<void> {
+  const definition = ctx.definitions.find("scheduling.k8s.io", "v1", "priorityclasses");
   if (!definition) return;
   await Promise.all(
     PRIORITY_CLASSES.map(({ name, value, description }) =>
-      ensure(kernel, definition, "", {
+      ensure(ctx, definition, "", {
         kind: "PriorityClass",
         apiVersion: "scheduling.k8s.io/v1",
         metadata: { name, generation: 1 },

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { checkOf } from "../authz/attributes.ts";
 import { createAuthorizer } from "../authz/modes.ts";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { ensureRbac } from "./rbac.ts";
 
-const { kernel, store } = kernelRig();
-before(() => ensureRbac(kernel));
+const { kernel: ctx, store } = serverRig();
+before(() => ensureRbac(ctx));
 for (const name of ["admin", "edit", "view"]) {
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };
   store.seed("rolebindings", { metadata: { name, namespace: "ns" }, roleRef, subjects: [{ kind: "User", name }] });
 }
-const authorizer = createAuthorizer(kernel.store, ["RBAC"]);
+const authorizer = createAuthorizer(ctx.store, ["RBAC"]);
 
 /** Whether a user may do something such as "list apps/deployments" in the namespace `ns`, or "get /metrics". */
 function may(name: string, permission: string, groups: string[] = []): boolean {

@@ -1,8 +1,8 @@
 import type { KubeObject } from "@flotilla/api";
 import type { PolicyRule } from "../authz/authorizer.ts";
 import { uncovered } from "../authz/rules.ts";
+import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { BINDINGS, ROLES } from "./policy.ts";
 import type { BootstrapBinding, BootstrapRole } from "./role.ts";
@@ -13,9 +13,9 @@ const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 const BOOTSTRAPPING = "kubernetes.io/bootstrapping";
 
 /** Creates missing default roles and bindings, and adds missing rules and subjects to existing ones (auto-reconciliation). */
-export async function ensureRbac(kernel: LoadedKernel): Promise<void> {
-  await Promise.all(ROLES.map((role) => ensureRole(kernel, role)));
-  await Promise.all(BINDINGS.map((binding) => ensureBinding(kernel, binding)));
+export async function ensureRbac(ctx: SyncedServerContext): Promise<void> {
+  await Promise.all(ROLES.map((role) => ensureRole(ctx, role)));
+  await Promise.all(BINDINGS.map((binding) => ensureBinding(ctx, binding)));
 }
 
 const metadataOf = (name: string, labels: Record<string, string> | undefined, namespace: string | undefined) => ({
@@ -25,9 +25,9 @@ const metadataOf = (name: string, labels: Record<string, string> | undefined, na
   labels: { [BOOTSTRAPPING]: "rbac-defaults", ...labels },
 });
 
-async function ensureRole(kernel: Kernel, role: BootstrapRole): Promise<void> {
+async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void> {
   const resource = role.namespace ? "roles" : "clusterroles";
-  const definition = kernel.definitions.get(GROUP, "v1", resource);
+  const definition = ctx.definitions.get(GROUP, "v1", resource);
   const object: KubeObject = {
     kind: role.namespace ? "Role" : "ClusterRole",
     apiVersion: API_VERSION,
@@ -35,9 +35,9 @@ async function ensureRole(kernel: Kernel, role: BootstrapRole): Promise<void> {
     ...(role.aggregate ? { aggregationRule: { clusterRoleSelectors: role.aggregate.map((matchLabels) => ({ matchLabels })) } } : {}),
     rules: role.aggregate ? gathered(role) : role.rules,
   };
-  if (await ensure(kernel, definition, role.namespace ?? "", object)) return;
+  if (await ensure(ctx, definition, role.namespace ?? "", object)) return;
   if (role.aggregate) return;
-  await modifyStored(kernel, definition, role.namespace ?? "", role.name, (current) => {
+  await modifyStored(ctx, definition, role.namespace ?? "", role.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
     const rules = (current["rules"] ?? []) as PolicyRule[];
     const missing = uncovered(rules, role.rules);
@@ -52,9 +52,9 @@ function gathered(role: BootstrapRole): PolicyRule[] {
   return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) => (other.aggregate ? gathered(other) : other.rules));
 }
 
-async function ensureBinding(kernel: Kernel, binding: BootstrapBinding): Promise<void> {
+async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Promise<void> {
   const resource = binding.namespace ? "rolebindings" : "clusterrolebindings";
-  const definition = kernel.definitions.get(GROUP, "v1", resource);
+  const definition = ctx.definitions.get(GROUP, "v1", resource);
   const roleKind = binding.namespace && binding.localRole ? "Role" : "ClusterRole";
   const subjects = binding.subjects.map((subject) => ({ ...subject, ...(subject.kind === "ServiceAccount" ? {} : { apiGroup: GROUP }) }));
   const object: KubeObject = {
@@ -64,8 +64,8 @@ async function ensureBinding(kernel: Kernel, binding: BootstrapBinding): Promise
     roleRef: { apiGroup: GROUP, kind: roleKind, name: binding.role },
     ...(subjects.length > 0 ? { subjects } : {}),
   };
-  if (await ensure(kernel, definition, binding.namespace ?? "", object)) return;
-  await modifyStored(kernel, definition, binding.namespace ?? "", binding.name, (current) => {
+  if (await ensure(ctx, definition, binding.namespace ?? "", object)) return;
+  await modifyStored(ctx, definition, binding.namespace ?? "", binding.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
     const present = (current["subjects"] ?? []) as { kind: string; name: string; namespace?: string }[];
     const missing = subjects.filter(

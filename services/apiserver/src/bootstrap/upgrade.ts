@@ -1,6 +1,6 @@
 import { decodeBody, isApiError, jsonEqual, jsonText, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
-import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
+import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 
@@ -13,27 +13,27 @@ const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
  * Reads return the stored bytes, so clients would otherwise see the old form until an object is changed. Runs once for each
  * version.
  */
-export async function upgradeStored(kernel: LoadedKernel): Promise<void> {
-  const mark = await kernel.store.read(KEY);
+export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
+  const mark = await ctx.store.read(KEY);
   if (mark?.object["version"] === VERSION) return;
-  for (const definition of kernel.definitions.all()) {
+  for (const definition of ctx.definitions.all()) {
     // A kind can have several versions, but only the one that is stored is upgraded. Custom resources depend on their definitions, so they
     // are omitted.
     if (!definition.storage || definition.storage.toStored || definition.custom) continue;
-    await logApiErrors(kernel, definition, async () => {
-      for (const { object, lease } of [...cacheOf(kernel, definition).scan(keyPrefix(definition, ""))]) {
+    await logApiErrors(ctx, definition, async () => {
+      for (const { object, lease } of [...cacheOf(ctx, definition).scan(keyPrefix(definition, ""))]) {
         const { namespace = "", name = "" } = object.metadata;
         const change = (current: KubeObject) => upgraded(definition, current);
         // Objects with a lease are omitted, since etcd deletes them soon.
-        if (lease === "0") await logApiErrors(kernel, definition, () => modifyStored(kernel, definition, namespace, name, change));
+        if (lease === "0") await logApiErrors(ctx, definition, () => modifyStored(ctx, definition, namespace, name, change));
       }
     });
   }
-  await kernel.store.swap(KEY, mark?.revision ?? 0, Buffer.from(JSON.stringify({ metadata: {}, version: VERSION })));
+  await ctx.store.swap(KEY, mark?.revision ?? 0, Buffer.from(JSON.stringify({ metadata: {}, version: VERSION })));
 }
 
 /** Logs API errors instead of throwing. An unreadable or just-deleted object must not block the upgrade of others, or server startup. */
-async function logApiErrors({ log }: Kernel, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
+async function logApiErrors({ log }: ServerContext, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
   try {
     await work();
   } catch (error) {

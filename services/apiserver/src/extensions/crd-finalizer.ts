@@ -1,7 +1,7 @@
 import { isNotFound, type ResourceDefinition } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { ownKey, Reconciler } from "@flotilla/controller";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { compareAndSwap } from "../registry/writes/compare-and-swap.ts";
 import { deleteObject } from "../registry/writes/delete.ts";
 import { cachedEvents, cachedObject } from "../storage/cached.ts";
@@ -21,26 +21,30 @@ const SYSTEM = { name: "system:apiserver", groups: ["system:masters", "system:au
  * Deletes the instances of a terminating CRD, then removes its finalizer (apiextensions-apiserver/pkg/controller/finalizer).
  * @param instancesOf returns the CRD's kind, or undefined if the kind was never served
  */
-export function startCrdFinalizer(kernel: Kernel, instancesOf: (crd: string) => ResourceDefinition | undefined, signal: AbortSignal): void {
-  const controller = new Reconciler(kernel, {
+export function startCrdFinalizer(
+  ctx: ServerContext,
+  instancesOf: (crd: string) => ResourceDefinition | undefined,
+  signal: AbortSignal,
+): void {
+  const controller = new Reconciler(ctx, {
     name: "crd-cleanup",
     workers: WORKERS.definitions,
     reconcile: async (name) => {
-      const crd = cachedObject(kernel.store, CRDS, "", name);
+      const crd = cachedObject(ctx.store, CRDS, "", name);
       const deletionTimestamp = crd?.metadata.deletionTimestamp;
       if (deletionTimestamp === undefined) return undefined;
-      await setTerminatingCondition(kernel, name);
+      await setTerminatingCondition(ctx, name);
       const instances = instancesOf(name);
-      if (instances && !(await isEmptied(kernel, instances, signal))) {
+      if (instances && !(await isEmptied(ctx, instances, signal))) {
         // Instances with finalizers may linger, so the requeue delay grows with the time since the deletion.
-        const lasted_ms = kernel.clock.now() - Date.parse(deletionTimestamp);
+        const lasted_ms = ctx.clock.now() - Date.parse(deletionTimestamp);
         return { requeueAfter_ms: Math.min(Math.max(lasted_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
       }
-      await removeFinalizer(kernel, name).catch(ignoreNotFound);
+      await removeFinalizer(ctx, name).catch(ignoreNotFound);
       return undefined;
     },
   });
-  controller.watch(cachedEvents(kernel.store, CRDS), ownKey);
+  controller.watch(cachedEvents(ctx.store, CRDS), ownKey);
   controller.start(signal);
 }
 
@@ -48,42 +52,42 @@ export function startCrdFinalizer(kernel: Kernel, instancesOf: (crd: string) => 
  * Returns whether no instances are left. It checks twice, since a
  * replica that hasn't seen the deletion yet may still create some.
  */
-async function isEmptied(kernel: Kernel, instances: ResourceDefinition, signal: AbortSignal): Promise<boolean> {
-  if ((await deleteAll(kernel, instances)) > 0) return false;
-  await sleep(kernel.clock, RECHECK_MS, signal);
-  return (await deleteAll(kernel, instances)) === 0;
+async function isEmptied(ctx: ServerContext, instances: ResourceDefinition, signal: AbortSignal): Promise<boolean> {
+  if ((await deleteAll(ctx, instances)) > 0) return false;
+  await sleep(ctx.clock, RECHECK_MS, signal);
+  return (await deleteAll(ctx, instances)) === 0;
 }
 
 /** Deletes all instances. @returns how many there were */
-async function deleteAll(kernel: Kernel, def: ResourceDefinition): Promise<number> {
-  await kernel.store.fresh();
-  const entries = [...cacheOf(kernel, def).scan(keyPrefix(def, ""))];
+async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<number> {
+  await ctx.store.fresh();
+  const entries = [...cacheOf(ctx, def).scan(keyPrefix(def, ""))];
   const pending = entries.filter(({ object }) => object.metadata.deletionTimestamp === undefined).values();
   const worker = async () => {
     for (const { namespace, name } of pending) {
       const call = { user: SYSTEM, warnings: [], annotations: {} };
-      await deleteObject(kernel, call, def, def.namespaced ? namespace : "", name, {}, false).catch(ignoreNotFound);
+      await deleteObject(ctx, call, def, def.namespaced ? namespace : "", name, {}, false).catch(ignoreNotFound);
     }
   };
   await Promise.all(Array.from({ length: WORKERS.instances }, worker));
   return entries.length;
 }
 
-async function setTerminatingCondition(kernel: Kernel, name: string): Promise<void> {
+async function setTerminatingCondition(ctx: ServerContext, name: string): Promise<void> {
   const [reason, message] = ["InstanceDeletionInProgress", "CustomResource deletion is in progress"];
-  await writeStatus(kernel, name, ({ status }) => {
+  await writeStatus(ctx, name, ({ status }) => {
     const before = status?.conditions ?? [];
     if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason)) return undefined;
-    const conditions = withCondition(before, { type: "Terminating", status: "True", reason, message }, kernel.clock.now());
+    const conditions = withCondition(before, { type: "Terminating", status: "True", reason, message }, ctx.clock.now());
     return { ...status!, conditions };
   }).catch(ignoreNotFound);
 }
 
 /** Removes this server's finalizer. If no other finalizers are left, the definition is removed from etcd. */
-function removeFinalizer(kernel: Kernel, name: string): Promise<void> {
-  const { store } = kernel;
-  const crds = crdDefinition(kernel);
-  return compareAndSwap(kernel, crds, "", name, async ({ key, revision, object }) => {
+function removeFinalizer(ctx: ServerContext, name: string): Promise<void> {
+  const { store } = ctx;
+  const crds = crdDefinition(ctx);
+  return compareAndSwap(ctx, crds, "", name, async ({ key, revision, object }) => {
     const finalizers = (object.metadata.finalizers ?? []).filter((finalizer) => finalizer !== FINALIZER);
     const written =
       finalizers.length === 0

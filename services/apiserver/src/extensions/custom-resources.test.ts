@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate } from "@flotilla/api";
-import { writeContext } from "../registry/kernel.ts";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { writeContext } from "../registry/context.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startCustomResources } from "./custom-resources.ts";
 import { CRDS } from "./definition.ts";
@@ -25,11 +25,11 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
 const SOMEBODY = { name: "somebody", groups: [] };
 
 function rig() {
-  const { store, kernel, run, stop } = kernelRig();
-  startCustomResources(kernel, stop.signal);
+  const { store, kernel: ctx, run, stop } = serverRig();
+  startCustomResources(ctx, stop.signal);
   const established = (plural: string) => isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
-  const served = (plural: string) => kernel.definitions.find("example.com", "v1", plural);
-  return { store, kernel, run, stop, established, served };
+  const served = (plural: string) => ctx.definitions.find("example.com", "v1", plural);
+  return { store, kernel: ctx, run, stop, established, served };
 }
 
 test("a definition becomes established even if the first writes of its status fail", async () => {
@@ -54,7 +54,7 @@ test("if two CRDs claim the same names, one gets them, and the other after the f
 });
 
 test("a deleted CRD remains until its instances are deleted, and is then removed even if some writes fail", async () => {
-  const { store, kernel, run, stop, served } = rig();
+  const { store, kernel: ctx, run, stop, served } = rig();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };
@@ -67,7 +67,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   await run(10_000);
   assert.ok(!served("foos")!.advertisedVerbs!.includes("create"));
   assert.throws(
-    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(kernel, "a", { user: SOMEBODY })),
+    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(ctx, "a", { user: SOMEBODY })),
     /create not allowed while/,
   );
   assert.deepEqual(

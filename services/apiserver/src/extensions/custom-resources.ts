@@ -1,4 +1,4 @@
-import type { LoadedKernel } from "../registry/kernel.ts";
+import type { SyncedServerContext } from "../registry/context.ts";
 import { cachedEvents } from "../storage/cached.ts";
 import { startCrdFinalizer } from "./crd-finalizer.ts";
 import { CRDS } from "./definition.ts";
@@ -13,15 +13,15 @@ import { ServedKinds } from "./served-kinds.ts";
  *  Every replica runs these controllers; their writes are idempotent. Call this after the caches have synced, so that Established CRDs are
  *  served when it returns.
  */
-export function startCustomResources(kernel: LoadedKernel, signal: AbortSignal): void {
-  const kinds = new ServedKinds(kernel);
+export function startCustomResources(ctx: SyncedServerContext, signal: AbortSignal): void {
+  const kinds = new ServedKinds(ctx);
   // This bypasses the reconcilers' queues, because a client that reads "Established" may use the kind in its next request.
-  cachedEvents(kernel.store, CRDS).subscribe({
+  cachedEvents(ctx.store, CRDS).subscribe({
     add: (crd) => kinds.serve(crd),
     update: (crd) => kinds.serve(crd),
     delete: (crd) => kinds.remove(crd),
   });
   signal.addEventListener("abort", () => kinds.close(), { once: true });
-  startNaming(kernel, signal);
-  startCrdFinalizer(kernel, (name) => kinds.of(name), signal);
+  startNaming(ctx, signal);
+  startCrdFinalizer(ctx, (name) => kinds.of(name), signal);
 }

@@ -1,6 +1,6 @@
 import type { CustomResourceDefinition } from "@flotilla/api";
 import { Reconciler } from "@flotilla/controller";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { CRDS, writeStatus } from "./definition.ts";
 import { areNamesAccepted, isTerminating, nextStatus } from "./status.ts";
@@ -8,18 +8,18 @@ import { areNamesAccepted, isTerminating, nextStatus } from "./status.ts";
 /**
  * Accepts the names of new CustomResourceDefinitions, which makes them Established (apiextensions-apiserver's naming controller).
  */
-export function startNaming(kernel: Kernel, signal: AbortSignal): void {
-  const { store, clock } = kernel;
+export function startNaming(ctx: ServerContext, signal: AbortSignal): void {
+  const { store, clock } = ctx;
   const others = (crd: CustomResourceDefinition) =>
     cachedObjects(store, CRDS).filter(({ spec, metadata }) => spec.group === crd.spec.group && metadata.name !== crd.metadata.name);
   const next = (crd: CustomResourceDefinition) => (isTerminating(crd) ? undefined : nextStatus(crd, others(crd), clock.now()));
 
-  const controller = new Reconciler(kernel, {
+  const controller = new Reconciler(ctx, {
     name: "crd-naming",
     reconcile: async (name) => {
       const crd = cachedObject(store, CRDS, "", name);
       if (!crd || !next(crd)) return;
-      await writeStatus(kernel, name, next);
+      await writeStatus(ctx, name, next);
       // Sync the cache, so that the next CRD is checked against the names that were just accepted.
       await store.fresh();
     },

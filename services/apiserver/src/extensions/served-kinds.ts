@@ -7,7 +7,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { WebhookClient } from "../network/webhook-client.ts";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { forbidden } from "../request/errors.ts";
 import { cacheOf } from "../storage/keys.ts";
 import { webhookConverter } from "./conversion.ts";
@@ -20,7 +20,7 @@ interface Served {
   source: unknown;
   definitions: ResourceDefinition[];
   /** The kind in the version in which its objects are stored, which may be a version that isn't served. */
-  stored: ResourceDefinition;
+  stored: ResourceDefinition | undefined;
   retirement: Retirement;
 }
 
@@ -30,13 +30,13 @@ interface Served {
  * 2. The definitions change only if a definition's spec or accepted names have changed, or its deletion has begun.
  */
 export class ServedKinds {
-  private readonly kernel: Kernel;
+  private readonly ctx: ServerContext;
   private readonly webhooks: WebhookClient;
   private readonly served = new Map<string, Served>();
 
-  constructor(kernel: Kernel) {
-    this.kernel = kernel;
-    this.webhooks = new WebhookClient(kernel.store, kernel.clock, kernel.random);
+  constructor(ctx: ServerContext) {
+    this.ctx = ctx;
+    this.webhooks = new WebhookClient(ctx.store, ctx.clock, ctx.random);
   }
 
   close(): void {
@@ -57,7 +57,7 @@ export class ServedKinds {
     const source = [crd.spec, crd.status?.acceptedNames, isTerminating(crd)];
     const before = this.served.get(name);
     if (before && jsonEqual(before.source, source)) return;
-    const { log, random } = this.kernel;
+    const { log, random } = this.ctx;
     try {
       const deps: CustomDeps = {
         rules: compileRules,
@@ -73,8 +73,8 @@ export class ServedKinds {
       const retirement = new Retirement();
       const definitions = (isTerminating(crd) ? own.map(withoutCreate) : own).map((each) => retirement.of(each));
       this.withdraw(crd);
-      for (const definition of definitions) this.kernel.definitions.add(definition);
-      this.served.set(name, { source, definitions, stored: stored!, retirement });
+      for (const definition of definitions) this.ctx.definitions.add(definition);
+      this.served.set(name, { source, definitions, stored, retirement });
     } catch (error) {
       log.error("custom resource definition cannot be served", { name, error });
     }
@@ -82,7 +82,7 @@ export class ServedKinds {
 
   withdraw({ metadata }: Stored<CustomResourceDefinition>): void {
     const served = this.served.get(metadata.name);
-    for (const { group, version, resource } of served?.definitions ?? []) this.kernel.definitions.remove(group, version, resource);
+    for (const { group, version, resource } of served?.definitions ?? []) this.ctx.definitions.remove(group, version, resource);
     this.served.delete(metadata.name);
     served?.retirement.retire();
   }
@@ -91,11 +91,11 @@ export class ServedKinds {
   remove(crd: Stored<CustomResourceDefinition>): void {
     const definition = this.of(crd.metadata.name);
     this.withdraw(crd);
-    if (definition) cacheOf(this.kernel, definition).forgetHistory();
+    if (definition) cacheOf(this.ctx, definition).forgetHistory();
   }
 
   private isBuiltin(group: string, version: string): boolean {
-    return this.kernel.definitions.all().some((one) => !one.custom && one.group === group && one.version === version);
+    return this.ctx.definitions.all().some((one) => !one.custom && one.group === group && one.version === version);
   }
 }
 

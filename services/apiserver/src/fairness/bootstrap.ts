@@ -1,6 +1,6 @@
 import { type KubeObject, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "@flotilla/api";
+import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import type { Kernel, LoadedKernel } from "../registry/kernel.ts";
 import { cacheOf, keyOf } from "../storage/keys.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 
@@ -12,19 +12,19 @@ const AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
 const RETIRED_SCHEMAS = ["endpoint-controller", "workload-leader-election"];
 
 /** Creates the flow schemas and priority levels that every cluster has. Levels are created first, since schemas refer to them. */
-export async function ensureFlowControl(kernel: LoadedKernel): Promise<void> {
-  await ensureAll(kernel, "prioritylevelconfigurations", "PriorityLevelConfiguration", [...MANDATORY_LEVELS, ...SUGGESTED_LEVELS]);
-  await ensureAll(kernel, "flowschemas", "FlowSchema", [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS]);
-  await removeRetired(kernel);
+export async function ensureFlowControl(ctx: SyncedServerContext): Promise<void> {
+  await ensureAll(ctx, "prioritylevelconfigurations", "PriorityLevelConfiguration", [...MANDATORY_LEVELS, ...SUGGESTED_LEVELS]);
+  await ensureAll(ctx, "flowschemas", "FlowSchema", [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS]);
+  await removeRetired(ctx);
 }
 
 async function ensureAll(
-  kernel: Kernel,
+  ctx: ServerContext,
   resource: string,
   kind: string,
   objects: readonly { metadata: { name: string }; spec: object }[],
 ): Promise<void> {
-  const definition = kernel.definitions.find(FLOW_GROUP, "v1", resource);
+  const definition = ctx.definitions.find(FLOW_GROUP, "v1", resource);
   if (!definition) return;
   const write = ({ metadata, spec }: (typeof objects)[number]) => {
     const object: KubeObject = {
@@ -36,15 +36,15 @@ async function ensureAll(
       status: {},
     };
     definition.defaults(object);
-    return ensure(kernel, definition, "", object);
+    return ensure(ctx, definition, "", object);
   };
   await Promise.all(objects.map(write));
 }
 
-async function removeRetired(kernel: Kernel): Promise<void> {
-  const definition = kernel.definitions.get(FLOW_GROUP, "v1", "flowschemas");
+async function removeRetired(ctx: ServerContext): Promise<void> {
+  const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
   for (const name of RETIRED_SCHEMAS) {
-    const entry = cacheOf(kernel, definition).get(keyOf(definition, "", name));
-    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await kernel.store.remove(entry.key, entry.revision);
+    const entry = cacheOf(ctx, definition).get(keyOf(definition, "", name));
+    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await ctx.store.remove(entry.key, entry.revision);
   }
 }

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startFlowControl } from "./controller.ts";
 
 test("a flow schema's condition reports whether its priority level exists, and deleted default objects are recreated", async () => {
-  const { store, kernel, run, stop } = kernelRig();
-  startFlowControl(kernel, stop.signal);
+  const { store, kernel: ctx, run, stop } = serverRig();
+  startFlowControl(ctx, stop.signal);
   store.failWrites(2);
   store.seed("flowschemas", { metadata: { name: "mine" }, spec: { priorityLevelConfiguration: { name: "level" } } });
   const dangling = () => cachedObject(store, "flowschemas", "", "mine")!.status?.conditions?.map(({ type, status }) => `${type}=${status}`);

@@ -1,7 +1,7 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { ownKey, Reconciler } from "@flotilla/controller";
-import type { LoadedKernel } from "../registry/kernel.ts";
+import type { SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
 import { cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
@@ -21,9 +21,9 @@ const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfigurati
  * Updates the Dangling condition of each FlowSchema, which reports whether its priority level exists, and recreates deleted default
  * objects. Every replica does this; the writes are idempotent.
  */
-export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): void {
-  const { store, clock } = kernel;
-  const definition = kernel.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
+export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal): void {
+  const { store, clock } = ctx;
+  const definition = ctx.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
   /** Returns the schema with the right condition, or undefined if it has that already. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
@@ -31,11 +31,11 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
     return conditions && { ...schema, status: { ...schema.status, conditions } };
   };
 
-  const controller = new Reconciler(kernel, {
+  const controller = new Reconciler(ctx, {
     name: "flowschema-status",
     reconcile: async (name) => {
       const schema = cachedObject(store, SCHEMAS, "", name);
-      if (schema && next(schema)) await modifyStored(kernel, definition, "", name, (current) => next(current as FlowSchema));
+      if (schema && next(schema)) await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
   controller.watch(cachedEvents(store, SCHEMAS), ownKey, { debounce_ms: DEBOUNCE_MS });
@@ -46,5 +46,5 @@ export function startFlowControl(kernel: LoadedKernel, signal: AbortSignal): voi
     debounce_ms: DEBOUNCE_MS,
   });
   controller.start(signal);
-  repeat(kernel, signal, { name: "flow-control-objects", period_ms: ENSURE_MS, work: () => ensureFlowControl(kernel) });
+  repeat(ctx, signal, { name: "flow-control-objects", period_ms: ENSURE_MS, work: () => ensureFlowControl(ctx) });
 }

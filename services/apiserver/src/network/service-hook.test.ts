@@ -42,15 +42,15 @@ function rig(families = IPV4) {
     ["ipaddresses", "allocations"].flatMap((resource) =>
       Array.from(store.cache(resource).scan(resourcePrefix(resource)), ({ key }) => key.split("/").at(-1)),
     );
-  const kernel = { store, hooks: new Map([["services", hook]]) };
+  const ctx = { store, hooks: new Map([["services", hook]]) };
   const keyOf = ({ metadata }: KubeObject) => resourcePrefix("services", metadata.namespace) + metadata.name;
   const stored = (object: KubeObject) => store.cache("services").get(keyOf(object));
   /** Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be created because it exists. */
   const write = async (object: KubeObject, old?: KubeObject): Promise<KubeObject | undefined> => {
-    const result = await writeObject(kernel, definition, object, old ? { stored: stored(object)!, old } : {});
+    const result = await writeObject(ctx, definition, object, old ? { stored: stored(object)!, old } : {});
     return result.ok ? result.entry.object : undefined;
   };
-  const remove = (object: KubeObject) => removeObject(kernel, definition, stored(object)!, stored(object)!.object);
+  const remove = (object: KubeObject) => removeObject(ctx, definition, stored(object)!, stored(object)!.object);
   return { hook, owned, memory, write, remove };
 }
 

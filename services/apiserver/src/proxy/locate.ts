@@ -1,16 +1,16 @@
 import { apiError, type Node, type Pod, type Service } from "@flotilla/api";
 import { randomItem } from "@flotilla/base";
 import { type Address, readyAddresses } from "../network/service-endpoint.ts";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { ProxyName } from "./target.ts";
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;
 
 /** Returns the pod's IP address, with the given port or else the pod's first container port. */
-export async function locatePod(kernel: Kernel, namespace: string, { scheme, name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.get("", "v1", "pods");
-  const pod = (await getEntry(kernel, definition, namespace, name)).object as Pod;
+export async function locatePod(ctx: ServerContext, namespace: string, { scheme, name, port }: ProxyName): Promise<Address> {
+  const definition = ctx.definitions.get("", "v1", "pods");
+  const pod = (await getEntry(ctx, definition, namespace, name)).object as Pod;
   const host = pod.status?.podIP;
   if (!host) throw apiError("BadRequest", "address not allowed");
   if (port !== "") return { host, port: portNumber(port) };
@@ -19,18 +19,18 @@ export async function locatePod(kernel: Kernel, namespace: string, { scheme, nam
 }
 
 /** Returns one of the service's ready endpoints, chosen at random, as kube-proxy does. */
-export async function locateService(kernel: Kernel, namespace: string, { name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.get("", "v1", "services");
-  const service = (await getEntry(kernel, definition, namespace, name)).object as Service;
-  const found = readyAddresses(kernel.store, namespace, name, servicePort(service, port));
+export async function locateService(ctx: ServerContext, namespace: string, { name, port }: ProxyName): Promise<Address> {
+  const definition = ctx.definitions.get("", "v1", "services");
+  const service = (await getEntry(ctx, definition, namespace, name)).object as Service;
+  const found = readyAddresses(ctx.store, namespace, name, servicePort(service, port));
   if (found.length === 0) throw apiError("ServiceUnavailable", `no endpoints available for service ${JSON.stringify(name)}`);
-  return randomItem(kernel.random, found);
+  return randomItem(ctx.random, found);
 }
 
 /** Returns a node's address, for ports other than the kubelet's. */
-export async function locateNode(kernel: Kernel, { name, port }: ProxyName): Promise<Address> {
-  const definition = kernel.definitions.get("", "v1", "nodes");
-  const node = (await getEntry(kernel, definition, "", name)).object as Node;
+export async function locateNode(ctx: ServerContext, { name, port }: ProxyName): Promise<Address> {
+  const definition = ctx.definitions.get("", "v1", "nodes");
+  const node = (await getEntry(ctx, definition, "", name)).object as Node;
   const address = node.status?.addresses?.find(({ type }) => type === "InternalIP") ?? node.status?.addresses?.[0];
   if (!address) throw apiError("ServiceUnavailable", `node ${name} has no address`);
   return { host: address.address, port: portNumber(port) };

@@ -1,6 +1,6 @@
 import type { Address } from "../network/service-endpoint.ts";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import type { Call } from "../request/call.ts";
 import { noSuchPath } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
@@ -12,33 +12,33 @@ import { type ProxyName, parseProxyName, splitProxyPath } from "./target.ts";
 
 /** The destination of a request. `tls` is set for kubelets, which require a client certificate. */
 type Backend = Address & Pick<Destination, "scheme" | "tls">;
-type Locate = (kernel: Kernel, call: Call, target: ProxyName) => Promise<Address | Backend>;
+type Locate = (ctx: ServerContext, call: Call, target: ProxyName) => Promise<Address | Backend>;
 
 /** Forwards any HTTP request under pods/NAME/proxy, services/NAME/proxy and nodes/NAME/proxy to the pod, service or node. */
 export function proxyOperations(kubelets: KubeletClient): [string, Operation][] {
-  const kubelet = proxyTo(async (_kernel, _call, { name }) => ({ ...kubelets.addressOf(name), scheme: "https", tls: kubelets.tls }));
-  const other = proxyTo((kernel, _call, target) => locateNode(kernel, target));
-  const node: Operation = (kernel, call, def) => {
+  const kubelet = proxyTo(async (_ctx, _call, { name }) => ({ ...kubelets.addressOf(name), scheme: "https", tls: kubelets.tls }));
+  const other = proxyTo((ctx, _call, target) => locateNode(ctx, target));
+  const node: Operation = (ctx, call, def) => {
     const { name, port } = parseProxyName(call.info.name);
     // Go clients name the kubelet's port explicitly, as in nodes/NAME:10250/proxy.
     const isKubelet = port === "" || port === String(kubelets.port(name));
-    return isKubelet ? kubelet(kernel, call, def) : other(kernel, call, def);
+    return isKubelet ? kubelet(ctx, call, def) : other(ctx, call, def);
   };
   return [
-    ["/pods/proxy", proxyTo((kernel, call, target) => locatePod(kernel, call.info.namespace, target))],
-    ["/services/proxy", proxyTo((kernel, call, target) => locateService(kernel, call.info.namespace, target))],
+    ["/pods/proxy", proxyTo((ctx, call, target) => locatePod(ctx, call.info.namespace, target))],
+    ["/services/proxy", proxyTo((ctx, call, target) => locateService(ctx, call.info.namespace, target))],
     ["/nodes/proxy", node],
   ];
 }
 
 function proxyTo(locate: Locate): Operation {
-  return async (kernel, call): Promise<Reply> => {
+  return async (ctx, call): Promise<Reply> => {
     const { prefix, rest } = splitProxyPath(call.info.path);
     // Browsers read a redirect to "//host/…" as another host, so such paths are rejected.
     if (prefix.startsWith("//")) throw noSuchPath();
     const query = call.query.size === 0 ? "" : `?${call.query}`;
     const target = parseProxyName(call.info.name);
-    const location = await locate(kernel, call, target);
+    const location = await locate(ctx, call, target);
     const destination: Destination = {
       scheme: target.scheme,
       // As upstream, the certificates of pods and services aren't verified.

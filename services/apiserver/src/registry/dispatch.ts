@@ -4,8 +4,8 @@ import { methodNotAllowed, noSuchPath, noSuchResource, notFound } from "../reque
 import { negotiate } from "../request/negotiate.ts";
 import type { Reply } from "../request/reply.ts";
 import { isLongRunning, isMutating } from "../request/request-info.ts";
+import type { ServerContext } from "./context.ts";
 import { withoutHiddenFields } from "./hidden-fields.ts";
-import type { Kernel } from "./kernel.ts";
 import { get } from "./reads/get.ts";
 import { list } from "./reads/list.ts";
 import { watch } from "./reads/watch.ts";
@@ -14,7 +14,7 @@ import { remove, removeCollection } from "./writes/delete.ts";
 import { patch } from "./writes/patch.ts";
 import { update } from "./writes/update.ts";
 
-export type Operation = (kernel: Kernel, call: Call, def: ResourceDefinition) => Promise<Reply>;
+export type Operation = (ctx: ServerContext, call: Call, def: ResourceDefinition) => Promise<Reply>;
 
 /**
  * Operations of a single resource or subresource, such as evicting a
@@ -28,11 +28,11 @@ const GENERIC: Record<string, Operation> = { get, list, watch, create, update, p
 const UNCLEAN = /\/(?:\/|\.{1,2}(?:\/|$))/;
 
 /** Finds the operation for a request and runs it. All requests for resources pass through this function. */
-export async function dispatch(kernel: Kernel, special: SpecialOperations, call: Call): Promise<Reply> {
+export async function dispatch(ctx: ServerContext, special: SpecialOperations, call: Call): Promise<Reply> {
   const { info } = call;
   // After …/proxy comes a path on another server, which may contain such segments.
   if (UNCLEAN.test(info.path) && info.subresource !== "proxy") throw noSuchResource(info.group);
-  const def = kernel.definitions.find(info.group, info.version, info.resource);
+  const def = ctx.definitions.find(info.group, info.version, info.resource);
   if (!def || info.name.includes("/") || info.namespace.includes("/")) throw noSuchResource(info.group);
   if (info.head && info.subresource !== "proxy") throw methodNotAllowed();
   const namespace = def.namespaced ? info.namespace : "";
@@ -46,8 +46,8 @@ export async function dispatch(kernel: Kernel, special: SpecialOperations, call:
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
   const operation = operationOf(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
-  if (def.withoutHidden && info.subresource === "") return withoutHiddenFields(def, info.verb, await operation(kernel, scoped, def));
-  return operation(kernel, scoped, def);
+  if (def.withoutHidden && info.subresource === "") return withoutHiddenFields(def, info.verb, await operation(ctx, scoped, def));
+  return operation(ctx, scoped, def);
 }
 
 /** Rejects a request if the client doesn't accept the format of the response. This must happen before anything is written. */

@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceDefinition, Stored } from "@flotilla/api";
 import type { Entry } from "../storage/entry.ts";
 import { storedBytes } from "../storage/views.ts";
-import type { Kernel } from "./kernel.ts";
+import type { ServerContext } from "./context.ts";
 import { compareAndSwap } from "./writes/compare-and-swap.ts";
 
 /**
@@ -10,16 +10,16 @@ import { compareAndSwap } from "./writes/compare-and-swap.ts";
  * It may be called several times, and must not modify its argument
  */
 export function modifyStored(
-  kernel: Pick<Kernel, "store">,
+  ctx: Pick<ServerContext, "store">,
   def: ResourceDefinition,
   namespace: string,
   name: string,
   change: (current: Stored) => KubeObject | undefined,
 ): Promise<Entry> {
-  return compareAndSwap<Entry>(kernel, def, namespace, name, async (stored) => {
+  return compareAndSwap<Entry>(ctx, def, namespace, name, async (stored) => {
     const object = change(stored.object);
     if (!object) return { result: stored };
-    const written = await kernel.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
+    const written = await ctx.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
     return written.ok ? { result: written.entry } : { newer: written.current };
   });
 }

@@ -1,5 +1,5 @@
 import { Reconciler } from "@flotilla/controller";
-import type { Kernel } from "./kernel.ts";
+import type { ServerContext } from "./context.ts";
 
 const KEY = "all";
 
@@ -11,7 +11,7 @@ export interface Repeated {
 
 /** Runs the work periodically until the signal aborts, first after one period. Failures are retried with backoff. */
 export function repeat(
-  deps: Pick<Kernel, "clock" | "random" | "log">,
+  deps: Pick<ServerContext, "clock" | "random" | "log">,
   signal: AbortSignal,
   { name, period_ms, work }: Repeated,
 ): Reconciler {

@@ -13,8 +13,8 @@ import { reserving } from "../admission/reservation.ts";
 import { attributesOf } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { splitProxyPath } from "../proxy/target.ts";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import type { WriteOptions } from "../registry/options.ts";
 import { decodeOptionsOf } from "../registry/writes/create.ts";
 import type { Call } from "../request/call.ts";
@@ -29,18 +29,18 @@ import { isTrue } from "../request/request-info.ts";
  * @throws ApiError if admission rejects the request
  */
 export function admitUnstored<T>(
-  kernel: Pick<Kernel, "admission">,
+  ctx: Pick<ServerContext, "admission">,
   call: Call,
   { definition, kind, dryRun }: { definition: ResourceDefinition; kind: ExpectedKind; dryRun: boolean },
   object: KubeObject,
   check: () => T | Promise<T>,
 ): Promise<T> {
-  return admit(kernel, call, { operation: "CREATE", definition, dryRun }, kind, object, check);
+  return admit(ctx, call, { operation: "CREATE", definition, dryRun }, kind, object, check);
 }
 
 /** Records the client as the manager of the fields in such a request's body. */
 export function trackSender(
-  { clock }: Pick<Kernel, "clock">,
+  { clock }: Pick<ServerContext, "clock">,
   call: Call,
   def: ResourceDefinition,
   kind: ExpectedKind,
@@ -70,7 +70,7 @@ export function decodeSubresource(
 
 /** Runs admission for an object that isn't stored, so any reservations are released immediately. */
 function admit<T>(
-  { admission }: Pick<Kernel, "admission">,
+  { admission }: Pick<ServerContext, "admission">,
   call: Call,
   requested: Pick<AdmissionAttributes, "operation" | "definition" | "dryRun">,
   kind: ExpectedKind,
@@ -97,9 +97,9 @@ const shownAs = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDe
 });
 
 /** Runs admission for a connection, whose options are in `object`. */
-function admitConnection(kernel: Kernel, call: Call, definition: ResourceDefinition, kind: string, object: KubeObject): Promise<void> {
+function admitConnection(ctx: ServerContext, call: Call, definition: ResourceDefinition, kind: string, object: KubeObject): Promise<void> {
   const expected = { group: "", version: "v1", kind, schema: `core/v1.${kind}` };
-  return admit(kernel, call, { operation: "CONNECT", definition, dryRun: false }, expected, object, () => {});
+  return admit(ctx, call, { operation: "CONNECT", definition, dryRun: false }, expected, object, () => {});
 }
 
 type Options = Record<string, boolean | string | string[] | number[]>;
@@ -129,15 +129,15 @@ function writeOptions({ kind: _, apiVersion: __, metadata: ___, ...options }: Ku
  * even though a WebSocket begins with a GET request.
  */
 export function connecting(authorizer: Authorizer, kind: string, operation: Operation): Operation {
-  return async (kernel, call, def) => {
+  return async (ctx, call, def) => {
     const object = { kind, apiVersion: "v1", ...optionsOf(call.query) } as KubeObject;
     const before = JSON.stringify(object);
-    await admitConnection(kernel, call, def, kind, object);
+    await admitConnection(ctx, call, def, kind, object);
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);
     const create = { ...attributesOf(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
     if (!decision.allowed) throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
-    return operation(kernel, call, def);
+    return operation(ctx, call, def);
   };
 }
 
@@ -146,15 +146,15 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
  * @throws ApiError InternalError if admission changes this path, because the request would still go to the client's path
  */
 export function proxying(operation: Operation): Operation {
-  return async (kernel, call, def) => {
+  return async (ctx, call, def) => {
     const kind = `${def.kind}ProxyOptions`;
     // A policy against "/run" must also see that path in "/%72un".
     const path = unescaped(splitProxyPath(call.info.path).rest);
     const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
-    await admitConnection(kernel, call, def, kind, object);
+    await admitConnection(ctx, call, def, kind, object);
     if ((object["path"] ?? "") !== path)
       throw apiError("InternalError", "Internal error occurred: admission attempted to change the path of a proxy, which is not supported");
-    return operation(kernel, call, def);
+    return operation(ctx, call, def);
   };
 }
 

@@ -9,7 +9,7 @@ import {
   removeSystemFields,
   type Stored,
 } from "@flotilla/api";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
@@ -31,30 +31,30 @@ const success: Reply = {
  * Handles POST pods/NAME/binding, by which the scheduler assigns a pod to a node. A pod can be assigned only once.
  * @param def the pods, or the resource "bindings", whose requests name the pod only in their body
  */
-export async function bindPod(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function bindPod(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const options = writeOptions(call);
   const binding = decodeSubresource(call, def, BINDING, await call.body(), options);
   // As in upstream, a UID is only a precondition in a request to the subresource.
   if (call.info.subresource === "") removeSystemFields(binding.metadata);
-  trackSender(kernel, call, def, BINDING, binding, options);
-  const node = await admitUnstored(kernel, call, { definition: def, kind: BINDING, dryRun: options.dryRun }, binding, () => {
+  trackSender(ctx, call, def, BINDING, binding, options);
+  const node = await admitUnstored(ctx, call, { definition: def, kind: BINDING, dryRun: options.dryRun }, binding, () => {
     if (call.info.name !== "" && call.info.name !== binding.metadata.name)
       throw apiError("BadRequest", "name in URL does not match name in Binding object");
     return nodeOf(binding);
   });
   const { name = "" } = binding.metadata;
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  const pods = kernel.definitions.get("", "v1", "pods");
+  const pods = ctx.definitions.get("", "v1", "pods");
   const { namespace } = call.info;
   // A real write would find out whether the cache is stale.
-  if (options.dryRun) await kernel.store.fresh();
-  await modifyStored(kernel, pods, namespace, name, (current) => {
+  if (options.dryRun) await ctx.store.fresh();
+  await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
     if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
-    return options.dryRun ? undefined : (boundPod(pod, binding, node, kernel.clock.now()) as KubeObject);
+    return options.dryRun ? undefined : (boundPod(pod, binding, node, ctx.clock.now()) as KubeObject);
   });
   return success;
 }

@@ -80,7 +80,7 @@ async function statusOf({ name, probe }: Component): Promise<ComponentStatus> {
 
 /** Returns the operations get and list of componentstatuses. */
 export function componentStatusOperations(components: readonly Component[]): [string, Operation][] {
-  const list: Operation = async (_kernel, call, definition) => {
+  const list: Operation = async (_ctx, call, definition) => {
     const labels = parseLabelSelector(call.query.get("labelSelector") ?? "");
     const fields = parseFieldSelector(definition, call.query.get("fieldSelector") ?? "");
     const statuses = await Promise.all(components.map(statusOf));
@@ -89,7 +89,7 @@ export function componentStatusOperations(components: readonly Component[]): [st
       .map((object) => new Entry("", 0, Buffer.from(jsonText(object)), "0", object as KubeObject));
     return { type: "list", definition, entries, metadata: { resourceVersion: "" } };
   };
-  const get: Operation = async (_kernel, call, definition) => {
+  const get: Operation = async (_ctx, call, definition) => {
     const component = components.find(({ name }) => name === call.info.name);
     if (!component) throw notFound(definition, call.info.name);
     return { type: "object", code: 200, definition, object: await statusOf(component) };

@@ -6,7 +6,7 @@ import { mutatingAdmissionPolicies } from "../admission/policies/mutating-admiss
 import { validatingAdmissionPolicies } from "../admission/policies/validating-admission-policy.ts";
 import { MemoryStore } from "../admission/testing/rig.ts";
 import { type Authorizer, alwaysAllow } from "../authz/authorizer.ts";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import type { Call } from "../request/call.ts";
 import { parseRequestInfo } from "../request/request-info.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
@@ -33,7 +33,7 @@ async function exec(verbs: string[], method: string, query: string, store = new 
   const operation = connecting(authorizer, "PodExecOptions", async (_, { query: options }) => options.toString() as never);
   try {
     const pods = definitions.get("", "v1", "pods");
-    return (await operation({ admission } as unknown as Kernel, call as unknown as Call, pods)) as unknown as string;
+    return (await operation({ admission } as unknown as ServerContext, call as unknown as Call, pods)) as unknown as string;
   } catch (error) {
     return (error as Error).message;
   }
@@ -69,11 +69,11 @@ test("an admission policy may reject a request to a proxy because of its path", 
     .seed("validatingadmissionpolicybindings", { metadata: { name: "b" }, spec: { policyName: "p", validationActions: ["Deny"] } });
   const plugin = validatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions, authorizer: alwaysAllow });
   const get = (path: string, plugins = [plugin]) => {
-    const kernel = { admission: createAdmission(plugins) } as unknown as Kernel;
+    const ctx = { admission: createAdmission(plugins) } as unknown as ServerContext;
     const query = new URLSearchParams();
     const info = parseRequestInfo("GET", `/api/v1/nodes/n1/proxy${path}`, query);
     const call = { info, query, user: { name: "jane", groups: [] }, warnings: [], annotations: {} };
-    return proxying(async () => "forwarded" as never)(kernel, call as unknown as Call, definitions.get("", "v1", "nodes"));
+    return proxying(async () => "forwarded" as never)(ctx, call as unknown as Call, definitions.get("", "v1", "nodes"));
   };
   assert.equal(await get("/metrics"), "forwarded");
   assert.equal(await get("/%6detrics"), "forwarded");

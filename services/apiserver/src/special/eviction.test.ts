@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import type { Call } from "../request/call.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { evictPod } from "./eviction.ts";
@@ -9,7 +9,7 @@ import { evictPod } from "./eviction.ts";
 const NAMES = ["a", "b", "c", "d"];
 
 function rig(budget: object, status: object) {
-  const { kernel, store } = kernelRig();
+  const { kernel: ctx, store } = serverRig();
   const pod = (name: string) => ({
     apiVersion: "v1",
     kind: "Pod",
@@ -25,7 +25,7 @@ function rig(budget: object, status: object) {
     spec: { selector: { matchLabels: { app: "web" } }, ...budget },
     status: { observedGeneration: 1, ...status },
   });
-  const pods = kernel.definitions.get("", "v1", "pods");
+  const pods = ctx.definitions.get("", "v1", "pods");
   const evict = async (name: string, query = "") => {
     const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
     const call = {
@@ -37,14 +37,14 @@ function rig(budget: object, status: object) {
       annotations: {},
       body: async () => Buffer.from(body),
     } as unknown as Call;
-    return evictPod(kernel, call, pods).then(
+    return evictPod(ctx, call, pods).then(
       () => "evicted",
       (error: ApiError) => `${error.status.code} ${error.status.details?.causes?.[0]?.message}`,
     );
   };
   const left = () =>
     [...store.cache("pods").scan(resourcePrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
-  return { evict, left, kernel };
+  return { evict, left, kernel: ctx };
 }
 
 test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
@@ -64,9 +64,9 @@ test("a dry run consumes no disruption, and reports whether the budget allows th
 });
 
 test("admission sees the eviction, not the deletion", async () => {
-  const { evict, kernel } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const { evict, kernel: ctx } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   const seen: string[] = [];
-  kernel.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
+  ctx.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
   assert.equal(await evict("a"), "evicted");
   assert.deepEqual(seen, ["CREATE eviction"]);
 });

@@ -15,7 +15,7 @@ import {
   replaceCondition,
 } from "@flotilla/api";
 import { createAdmission } from "../admission/admission.ts";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { writeOptions } from "../registry/options.ts";
 import { getEntry } from "../registry/reads/get.ts";
@@ -38,46 +38,46 @@ const CONFLICT_RETRIES_MAX = 20;
 const SUCCESS = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };
 
 /** Handles POST pods/NAME/eviction, which deletes a pod if its PodDisruptionBudget allows that. */
-export async function evictPod(kernel: Kernel, call: Call, pods: ResourceDefinition): Promise<Reply> {
+export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   const write = writeOptions(call);
   const eviction = decodeSubresource(call, pods, EVICTION, await call.body(), write);
   if (eviction.metadata.name !== name) throw apiError("BadRequest", "name in URL does not match name in Eviction object");
-  const dryRun = write.dryRun || (optionsOf(eviction).dryRun ?? []).length > 0;
+  const dryRun = write.dryRun || (optionsOf(eviction, name).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
-  await getEntry(kernel, pods, namespace, name);
+  await getEntry(ctx, pods, namespace, name);
   removeSystemFields(eviction.metadata);
   eviction.apiVersion = "policy/v1";
   // Admission may change the options.
-  const options = await admitUnstored(kernel, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction));
-  const admitted = { ...kernel, admission: NO_ADMISSION };
+  const options = await admitUnstored(ctx, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction, name));
+  const admitted = { ...ctx, admission: NO_ADMISSION };
   for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
-    const pod = (await getEntry(kernel, pods, namespace, name)).object as Pod;
-    const permit = await permitFor(kernel, namespace, pod, dryRun);
+    const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
+    const permit = await permitFor(ctx, namespace, pod, dryRun);
     const given = options.preconditions?.resourceVersion;
     const version = given ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
     try {
       const preconditions = { ...options.preconditions, ...(version ? { resourceVersion: version } : {}) };
-      const marked = dryRun ? preconditions : await markPod(kernel, pods, call.info, preconditions);
+      const marked = dryRun ? preconditions : await markPod(ctx, pods, call.info, preconditions);
       await deleteObject(admitted, call, pods, namespace, name, { ...options, preconditions: marked }, dryRun);
       return { type: "object", code: 201, definition: undefined, object: SUCCESS };
     } catch (error) {
       // The pod has changed since the budget was checked. If it is
       // healthy now, its eviction counts as a disruption, so check again.
       if (!isConflict(error) || given || permit === "any") throw error;
-      await kernel.store.fresh();
+      await ctx.store.fresh();
     }
   }
   throw conflict(pods, name, MODIFIED);
 }
 
 /** @throws ApiError Invalid */
-function optionsOf(eviction: KubeObject): DeleteOptionsBody {
+function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
   const options = (eviction["deleteOptions"] ?? {}) as DeleteOptionsBody;
   if (options[IGNORE_READ_ERROR]) {
     const errors = new FieldErrors();
     errors.invalid(`deleteOptions.${IGNORE_READ_ERROR}`, true, "can not be set for pod eviction, try after removing the option");
-    throw invalidError(EVICTION.group, EVICTION.kind, eviction.metadata.name!, errors);
+    throw invalidError(EVICTION.group, EVICTION.kind, name, errors);
   }
   checkDeleteOptions(options);
   return options;
@@ -87,12 +87,12 @@ type Preconditions = NonNullable<DeleteOptionsBody["preconditions"]>;
 
 /** Adds a condition to the pod that tells its Job and its users why it is deleted. @returns the preconditions for deleting it */
 async function markPod(
-  kernel: Kernel,
+  ctx: ServerContext,
   pods: ResourceDefinition,
   { namespace, name }: { namespace: string; name: string },
   { uid, resourceVersion }: Preconditions,
 ): Promise<Preconditions> {
-  const entry = await modifyStored(kernel, pods, namespace, name, (current) => {
+  const entry = await modifyStored(ctx, pods, namespace, name, (current) => {
     if (uid && uid !== current.metadata.uid) {
       const why = `the UID in the precondition (${uid}) does not match the UID in record (${current.metadata.uid}). The object might have been deleted and then recreated`;
       throw conflict({ group: "", resource: "Pod" }, name, why);
@@ -101,7 +101,7 @@ async function markPod(
       const why = `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record (${current.metadata.resourceVersion}). The object might have been modified`;
       throw conflict({ group: "", resource: "Pod" }, name, why);
     }
-    return withTarget(current, kernel.clock.now());
+    return withTarget(current, ctx.clock.now());
   });
   return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}) };
 }
@@ -118,24 +118,24 @@ function withTarget(current: KubeObject, now_ms: number): KubeObject {
  * that the pod may be deleted only if it hasn't changed since it was read.
  * @throws ApiError if the budget doesn't allow the eviction
  */
-async function permitFor(kernel: Kernel, namespace: string, pod: Pod, dryRun: boolean): Promise<"any" | "unchanged"> {
+async function permitFor(ctx: ServerContext, namespace: string, pod: Pod, dryRun: boolean): Promise<"any" | "unchanged"> {
   const phase = pod.status?.phase ?? "";
   if (pod.metadata.deletionTimestamp || phase === "Succeeded" || phase === "Failed") return "any";
   if (phase === "Pending") return "unchanged";
-  const definition = kernel.definitions.get("policy", "v1", "poddisruptionbudgets");
-  const entries = [...cacheOf(kernel, definition).scan(keyPrefix(definition, namespace))];
+  const definition = ctx.definitions.get("policy", "v1", "poddisruptionbudgets");
+  const entries = [...cacheOf(ctx, definition).scan(keyPrefix(definition, namespace))];
   const [budget, ...more] = entries.filter(({ object }) => covers(object as PodDisruptionBudget, pod));
   if (!budget) return "any";
   if (more.length > 0) throw severalBudgets();
   const spend = async (stored: Entry | undefined): Promise<Attempt<"any" | "unchanged">> => {
     if (!stored) return { result: "any" };
-    const cost = evictionCostOf(stored.object as PodDisruptionBudget, pod, kernel.clock.now());
+    const cost = evictionCostOf(stored.object as PodDisruptionBudget, pod, ctx.clock.now());
     if (cost.kind === "free" || dryRun) return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
     const bytes = await storedBytes(definition, { ...stored.object, status: cost.status });
-    const written = await kernel.store.swap(stored.key, stored.revision, bytes, stored.lease);
+    const written = await ctx.store.swap(stored.key, stored.revision, bytes, stored.lease);
     return written.ok ? { result: "any" } : { newer: written.current };
   };
-  return compareAndSwap(kernel.store, budget.key, spend, () => beingProcessed(budget.name));
+  return compareAndSwap(ctx.store, budget.key, spend, () => beingProcessed(budget.name));
 }
 
 function covers({ spec }: PodDisruptionBudget, pod: Pod): boolean {

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import { createAuthorizer } from "../authz/modes.ts";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import type { Call, User } from "../request/call.ts";
 import { reviews } from "./reviews.ts";
 
-const { kernel, store } = kernelRig();
+const { kernel: ctx, store } = serverRig();
 const rule = { verbs: ["list"], apiGroups: [""], resources: ["pods"], resourceNames: ["a"] };
 store.seed("roles", { metadata: { name: "one", namespace: "ns" }, rules: [rule] });
 const binding = (name: string, role: string, subject: object) => ({
@@ -15,7 +15,7 @@ const binding = (name: string, role: string, subject: object) => ({
   subjects: [subject],
 });
 store.seed("rolebindings", binding("one", "one", { kind: "User", name: "jane" }), binding("gone", "gone", { kind: "Group", name: "dev" }));
-const authorizer = createAuthorizer(kernel.store, ["Node", "RBAC"]);
+const authorizer = createAuthorizer(ctx.store, ["Node", "RBAC"]);
 const operations = new Map(reviews(authorizer, undefined as never));
 
 interface Answer {
@@ -24,7 +24,7 @@ interface Answer {
 
 /** Sends a review. Returns its status, or the causes of the error. */
 async function ask(resource: string, spec: object, user: User = { name: "jane", groups: [] }, metadata: object = {}) {
-  const definition = kernel.definitions.get("authorization.k8s.io", "v1", resource);
+  const definition = ctx.definitions.get("authorization.k8s.io", "v1", resource);
   const call = {
     info: { verb: "create", namespace: definition.namespaced ? "ns" : "" },
     now_ms: 0,
@@ -35,7 +35,7 @@ async function ask(resource: string, spec: object, user: User = { name: "jane", 
     body: async () => Buffer.from(JSON.stringify({ kind: definition.kind, apiVersion: "authorization.k8s.io/v1", metadata, spec })),
   } as unknown as Call;
   try {
-    const reply = await operations.get(`authorization.k8s.io/${resource}:create`)!(kernel, call, definition);
+    const reply = await operations.get(`authorization.k8s.io/${resource}:create`)!(ctx, call, definition);
     return ((reply as unknown as { object: Answer }).object as Answer).status;
   } catch (error) {
     return (error as ApiError).status.details?.causes?.map(({ field, message }) => `${field}: ${message}`);

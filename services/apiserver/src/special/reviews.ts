@@ -13,8 +13,8 @@ import { hasLength, rfc3339 } from "@flotilla/base";
 import type { Authenticator } from "../authn/authenticator.ts";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import { NO_LIST } from "../authz/node.ts";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import { writeOptions } from "../registry/options.ts";
 import { decodeOptionsOf } from "../registry/writes/create.ts";
 import { dedupOwners } from "../registry/writes/owners.ts";
@@ -91,7 +91,7 @@ const requiring =
 
 /** Webhooks may mutate or reject the review, but never see its result. */
 function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promise<KubeObject>, check?: Check): Operation {
-  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
+  return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const options = writeOptions(call);
     const { object, warnings } = decodeBody(def, await call.body(), decodeOptionsOf(call, options));
     call.warnings.push(...warnings);
@@ -99,7 +99,7 @@ function review(evaluate: (call: Call, object: KubeObject) => KubeObject | Promi
     removeSystemFields(object.metadata);
     dedupOwners(object, call.warnings, false);
     trackManagedFields(def, object, undefined, { manager: options.manager, now_ms: call.now_ms });
-    await admitUnstored(kernel, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
+    await admitUnstored(ctx, call, { definition: def, kind: def, dryRun: options.dryRun }, object, () => check?.(call, object, def));
     return { type: "object", code: 201, definition: def, object: await evaluate(call, object) };
   };
 }

@@ -1,6 +1,6 @@
 import { apiError, type Pod } from "@flotilla/api";
 import type { Reference } from "../authn/service-account/claims.ts";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import { conflict } from "../request/errors.ts";
 import { cachedObject } from "../storage/cached.ts";
@@ -22,18 +22,18 @@ export interface Binding {
 }
 
 /** Looks up the object to which a token for this service account is to be bound, and for a pod also its node (KEP-4193). */
-export async function bindingOf(kernel: Kernel, namespace: string, account: string, reference: BoundObjectReference): Promise<Binding> {
+export async function bindingOf(ctx: ServerContext, namespace: string, account: string, reference: BoundObjectReference): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
   // Only the group counts. References without one are about the core group, whatever version they name.
   const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
   const resource = groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
   if (!resource) throw apiError("BadRequest", `cannot bind token to object of type ${groupVersion}, Kind=${kind}`);
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
-  const def = kernel.definitions.get("", "v1", resource);
-  const target = (await getEntry(kernel, def, def.namespaced ? namespace : "", name)).object;
+  const def = ctx.definitions.get("", "v1", resource);
+  const target = (await getEntry(ctx, def, def.namespaced ? namespace : "", name)).object;
   const own = { name, uid: target.metadata.uid };
   const binding =
-    resource === "secrets" ? { secret: own } : resource === "nodes" ? { node: own } : podBinding(kernel, account, target as Pod, own);
+    resource === "secrets" ? { secret: own } : resource === "nodes" ? { node: own } : podBinding(ctx, account, target as Pod, own);
   if (uid && uid !== own.uid) {
     const problem = `the UID in the bound object reference (${uid}) does not match the UID in record`;
     throw conflict({ group: "", resource: kind }, name, `${problem}. The object might have been deleted and then recreated`);
@@ -41,7 +41,7 @@ export async function bindingOf(kernel: Kernel, namespace: string, account: stri
   return binding;
 }
 
-function podBinding({ store }: Kernel, account: string, { spec }: Pod, pod: Reference): Binding {
+function podBinding({ store }: ServerContext, account: string, { spec }: Pod, pod: Reference): Binding {
   if (spec?.serviceAccountName !== account) {
     const problem = "to pod running with different serviceaccount name.";
     throw apiError("BadRequest", `cannot bind token for serviceaccount ${JSON.stringify(account)} ${problem}`);

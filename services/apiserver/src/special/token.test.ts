@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import type { TokenSpec } from "../authn/service-account/claims.ts";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
-import { kernelRig } from "../registry/testing/kernel.ts";
+import { serverRig } from "../registry/testing/rig.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { type Lifetimes, tokenRequest } from "./token.ts";
@@ -18,7 +18,7 @@ const YEAR = 31_536_000;
 
 /** Requests a token. Returns how long it lasts, when it is old, when it should be renewed, and warnings; or the error. */
 async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadata: object = {}) {
-  const { kernel, store, clock } = kernelRig();
+  const { kernel: ctx, store, clock } = serverRig();
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" } });
   store.seed("pods", { metadata: { name: "web", namespace: "ns", uid: "p1" }, spec: { serviceAccountName: "default", nodeName: "w1" } });
   const issued: TokenSpec[] = [];
@@ -34,10 +34,10 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
     annotations: {},
     body: async () => Buffer.from(JSON.stringify(body)),
   } as unknown as Call;
-  const accounts = kernel.definitions.get("", "v1", "serviceaccounts");
+  const accounts = ctx.definitions.get("", "v1", "serviceaccounts");
   const operation = tokenRequest(tokens, { maxExpiration_seconds: 0, extendExpiration: true, ...lifetimes });
   try {
-    const { object } = (await operation(kernel, call, accounts)) as Reply & { object: object };
+    const { object } = (await operation(ctx, call, accounts)) as Reply & { object: object };
     const { expiration_seconds, warnAfter_seconds, node } = issued[0]!;
     const renew = (Date.parse((object as Answer).status.expirationTimestamp) - clock.now()) / 1000;
     return [expiration_seconds, warnAfter_seconds, renew, ...call.warnings, ...(node ? [node.name] : [])];

@@ -1,8 +1,8 @@
 import { FieldErrors, invalidError, type KubeObject, type ResourceDefinition, type Stored, withNulls } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import { writeOptions } from "../registry/options.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { Call } from "../request/call.ts";
@@ -39,19 +39,19 @@ interface Spec {
 
 /** Handles POST serviceaccounts/NAME/token (KEP-1205). */
 export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_seconds, extendExpiration }: Lifetimes): Operation {
-  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
+  return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { namespace, name } = call.info;
     const options = writeOptions(call);
     const request = decodeSubresource(call, def, TOKEN_REQUEST, await call.body(), options);
     request["spec"] = { expirationSeconds: SECONDS_DEFAULT, ...(request["spec"] as Spec | undefined) };
-    trackSender(kernel, call, def, TOKEN_REQUEST, request, options);
-    const now_ms = kernel.clock.now();
-    const spec = await admitUnstored(kernel, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
+    trackSender(ctx, call, def, TOKEN_REQUEST, request, options);
+    const now_ms = ctx.clock.now();
+    const spec = await admitUnstored(ctx, call, { definition: def, kind: TOKEN_REQUEST, dryRun: options.dryRun }, request, async () => {
       checkName(name, request.metadata.name);
-      return complete(request, (await getEntry(kernel, def, namespace, name)).object, tokens.audiences, now_ms);
+      return complete(request, (await getEntry(ctx, def, namespace, name)).object, tokens.audiences, now_ms);
     });
     const { audiences, expirationSeconds: requested } = spec;
-    const binding = spec.boundObjectRef ? await bindingOf(kernel, namespace, name, spec.boundObjectRef) : {};
+    const binding = spec.boundObjectRef ? await bindingOf(ctx, namespace, name, spec.boundObjectRef) : {};
     const seconds = maxExpiration_seconds > 0 ? Math.min(requested, maxExpiration_seconds) : requested;
     if (seconds < requested) call.warnings.push(`requested expiration of ${requested} seconds shortened to ${seconds} seconds`);
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));

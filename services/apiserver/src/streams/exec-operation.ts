@@ -1,7 +1,7 @@
 import { apiError, type ResourceDefinition } from "@flotilla/api";
 import type { WantedStreams } from "@flotilla/streaming";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { isTrue } from "../request/request-info.ts";
@@ -10,8 +10,8 @@ import { containerOf, podTarget } from "./pod-target.ts";
 
 /** Handles pods/NAME/exec and /attach. */
 export function execOperation(kubelets: KubeletClient): Operation {
-  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
-    const { pod, node } = await podTarget(kernel, call, def);
+  return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
+    const { pod, node } = await podTarget(ctx, call, def);
     const container = containerOf(pod, call.query.get("container"));
     const wanted = wantedStreams(call);
     if (["Succeeded", "Failed"].includes(pod.status?.phase ?? "")) {
@@ -20,7 +20,7 @@ export function execOperation(kubelets: KubeletClient): Operation {
     const path = kubeletPath(call, container, wanted);
     return {
       type: "upgrade",
-      handle: (request, socket, head) => kubelets.command({ clock: kernel.clock, node, path, wanted }, request, socket, head),
+      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, wanted }, request, socket, head),
     };
   };
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { apiError, FieldErrors, invalidError, type ResourceDefinition } from "@flotilla/api";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import { integerOf } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
@@ -11,8 +11,8 @@ import { containerOf, podTarget } from "./pod-target.ts";
 
 /** Handles GET pods/NAME/log by streaming the kubelet's response as fast as the client reads it. */
 export function logs(kubelets: KubeletClient): Operation {
-  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
-    const { pod, node } = await podTarget(kernel, call, def);
+  return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
+    const { pod, node } = await podTarget(ctx, call, def);
     const container = containerOf(pod, call.query.get("container"));
     const path = `/containerLogs/${[call.info.namespace, call.info.name, container].map(encodeURIComponent).join("/")}?${optionsOf(call)}`;
     const skipTlsVerify = flag(call.query, "insecureSkipTLSVerifyBackend");

@@ -1,6 +1,6 @@
 import { apiError, type Pod, type ResourceDefinition } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
-import type { Kernel } from "../registry/kernel.ts";
+import type { ServerContext } from "../registry/context.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { Call } from "../request/call.ts";
 
@@ -13,9 +13,9 @@ export interface PodTarget {
  * Returns the pod that a stream request names, and its node.
  * @throws ApiError NotFound; ApiError BadRequest if the pod has no node yet
  */
-export async function podTarget(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<PodTarget> {
+export async function podTarget(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<PodTarget> {
   const { namespace, name } = call.info;
-  const pod = (await getEntry(kernel, def, namespace, name)).object as Pod;
+  const pod = (await getEntry(ctx, def, namespace, name)).object as Pod;
   if (!pod.spec?.nodeName) throw apiError("BadRequest", `pod ${name} does not have a host assigned`);
   return { pod, node: pod.spec.nodeName };
 }

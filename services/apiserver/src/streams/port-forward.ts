@@ -4,8 +4,8 @@ import { apiError, type ResourceDefinition } from "@flotilla/api";
 import { replyToPings } from "@flotilla/base";
 import { join, spdyUpgradeHeaders } from "@flotilla/streaming";
 import { createWebSocketStream, type WebSocket, WebSocketServer } from "ws";
+import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
-import type { Kernel } from "../registry/kernel.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { KubeletClient } from "./kubelet-client.ts";
@@ -28,8 +28,8 @@ tunnels.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${TUNNE
  * unchanged. If a WebSocket contains a SPDY connection, only the SPDY data is forwarded.
  */
 export function portForwardOperation(kubelets: KubeletClient): Operation {
-  return async (kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> => {
-    const { pod, node } = await podTarget(kernel, call, def);
+  return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
+    const { pod, node } = await podTarget(ctx, call, def);
     if (pod.status?.phase !== "Running")
       throw apiError("BadRequest", `unable to forward port because pod is not running. Current status=${pod.status?.phase}`);
     const path = `/portForward/${encodeURIComponent(call.info.namespace)}/${encodeURIComponent(call.info.name)}`;

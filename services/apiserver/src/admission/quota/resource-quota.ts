@@ -34,7 +34,7 @@ const changesScope = ({ operation, definition }: AdmissionAttributes, object: Ku
   isTerminating(object as Pod) !== isTerminating(old as Pod);
 
 interface Due {
-  quota: ResourceQuota;
+  quota: Stored<ResourceQuota>;
   delta: ResourceList;
 }
 
@@ -79,7 +79,7 @@ function concerns(attributes: AdmissionAttributes): boolean {
  */
 function dueOf(
   attributes: AdmissionAttributes,
-  quotas: readonly ResourceQuota[],
+  quotas: readonly Stored<ResourceQuota>[],
   object: KubeObject,
   old: KubeObject | undefined,
   now_ms: number,
@@ -87,7 +87,7 @@ function dueOf(
 ): Due[] {
   const { definition, name } = attributes;
   const target: QuotaTarget = { group: definition.group, resource: definition.resource };
-  const concerned: { quota: ResourceQuota; names: string[] }[] = [];
+  const concerned: { quota: Stored<ResourceQuota>; names: string[] }[] = [];
   for (const quota of quotas) {
     const names = quotaResources(quota, target, object);
     if (!names) continue;
@@ -115,7 +115,7 @@ function dueOf(
 /** Checks the request of a dry run against the quotas without charging them. */
 function checkDryRun({ definition, name }: AdmissionAttributes, due: readonly Due[]): void {
   for (const { quota, delta } of due) {
-    const result = chargeQuota(quota.metadata.name!, quota.status?.hard ?? {}, quota.status?.used ?? {}, delta);
+    const result = chargeQuota(quota.metadata.name, quota.status?.hard ?? {}, quota.status?.used ?? {}, delta);
     if (!result.ok) throw forbidden(definition, name, result.message);
   }
 }

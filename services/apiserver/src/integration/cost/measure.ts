@@ -10,9 +10,9 @@ import { compileRules } from "../../extensions/rules.ts";
 import { withRuleChecks } from "../../extensions/schema-check.ts";
 import { render, renderStatus } from "../../http/render.ts";
 import { statusOf, warningHeaders } from "../../http/respond.ts";
+import type { ServerContext } from "../../registry/context.ts";
 import { dispatch } from "../../registry/dispatch.ts";
-import type { Kernel } from "../../registry/kernel.ts";
-import { kernelRig } from "../../registry/testing/kernel.ts";
+import { serverRig } from "../../registry/testing/rig.ts";
 import type { Call } from "../../request/call.ts";
 import { negotiate } from "../../request/negotiate.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
@@ -57,8 +57,8 @@ function cpuTime_ms(): number {
   return (user + system) / 1000;
 }
 
-function createKernel(): Kernel {
-  const { kernel, store, clock } = kernelRig();
+function createServerContext(): ServerContext {
+  const { kernel: ctx, store, clock } = serverRig();
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
   const swap = store.swap.bind(store);
@@ -67,7 +67,7 @@ function createKernel(): Kernel {
     return swap(key, revision, value, ...rest);
   };
   clock.monotonic = cpuTime_ms;
-  const devices = { namespaceOf: () => undefined, authorize: kernel.authorizer.authorize };
+  const devices = { namespaceOf: () => undefined, authorize: ctx.authorizer.authorize };
   const definitions = builtinDefinitions((each) => withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices));
   const names = { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList" };
   const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: THING_SCHEMA } }];
@@ -75,12 +75,12 @@ function createKernel(): Kernel {
   const custom = customDefinitions(crd as CustomResourceDefinition, { rules: compileRules, converter: () => async (objects) => objects });
   for (const definition of custom) definitions.add(definition);
   // The plugins that are left in need no network and no metrics.
-  const ports = { ...kernel, definitions, tolerations: {} } as unknown as AdmissionDeps;
+  const ports = { ...ctx, definitions, tolerations: {} } as unknown as AdmissionDeps;
   const admission = createAdmission(enabledPlugins(ports, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
-  return { ...kernel, definitions, admission };
+  return { ...ctx, definitions, admission };
 }
 
-async function serve(kernel: Kernel, request: Request, body: Uint8Array): Promise<Pick<Cost, "code" | "bug">> {
+async function serve(ctx: ServerContext, request: Request, body: Uint8Array): Promise<Pick<Cost, "code" | "bug">> {
   const { pathname, searchParams } = new URL(request.uri, "http://server");
   const call = {
     info: parseRequestInfo(request.method, pathname, searchParams),
@@ -94,7 +94,7 @@ async function serve(kernel: Kernel, request: Request, body: Uint8Array): Promis
   };
   try {
     // The registry reads no other fields of a call.
-    const reply = await dispatch(kernel, new Map(), call as unknown as Call);
+    const reply = await dispatch(ctx, new Map(), call as unknown as Call);
     const options = { format: negotiate(request.accept, false), includeObject: null, now_ms: 0 };
     if (reply.type === "object" || reply.type === "list") await render(reply, options);
     return { code: 200 };
@@ -113,10 +113,10 @@ const bytesOf = ({ body = "" }: Request): Uint8Array => (typeof body === "string
 
 /** @param onReady is called when only the measured request is left */
 export async function measure({ build }: Input, size_bytes: number, onReady?: () => void): Promise<Cost> {
-  const kernel = createKernel();
+  const ctx = createServerContext();
   const requests = build(size_bytes);
   const request = requests.pop()!;
-  for (const earlier of requests.splice(0)) await serve(kernel, earlier, bytesOf(earlier));
+  for (const earlier of requests.splice(0)) await serve(ctx, earlier, bytesOf(earlier));
   const body = bytesOf(request);
   onReady?.();
   const start_ms = cpuTime_ms();
@@ -130,7 +130,7 @@ export async function measure({ build }: Input, size_bytes: number, onReady?: ()
     next = setImmediate(onTurn);
   };
   onTurn();
-  const outcome = await serve(kernel, request, body);
+  const outcome = await serve(ctx, request, body);
   clearImmediate(next);
   onTurn();
   clearImmediate(next);

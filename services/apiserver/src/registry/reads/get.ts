@@ -5,11 +5,11 @@ import { entryReply, type Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 import { parseRevision } from "./revision.ts";
 
-export async function get(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
-  const entry = await getEntry(kernel, def, call.info.namespace, call.info.name, call.query.get("resourceVersion"));
+export async function get(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+  const entry = await getEntry(ctx, def, call.info.namespace, call.info.name, call.query.get("resourceVersion"));
   return entryReply(200, def, entry);
 }
 
@@ -19,16 +19,16 @@ export async function get(kernel: Kernel, call: Call, def: ResourceDefinition): 
  * @throws ApiError NotFound
  */
 export async function getEntry(
-  kernel: Kernel,
+  ctx: ServerContext,
   def: ResourceDefinition,
   namespace: string,
   name: string,
   resourceVersion?: string | null,
 ): Promise<Entry> {
   const revision = parseRevision(resourceVersion);
-  if (revision === undefined) await kernel.store.fresh();
-  else if (revision > 0) await kernel.store.reach(revision);
-  const entry = cacheOf(kernel, def).get(keyOf(def, namespace, name));
+  if (revision === undefined) await ctx.store.fresh();
+  else if (revision > 0) await ctx.store.reach(revision);
+  const entry = cacheOf(ctx, def).get(keyOf(def, namespace, name));
   if (!entry) throw notFound(def, name);
   return viewOf(def, entry);
 }

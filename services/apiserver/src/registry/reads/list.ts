@@ -4,7 +4,7 @@ import type { ListMetadata, Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { cacheOf, keyPrefix } from "../../storage/keys.ts";
 import { viewOf, viewsOf } from "../../storage/views.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 import { integerOf, invalidOptions } from "../options.ts";
 import { decodeContinue, encodeContinue, LATEST } from "./continue-token.ts";
 import { type Filter, filterOf } from "./filter.ts";
@@ -22,18 +22,18 @@ interface Plan {
   limit: number;
 }
 
-export async function list(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Extract<Reply, { type: "list" }>> {
+export async function list(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Extract<Reply, { type: "list" }>> {
   const filter = filterOf(def, call.info.namespace, "", call.query);
-  const plan = await planOf(kernel, def, call.query, filter);
-  const cache = cacheOf(kernel, def);
+  const plan = await planOf(ctx, def, call.query, filter);
+  const cache = cacheOf(ctx, def);
   // The cache can also serve a past revision, if no object of this resource has changed since.
-  const isCached = () => !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= kernel.store.revision);
+  const isCached = () => !plan.exact || (plan.revision >= cache.lastRevision && plan.revision <= ctx.store.revision);
   const read = async () => {
-    if (plan.exact && isCached()) await kernel.store.checkKept(plan.revision);
+    if (plan.exact && isCached()) await ctx.store.checkKept(plan.revision);
     // An object may have changed during the etcd request, so check the cache again.
-    return isCached() ? cachePage(kernel, def, filter, plan) : etcdPage(kernel, def, filter, plan);
+    return isCached() ? cachePage(ctx, def, filter, plan) : etcdPage(ctx, def, filter, plan);
   };
-  const revision = plan.exact ? plan.revision : kernel.store.revision;
+  const revision = plan.exact ? plan.revision : ctx.store.revision;
   const page = await read().catch((error) => {
     throw isApiError(error, "Expired") ? tooOld(filter, plan) : error;
   });
@@ -59,7 +59,7 @@ function tooOld(filter: Filter, plan: Plan): ApiError {
   return error;
 }
 
-async function planOf(kernel: Kernel, def: ResourceDefinition, query: URLSearchParams, filter: Filter): Promise<Plan> {
+async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSearchParams, filter: Filter): Promise<Plan> {
   const limit = integerOf(query, "limit") ?? 0;
   integerOf(query, "timeoutSeconds");
   const match = query.get("resourceVersionMatch") ?? "";
@@ -70,11 +70,11 @@ async function planOf(kernel: Kernel, def: ResourceDefinition, query: URLSearchP
     if (revision) throw apiError("BadRequest", "specifying resource version is not allowed when using continue");
     const { revision: at, after } = decodeContinue(token);
     if (at !== LATEST) return { revision: at, exact: true, after: filter.prefix + after, limit };
-    await kernel.store.fresh();
+    await ctx.store.fresh();
     return { revision: 0, exact: false, after: filter.prefix + after, limit };
   }
-  if (revision === undefined) await kernel.store.fresh();
-  else if (revision > 0) await kernel.store.reach(revision);
+  if (revision === undefined) await ctx.store.fresh();
+  else if (revision > 0) await ctx.store.reach(revision);
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list comes in one page.
   if (revision === 0) return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
   const exact = match === "Exact" || (match === "" && limit > 0 && revision !== undefined);
@@ -107,8 +107,8 @@ interface Page {
  * Reads a page from the cache. All its objects are taken from the cache before anything is awaited, so they belong to the list's
  * revision, even if a webhook then takes long to convert them.
  */
-async function cachePage(kernel: Kernel, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
-  const cache = cacheOf(kernel, def);
+async function cachePage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
+  const cache = cacheOf(ctx, def);
   const isEveryNamespace = def.namespaced && filter.prefix === keyPrefix(def, "");
   if (filter.name !== undefined && !isEveryNamespace) {
     const entry = cache.get(filter.prefix + filter.name);
@@ -141,12 +141,12 @@ function choosePage(candidates: Iterable<Entry>, filter: Filter, plan: Plan): Pa
   return { entries, more: false, last: "" };
 }
 
-async function etcdPage(kernel: Kernel, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
+async function etcdPage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
   const entries: Entry[] = [];
   let after = plan.after;
   for (;;) {
     const size = plan.limit > 0 ? Math.max(plan.limit - entries.length, filter.empty ? 1 : ETCD_PAGE_MIN) : ETCD_PAGE_MIN;
-    const page = await kernel.store.readPage(filter.prefix, after, size, plan.revision);
+    const page = await ctx.store.readPage(filter.prefix, after, size, plan.revision);
     const views = [...(await viewsOf(def, page.entries))];
     for (const [index, entry] of views.entries()) {
       after = entry.key;

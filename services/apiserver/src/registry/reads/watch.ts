@@ -6,7 +6,7 @@ import { isTrue } from "../../request/request-info.ts";
 import { type Entry, entryAt } from "../../storage/entry.ts";
 import { cacheOf, storageName } from "../../storage/keys.ts";
 import type { Change } from "../../storage/watch-cache.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 import { integerOf, invalidOptions } from "../options.ts";
 import { type Filter, filterOf } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
@@ -24,12 +24,12 @@ interface Plan {
   timeout_ms: number;
 }
 
-export async function watch(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
-  const plan = await planOf(kernel, call, def);
-  return { type: "watch", definition: def, source: { start: (sink) => startWatch(kernel, def, plan, sink) } };
+export async function watch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
+  const plan = await planOf(ctx, call, def);
+  return { type: "watch", definition: def, source: { start: (sink) => startWatch(ctx, def, plan, sink) } };
 }
 
-async function planOf(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Plan> {
+async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Plan> {
   const { query } = call;
   const sendInitial = query.get("sendInitialEvents");
   const seconds = integerOf(query, "timeoutSeconds") ?? 0;
@@ -37,17 +37,16 @@ async function planOf(kernel: Kernel, call: Call, def: ResourceDefinition): Prom
   checkMatch(query, sendInitial);
   const revision = parseRevision(query.get("resourceVersion"));
   const filter = filterOf(def, call.info.namespace, call.info.name, query);
-  if (revision === undefined) await kernel.store.fresh();
-  else if (revision > 0 && isTrue(sendInitial)) await kernel.store.reach(revision);
+  if (revision === undefined) await ctx.store.fresh();
+  else if (revision > 0 && isTrue(sendInitial)) await ctx.store.reach(revision);
   const initial = sendInitial !== null ? isTrue(sendInitial) : !revision;
-  if (!initial && revision) await recall(kernel, def, revision);
+  if (!initial && revision) await recall(ctx, def, revision);
   return {
     filter,
     initial,
     bookmarks: isTrue(query.get("allowWatchBookmarks")),
-    revision: revision || kernel.store.revision,
-    timeout_ms:
-      1_000 * (seconds > 0 ? seconds : kernel.minRequestTimeout_seconds + randomInt(kernel.random, kernel.minRequestTimeout_seconds)),
+    revision: revision || ctx.store.revision,
+    timeout_ms: 1_000 * (seconds > 0 ? seconds : ctx.minRequestTimeout_seconds + randomInt(ctx.random, ctx.minRequestTimeout_seconds)),
   };
 }
 
@@ -68,18 +67,18 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
 /**
  * Backfills older changes from etcd if a watch starts before the cached history. If they were compacted, the watch fails when it starts.
  */
-async function recall(kernel: Kernel, def: ResourceDefinition, revision: number): Promise<void> {
-  if (revision >= cacheOf(kernel, def).forgottenRevision) return;
+async function recall(ctx: ServerContext, def: ResourceDefinition, revision: number): Promise<void> {
+  if (revision >= cacheOf(ctx, def).forgottenRevision) return;
   try {
-    await kernel.store.recall(storageName(def), revision);
+    await ctx.store.recall(storageName(def), revision);
   } catch (error) {
     if (!isApiError(error, "Expired")) throw error;
   }
 }
 
 /** Serves a client's watch. The client receives each matching change exactly once and in order, or else the watch is closed. */
-function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: WatchSink): () => void {
-  const cache = cacheOf(kernel, def);
+function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sink: WatchSink): () => void {
+  const cache = cacheOf(ctx, def);
   const timers: Timer[] = [];
   let unsubscribe = () => {};
   let unsubscribeFlush = () => {};
@@ -103,13 +102,13 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
   const views = new ViewQueue(def, {
     flush: () => sink.flush(),
     end(error) {
-      if (error !== undefined) kernel.log.warn("closing a watch because its objects can't be converted", { resource: def.resource, error });
+      if (error !== undefined) ctx.log.warn("closing a watch because its objects can't be converted", { resource: def.resource, error });
       end();
     },
   });
   const bookmark = () => {
     // This server can be behind another one that has served the client before.
-    if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, kernel.store.revision), false);
+    if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, ctx.store.revision), false);
   };
   const deliver = (change: Change, entry: Entry, previous: Entry | undefined) => {
     const event = stopped ? undefined : visible(plan.filter, change, entry, previous);
@@ -119,12 +118,12 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
     if (sink.overflowing) end();
   };
   try {
-    unsubscribeRestored = kernel.store.onRestored(({ status }) => {
+    unsubscribeRestored = ctx.store.onRestored(({ status }) => {
       sink.error(status);
       end();
     });
     if (plan.initial) {
-      from = kernel.store.revision;
+      from = ctx.store.revision;
       views.add(cache.scan(plan.filter.prefix), (present) => {
         if (stopped) return;
         for (const entry of present) if (plan.filter.matches(entry)) sink.event("ADDED", entry);
@@ -137,7 +136,7 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
       if (!entry.key.startsWith(plan.filter.prefix)) return;
       try {
         if (views.unchanged) return deliver(change, entry, previous);
-        views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => deliver(change, now!, before));
+        views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => now && deliver(change, now, before));
       } catch (error) {
         // The value can't be read. The client learns that from its next list.
         end();
@@ -154,19 +153,19 @@ function startWatch(kernel: Kernel, def: ResourceDefinition, plan: Plan, sink: W
   sink.flush();
   dirty = false;
   unsubscribeRetired = def.custom?.onRetired?.(end) ?? (() => {});
-  unsubscribeFlush = kernel.store.onReached(() => {
+  unsubscribeFlush = ctx.store.onReached(() => {
     if (dirty) sink.flush();
     dirty = false;
   });
   timers.push(
-    kernel.clock.setTimeout(() => {
+    ctx.clock.setTimeout(() => {
       bookmark();
       end();
     }, plan.timeout_ms),
   );
   if (plan.bookmarks) {
     timers.push(
-      kernel.clock.setInterval(() => {
+      ctx.clock.setInterval(() => {
         bookmark();
         sink.flush();
       }, BOOKMARK_PERIOD_MS),

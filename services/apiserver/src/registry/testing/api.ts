@@ -3,12 +3,12 @@ import type { Call } from "../../request/call.ts";
 import type { EventType, Reply, StoredObject, WatchSink } from "../../request/reply.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
 import { dispatch, type SpecialOperations } from "../dispatch.ts";
-import { kernelRig } from "./kernel.ts";
+import { serverRig } from "./rig.ts";
 
 /** A server's registry without network, authentication and authorization. */
 export function apiRig(special: SpecialOperations = new Map()) {
-  const rig = kernelRig();
-  const { kernel } = rig;
+  const rig = serverRig();
+  const { kernel: ctx } = rig;
 
   const send = (method: string, uri: string, body?: object, contentType = "application/json"): Promise<Reply> => {
     const { pathname, searchParams } = new URL(uri, "http://server");
@@ -23,7 +23,7 @@ export function apiRig(special: SpecialOperations = new Map()) {
       annotations: {},
       body: async () => bytes,
     };
-    return dispatch(kernel, special, call as unknown as Call);
+    return dispatch(ctx, special, call as unknown as Call);
   };
 
   /** Sends a request. Returns the object or the list's items, or the error's reason and message. */
@@ -110,7 +110,7 @@ export class ConversionWebhook {
 }
 
 /** Serves the kind Host, whose objects are stored as v1. The webhook converts them into v2. */
-export function serveHosts({ kernel }: Pick<ReturnType<typeof kernelRig>, "kernel">): ConversionWebhook {
+export function serveHosts({ kernel: ctx }: Pick<ReturnType<typeof serverRig>, "kernel">): ConversionWebhook {
   const webhook = new ConversionWebhook();
   const version = (name: string, storage: boolean, properties: object) => ({
     name,
@@ -130,7 +130,7 @@ export function serveHosts({ kernel }: Pick<ReturnType<typeof kernelRig>, "kerne
     },
   };
   const deps = { rules: () => undefined, converter: (): Convert => (objects, version) => webhook.convert(objects, version) };
-  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps)) kernel.definitions.add(definition);
+  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps)) ctx.definitions.add(definition);
   return webhook;
 }
 

@@ -24,14 +24,14 @@ export interface ServicesOptions {
 /** A server whose Services get addresses, node ports and quota. */
 export function servicesRig({ random, hard, cidr, ports, before = [], after = [] }: ServicesOptions) {
   const api = apiRig();
-  const { kernel, store } = api;
+  const { kernel: ctx, store } = api;
   store.seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs: [cidr] } });
   const used = Object.fromEntries(Object.keys(hard).map((each) => [each, "0"]));
   store.seed("resourcequotas", { metadata: { name: "a", namespace: "ns" }, spec: { hard }, status: { hard, used } });
-  const nodePorts = new Allocator(kernel.store, random, numberRecords("node-ports"), ports);
-  const hook = serviceHook({ families: ["IPv4"], addresses: new ServiceAddresses({ ...kernel, random }), ports: nodePorts });
-  Object.assign(kernel, {
-    admission: createAdmission([...before, resourceQuota(kernel), ...after]),
+  const nodePorts = new Allocator(ctx.store, random, numberRecords("node-ports"), ports);
+  const hook = serviceHook({ families: ["IPv4"], addresses: new ServiceAddresses({ ...ctx, random }), ports: nodePorts });
+  Object.assign(ctx, {
+    admission: createAdmission([...before, resourceQuota(ctx), ...after]),
     hooks: new Map([["services", hook]]),
   });
   const recorded = (resource: string, pool = "") =>

@@ -3,14 +3,14 @@ import { conflict, MODIFIED, notFound } from "../../request/errors.ts";
 import { type Attempt, compareAndSwap as swapKey } from "../../storage/compare-and-swap.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { keyOf } from "../../storage/keys.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 
 /**
  * Changes an object of a kind by compare-and-swap (see storage/compare-and-swap.ts).
  * @throws ApiError NotFound; ApiError Conflict after too many conflicts; any error of `attempt`
  */
 export function compareAndSwap<T>(
-  { store }: Pick<Kernel, "store">,
+  { store }: Pick<ServerContext, "store">,
   def: ResourceDefinition,
   namespace: string,
   name: string,

@@ -27,7 +27,7 @@ import { entryReply, type Reply } from "../../request/reply.ts";
 import { hookOf } from "../../storage/hooks.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
-import { type Kernel, writeContext } from "../kernel.ts";
+import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
@@ -37,18 +37,18 @@ import { validated, withLimitedRegexes } from "./validated.ts";
 /** How many generated names are tried when others already have them (upstream since 1.30). */
 const GENERATED_NAMES_MAX = 8;
 
-export async function create(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function create(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   if (call.info.name !== "" || (def.namespaced && call.info.namespace === "")) throw methodNotAllowed();
   const options = writeOptions(call);
   const body = await call.body();
-  const pace = pacer(kernel.clock);
+  const pace = pacer(ctx.clock);
   const decoded = decodeBody(def, body, decodeOptionsOf(call, options));
   call.warnings.push(...decoded.warnings);
   // This comes first, because it adds the metadata that a custom resource may lack.
   checkIdentity(def, decoded.object, { namespace: call.info.namespace });
   removeSystemFields(decoded.object.metadata);
   await pace();
-  return createObject(kernel, call, def, decoded, options);
+  return createObject(ctx, call, def, decoded, options);
 }
 
 export function decodeOptionsOf(call: Call, options: WriteOptions) {
@@ -59,14 +59,14 @@ export function decodeOptionsOf(call: Call, options: WriteOptions) {
  * Creates an object that an update or a server-side apply was sent for, but that doesn't exist yet.
  * @throws ApiError Forbidden if the user may only update or patch such objects
  */
-export function createInstead(...[kernel, call, def, decoded, options]: Parameters<typeof createObject>): Promise<Reply> {
+export function createInstead(...[ctx, call, def, decoded, options]: Parameters<typeof createObject>): Promise<Reply> {
   const info = { ...call.info, verb: "create" };
-  const decision = kernel.authorizer.authorize(attributesOf(call.user, info, call.query));
+  const decision = ctx.authorizer.authorize(attributesOf(call.user, info, call.query));
   if (!decision.allowed) throw accessDenied(call.user, info, decision.reason);
   checkVersion(decoded.object.metadata);
   // The client may still have the version of an object that was deleted in the meantime. A dry run shows it again, as in upstream.
   if (!options.dryRun) delete decoded.object.metadata.resourceVersion;
-  return createObject(kernel, call, def, decoded, options);
+  return createObject(ctx, call, def, decoded, options);
 }
 
 /** @throws ApiError without a reason if the version isn't a number */
@@ -77,7 +77,7 @@ export function checkVersion({ resourceVersion }: ObjectMeta): void {
 
 /** Creates an object that is already decoded. */
 async function createObject(
-  kernel: Kernel,
+  ctx: ServerContext,
   call: Call,
   def: ResourceDefinition,
   decoded: Pick<Decoded, "object">,
@@ -87,7 +87,7 @@ async function createObject(
   const generated = !object.metadata.name && !!object.metadata.generateName;
   for (let attempt = 1; ; attempt++) {
     try {
-      return await reserving((reservation) => createOnce(kernel, call, def, generated ? cloneJson(object) : object, options, reservation));
+      return await reserving((reservation) => createOnce(ctx, call, def, generated ? cloneJson(object) : object, options, reservation));
     } catch (error) {
       if (!generated || !isAlreadyExists(error) || attempt >= GENERATED_NAMES_MAX) throw error;
     }
@@ -95,7 +95,7 @@ async function createObject(
 }
 
 async function createOnce(
-  kernel: Kernel,
+  ctx: ServerContext,
   call: Call,
   def: ResourceDefinition,
   object: KubeObject,
@@ -103,8 +103,8 @@ async function createOnce(
   reservation: Reservation,
 ): Promise<Reply> {
   const { namespace } = call.info;
-  const pace = pacer(kernel.clock);
-  const context = writeContext(kernel, namespace, call);
+  const pace = pacer(ctx.clock);
+  const context = writeContext(ctx, namespace, call);
   const attributes = admissionAttributes(call, {
     operation: "CREATE",
     definition: def,
@@ -122,32 +122,33 @@ async function createOnce(
   if (!options.applied && spansVersions(def, object)) await trackAcrossVersions(def, object, undefined, write);
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await pace();
-  await kernel.admission.mutate(attributes, object, undefined);
+  await ctx.admission.mutate(attributes, object, undefined);
   await pace();
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeCreate(def, object, context));
-  const draft = await validated(kernel, def, object, undefined, attributes, validate);
+  const draft = await validated(ctx, def, object, undefined, attributes, validate);
   await pace();
-  await kernel.admission.validate(
+  await ctx.admission.validate(
     { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },
     draft?.object ?? object,
     undefined,
   );
   await pace();
   if (options.dryRun) {
-    if (cacheOf(kernel, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(kernel, def, object);
-    await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, undefined);
+    if (cacheOf(ctx, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(ctx, def, object);
+    await hookOf(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
-  const result = await writeObject(kernel, def, object, { reservation, mayDropManagers: !options.applied, draft });
-  if (!result.ok) throw taken(kernel, def, object);
+  const result = await writeObject(ctx, def, object, { reservation, mayDropManagers: !options.applied, draft });
+  if (!result.ok) throw taken(ctx, def, object);
   return entryReply(201, def, await viewOf(def, result.entry));
 }
 
-function taken(kernel: Kernel, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
-  const error = alreadyExists(def, metadata.name!);
-  if (cacheOf(kernel, def).get(keyOf(def, metadata.namespace ?? "", metadata.name!))?.object.metadata.deletionTimestamp)
+function taken(ctx: ServerContext, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
+  const name = metadata.name!;
+  const error = alreadyExists(def, name);
+  if (cacheOf(ctx, def).get(keyOf(def, metadata.namespace ?? "", name))?.object.metadata.deletionTimestamp)
     error.status.message = `object is being deleted: ${error.status.message}`;
   return error;
 }

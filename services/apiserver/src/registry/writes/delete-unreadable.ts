@@ -4,7 +4,7 @@ import type { Call } from "../../request/call.ts";
 import { forbidden } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 
 export const IGNORE_READ_ERROR = "ignoreStoreReadErrorWithClusterBreakingPotential";
 const VERB = "unsafe-delete-ignore-read-errors";
@@ -23,20 +23,20 @@ export function checkIgnoreReadError(options: DeleteOptionsBody, errors: FieldEr
  * after it, and the user needs a permission of its own.
  * @throws ApiError Invalid if the object can be read, or doesn't exist
  */
-export async function removeUnreadable(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function removeUnreadable(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   call.annotations["apiserver.k8s.io/unsafe-delete-ignore-read-error"] = "";
   const { group, resource } = def;
-  const decision = kernel.authorizer.authorize(checkOf(call.user, VERB, { group, resource, namespace, name }));
+  const decision = ctx.authorizer.authorize(checkOf(call.user, VERB, { group, resource, namespace, name }));
   if (!decision.allowed) throw forbidden(def, name, `not permitted to do ${JSON.stringify(VERB)}, reason: ${decision.reason}`);
-  await kernel.store.fresh();
-  const value = cacheOf(kernel, def).unreadableValues.get(keyOf(def, namespace, name));
+  await ctx.store.fresh();
+  const value = cacheOf(ctx, def).unreadableValues.get(keyOf(def, namespace, name));
   if (!value) {
     const errors = new FieldErrors();
     errors.invalid(IGNORE_READ_ERROR, true, "is exclusively used to delete corrupt object(s), try again by removing this option");
     throw invalidError(group, resource, name, errors);
   }
-  await kernel.store.remove(value.kv.key.toString(), value.kv.modRevision);
+  await ctx.store.remove(value.kv.key.toString(), value.kv.modRevision);
   const status = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details: { name, kind: def.kind }, code: 200 };
   return { type: "object", code: 200, definition: undefined, object: status };
 }

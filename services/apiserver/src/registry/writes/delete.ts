@@ -14,7 +14,7 @@ import { methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
 import { storedBytes, viewOf } from "../../storage/views.ts";
-import { type Kernel, writeContext } from "../kernel.ts";
+import { type ServerContext, writeContext } from "../context.ts";
 import { checkDryRun, integerOf, invalidOptions } from "../options.ts";
 import { list } from "../reads/list.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
@@ -54,12 +54,12 @@ export interface Deletion {
   removed: boolean;
 }
 
-export async function remove(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function remove(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const { options, dryRun } = await deleteOptions(call, def);
-  if (options[IGNORE_READ_ERROR]) return removeUnreadable(kernel, call, def);
-  const deletion = await deleteObject(kernel, call, def, namespace, name, options, dryRun);
+  if (options[IGNORE_READ_ERROR]) return removeUnreadable(ctx, call, def);
+  const deletion = await deleteObject(ctx, call, def, namespace, name, options, dryRun);
   // With 202 Accepted, the object stays until its dependents are deleted.
   const code = !deletion.removed && options.orphanDependents === false ? 202 : 200;
   if (!deletion.removed || RETURNS_OBJECT.has(def.resource)) return { type: "object", code, definition: def, object: deletion.object };
@@ -121,7 +121,7 @@ export function checkDeleteOptions(options: DeleteOptionsBody): void {
 }
 
 export async function deleteObject(
-  kernel: Kernel,
+  ctx: ServerContext,
   call: Pick<Call, "user" | "warnings" | "annotations">,
   def: ResourceDefinition,
   namespace: string,
@@ -132,27 +132,27 @@ export async function deleteObject(
   const admit = (live: KubeObject) =>
     reserving((reservation) => {
       const attributes = admissionAttributes(call, { operation: "DELETE", definition: def, namespace, name, dryRun, reservation });
-      return kernel.admission.validate({ ...attributes, deleteOptions: options }, undefined, live);
+      return ctx.admission.validate({ ...attributes, deleteOptions: options }, undefined, live);
     });
-  return compareAndSwap<Deletion>(kernel, def, namespace, name, async (stored) => {
+  return compareAndSwap<Deletion>(ctx, def, namespace, name, async (stored) => {
     const live = (await viewOf(def, stored)).object;
-    const { action, object } = beforeDelete(def, live, options, writeContext(kernel, namespace, call));
+    const { action, object } = beforeDelete(def, live, options, writeContext(ctx, namespace, call));
     // Upstream skips admission during a grace period. But the response contains the object, which a kubelet may only see if it is its own.
     await admit(live);
     if (action === "none") return { result: { object, removed: false }, unchanged: true };
     if (dryRun) return { result: { object, removed: action === "remove" } };
     if (action === "mark") {
-      const marked = await kernel.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
+      const marked = await ctx.store.swap(stored.key, stored.revision, await storedBytes(def, object), stored.lease);
       if (!marked.ok) return { newer: marked.current };
       return { result: { object: (await viewOf(def, marked.entry)).object, removed: false } };
     }
-    const removed = await removeObject(kernel, def, stored, live);
+    const removed = await removeObject(ctx, def, stored, live);
     if (!removed.ok) return { newer: removed.current };
     return { result: { object, removed: true } };
   });
 }
 
-export async function removeCollection(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function removeCollection(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace } = call.info;
   // A collection is only deleted in one namespace, as in upstream.
   if (def.namespaced && namespace === "") throw methodNotAllowed();
@@ -163,12 +163,12 @@ export async function removeCollection(kernel: Kernel, call: Call, def: Resource
     throw invalidOptions("DeleteOptions", errors);
   }
   // With a limit, only the objects of that page are deleted.
-  const page = await list(kernel, call, def);
+  const page = await list(ctx, call, def);
   const queue = page.entries.values();
   const worker = async () => {
     for (const entry of queue) {
       try {
-        await deleteObject(kernel, call, def, namespace, entry.object.metadata.name!, options, dryRun);
+        await deleteObject(ctx, call, def, namespace, entry.object.metadata.name!, options, dryRun);
       } catch (error) {
         if (!isNotFound(error)) throw error;
       }

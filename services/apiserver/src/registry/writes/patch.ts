@@ -15,7 +15,7 @@ import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { createInstead } from "./create.ts";
@@ -29,15 +29,15 @@ const TYPES: Record<string, PatchType> = {
 };
 export const APPLY = "application/apply-patch+yaml";
 
-export async function patch(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function patch(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace, name } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const contentType = mediaType(call.contentType);
-  if (contentType === APPLY) return apply(kernel, call, def, writeOptions(call, true));
+  if (contentType === APPLY) return apply(ctx, call, def, writeOptions(call, true));
   const type = patchTypeOf(contentType, def);
   const options = writeOptions(call);
   const body = await call.body();
-  return modify(kernel, call, def, options, (current) => {
+  return modify(ctx, call, def, options, (current) => {
     const warn = (problem: string) => call.warnings.push(problem);
     const { object, warnings } = applyPatch(def, current, { type, body, fieldValidation: options.fieldValidation, warn });
     call.warnings.push(...warnings);
@@ -63,7 +63,7 @@ export function patchTypeOf(contentType: string, def?: ResourceDefinition): Patc
   throw def?.custom ? apiError("UnsupportedMediaType", unknown) : apiError("UnsupportedMediaType", "415: Unsupported Media Type", {});
 }
 
-async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Reply> {
+async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Reply> {
   const { namespace, name, subresource } = call.info;
   const body = await call.body();
   const request = {
@@ -79,23 +79,23 @@ async function apply(kernel: Kernel, call: Call, def: ResourceDefinition, option
     return { object, applied: true };
   };
   const update = () =>
-    modify(kernel, call, def, options, (current) => {
-      const timed = { ...request, now_ms: kernel.clock.now() };
+    modify(ctx, call, def, options, (current) => {
+      const timed = { ...request, now_ms: ctx.clock.now() };
       if (spansVersions(def, current)) return applyAcrossVersions(def, current, timed).then(accepted);
-      return applyInSteps(def, current, timed, pacer(kernel.clock)).then(accepted);
+      return applyInSteps(def, current, timed, pacer(ctx.clock)).then(accepted);
     });
   if (subresource !== "") return update();
   const create = async () => {
-    const { object, warnings } = await applyInSteps(def, undefined, { ...request, now_ms: kernel.clock.now() }, pacer(kernel.clock));
+    const { object, warnings } = await applyInSteps(def, undefined, { ...request, now_ms: ctx.clock.now() }, pacer(ctx.clock));
     call.warnings.push(...warnings);
     // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;
     if (uid) throw conflict(def, name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`);
     checkIdentity(def, object, { namespace, name });
-    return createInstead(kernel, call, def, { object }, { ...options, applied: true });
+    return createInstead(ctx, call, def, { object }, { ...options, applied: true });
   };
-  await kernel.store.fresh();
-  if (cacheOf(kernel, def).get(keyOf(def, namespace, name))) return upsert(update, create);
+  await ctx.store.fresh();
+  if (cacheOf(ctx, def).get(keyOf(def, namespace, name))) return upsert(update, create);
   return create().catch((error) => {
     if (!isAlreadyExists(error)) throw error;
     return upsert(update, create);

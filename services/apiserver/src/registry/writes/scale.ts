@@ -22,7 +22,7 @@ import { throughView } from "../../admission/admission.ts";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed, notFound, unexpected } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { getEntry } from "../reads/get.ts";
 import { decodeOptionsOf } from "./create.ts";
@@ -38,11 +38,11 @@ const NO_REPLICAS = -(2 ** 31);
 const replicasOf = (scale: KubeObject) => (scale["spec"] as { replicas?: number } | undefined)?.replicas;
 
 /** Handles get, update and patch of …/scale, which shows an object as an autoscaling/v1 Scale. */
-export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const view = def.scale;
   if (!view) throw methodNotAllowed();
   if (call.info.verb === "get") {
-    const entry = await getEntry(kernel, def, call.info.namespace, call.info.name, call.query.get("resourceVersion")).catch((error) => {
+    const entry = await getEntry(ctx, def, call.info.namespace, call.info.name, call.query.get("resourceVersion")).catch((error) => {
       throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
     });
     const problem = view.whyUnreadable?.(entry.object);
@@ -51,9 +51,9 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
   }
   const isApply = mediaType(call.contentType) === APPLY;
   const options = writeOptions(call, isApply);
-  const change = await changeOf(kernel, call, def, options);
+  const change = await changeOf(ctx, call, def, options);
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
-  const admitting: Kernel = { ...kernel, admission: throughView(kernel.admission, view, scales) };
+  const admitting: ServerContext = { ...ctx, admission: throughView(ctx.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const shown = scaleWithManagers(def, current);
     // An apply would have a conflict with this made-up number.
@@ -77,10 +77,10 @@ export async function scale(kernel: Kernel, call: Call, def: ResourceDefinition)
 /** Returns the Scale that the client wants instead of the current one, with its managers. */
 type Change = (current: KubeObject) => KubeObject;
 
-async function changeOf(kernel: Kernel, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
+async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
   const { manager, force, fieldValidation } = options;
   const body = await call.body();
-  const written = () => ({ manager, subresource: "scale", now_ms: kernel.clock.now() });
+  const written = () => ({ manager, subresource: "scale", now_ms: ctx.clock.now() });
   const accepted = ({ object, warnings }: Decoded): KubeObject => {
     call.warnings.push(...warnings);
     checkIdentity(def, object, call.info);

@@ -6,7 +6,7 @@ import type { CompanionWrite, EtcdStore, WriteResult } from "../../storage/etcd-
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
 import { storedBytes } from "../../storage/views.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 
 /** etcd allows 128 changes in a transaction by default. Only Services with very many node ports need more. */
 const COMPANIONS_MAX = 100;
@@ -30,13 +30,13 @@ interface Write {
  * @returns the newer entry on a conflict
  */
 export async function writeObject(
-  kernel: Pick<Kernel, "store" | "hooks">,
+  ctx: Pick<ServerContext, "store" | "hooks">,
   def: ResourceDefinition,
   object: KubeObject,
   { stored, old, reservation, mayDropManagers, draft }: Write = {},
 ): Promise<WriteResult> {
-  const { store } = kernel;
-  const hook = hookOf(kernel.hooks, def);
+  const { store } = ctx;
+  const hook = hookOf(ctx.hooks, def);
   const key = stored?.key ?? keyOf(def, object.metadata.namespace ?? "", object.metadata.name!);
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
@@ -52,7 +52,7 @@ export async function writeObject(
   } catch (error) {
     const { managedFields, ...metadata } = object.metadata;
     if (!mayDropManagers || !managedFields || !isTooLarge(error)) throw error;
-    return writeObject(kernel, def, { ...object, metadata }, { stored, old, reservation });
+    return writeObject(ctx, def, { ...object, metadata }, { stored, old, reservation });
   }
 }
 
@@ -62,14 +62,14 @@ export async function writeObject(
  * @returns the revision of the deletion, or the newer entry if another client has written the object first
  */
 export function removeObject(
-  kernel: Pick<Kernel, "store" | "hooks">,
+  ctx: Pick<ServerContext, "store" | "hooks">,
   def: ResourceDefinition,
   { key, revision }: Entry,
   object: KubeObject,
 ): ReturnType<EtcdStore["remove"]> {
-  const { store } = kernel;
+  const { store } = ctx;
   return retryOnRecordConflict(store, revision, async () => {
-    const companions = (await hookOf(kernel.hooks, def)?.beforeRemove?.(object)) ?? [];
+    const companions = (await hookOf(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
     return withCompanions(store, companions, (together) => store.remove(key, revision, together));
   });
 }

@@ -29,13 +29,13 @@ test("an update with another UID is a conflict, because it targets a deleted obj
 });
 
 test("some kinds can be created by an update, if the user may create them, and some reject updates without a resourceVersion", async () => {
-  const { ask, kernel } = apiRig();
+  const { ask, kernel: ctx } = apiRig();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/ns/leases";
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "l", namespace: "ns" }, spec: {} };
-  const { authorize } = kernel.authorizer;
-  kernel.authorizer.authorize = ({ verb }) => ({ allowed: false, denied: false, reason: verb });
+  const { authorize } = ctx.authorizer;
+  ctx.authorizer.authorize = ({ verb }) => ({ allowed: false, denied: false, reason: verb });
   assert.match(await ask("PUT", `${leases}/l`, lease), /^Forbidden: .* cannot create resource "leases"/);
-  kernel.authorizer.authorize = authorize;
+  ctx.authorizer.authorize = authorize;
   assert.ok((await ask("PUT", `${leases}/l`, lease)).metadata.uid);
   assert.match(
     await ask("PUT", `${leases}/l`, lease),

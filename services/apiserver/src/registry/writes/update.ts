@@ -27,7 +27,7 @@ import type { Entry } from "../../storage/entry.ts";
 import { hookOf } from "../../storage/hooks.ts";
 import { keyOf, upstreamKey } from "../../storage/keys.ts";
 import { viewOf } from "../../storage/views.ts";
-import { type Kernel, writeContext } from "../kernel.ts";
+import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
@@ -48,7 +48,7 @@ export type Transform = (
   current: KubeObject,
 ) => Promise<{ object: KubeObject; applied?: boolean }> | { object: KubeObject; applied?: boolean };
 
-export async function update(kernel: Kernel, call: Call, def: ResourceDefinition): Promise<Reply> {
+export async function update(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const { namespace, name, subresource } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
   const options = writeOptions(call);
@@ -62,7 +62,7 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
     return decoded.object;
   };
   // An attempt to write the object changes it, so further attempts read the body again.
-  const pace = pacer(kernel.clock);
+  const pace = pacer(ctx.clock);
   let unused: KubeObject | undefined = read(call.warnings);
   await pace();
   const next = () => {
@@ -70,13 +70,13 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
     unused = undefined;
     return { object };
   };
-  const write = () => modify(kernel, call, def, options, next);
+  const write = () => modify(ctx, call, def, options, next);
   if (!def.strategy.allowCreateOnUpdate || subresource !== "") return write();
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
     if (uid) throw uidMismatch(def, name, upstreamKey(def, keyOf(def, namespace, name), options.dryRun), uid, "");
-    return createInstead(kernel, call, def, decoded, options);
+    return createInstead(ctx, call, def, decoded, options);
   });
 }
 
@@ -84,7 +84,7 @@ export async function update(kernel: Kernel, call: Call, def: ResourceDefinition
  * Updates an object. `transform` returns the new version, which then passes defaulting, admission and validation like any update.
  */
 export async function modify(
-  kernel: Kernel,
+  ctx: ServerContext,
   call: Call,
   def: ResourceDefinition,
   options: WriteOptions,
@@ -92,15 +92,15 @@ export async function modify(
 ): Promise<Reply> {
   const { namespace, name } = call.info;
   const warnings = call.warnings.length;
-  return compareAndSwap(kernel, def, namespace, name, (stored) => {
+  return compareAndSwap(ctx, def, namespace, name, (stored) => {
     // The client gets only the warnings of the last attempt.
     call.warnings.length = warnings;
-    return reserving((reservation) => attemptUpdate(kernel, call, def, options, transform, stored, reservation));
+    return reserving((reservation) => attemptUpdate(ctx, call, def, options, transform, stored, reservation));
   });
 }
 
 async function attemptUpdate(
-  kernel: Kernel,
+  ctx: ServerContext,
   call: Call,
   def: ResourceDefinition,
   options: WriteOptions,
@@ -110,7 +110,7 @@ async function attemptUpdate(
 ): Promise<Attempt<Reply>> {
   const { namespace, name, subresource } = call.info;
   const entry = await viewOf(def, stored);
-  const pace = pacer(kernel.clock);
+  const pace = pacer(ctx.clock);
   // Strategies copy parts of the old object into the new one and modify them.
   // So this is a copy, since other requests read the same cached entry.
   const hasUnset = UNSET.some((text) => entry.json.includes(text));
@@ -120,7 +120,7 @@ async function attemptUpdate(
   await pace();
   const { dryRun } = options;
   checkPreconditions(def, object, upstreamKey(def, stored.key, dryRun), old, call.info);
-  const context = writeContext(kernel, namespace, call);
+  const context = writeContext(ctx, namespace, call);
   const attributes = admissionAttributes(call, { operation: "UPDATE", definition: def, namespace, name, subresource, dryRun, reservation });
   applyDefaults(def, object);
   const write = { manager: options.manager, now_ms: context.now_ms, ...(subresource === "" ? {} : { subresource }) };
@@ -128,7 +128,7 @@ async function attemptUpdate(
   if (!applied && spansVersions(def, object, old)) await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);
   await pace();
-  await kernel.admission.mutate(attributes, object, old);
+  await ctx.admission.mutate(attributes, object, old);
   await pace();
   // A write that changes nothing keeps the times of the managers, because it isn't stored. A dry run shows the same times.
   if (dryRun && old.metadata.managedFields && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)))
@@ -136,9 +136,9 @@ async function attemptUpdate(
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context));
   if (subresource !== "") call.warnings.push(...validate());
-  const draft = subresource === "" ? await validated(kernel, def, object, old, attributes, validate) : undefined;
+  const draft = subresource === "" ? await validated(ctx, def, object, old, attributes, validate) : undefined;
   await pace();
-  await kernel.admission.validate(attributes, draft?.object ?? object, old);
+  await ctx.admission.validate(attributes, draft?.object ?? object, old);
   await pace();
   const reply = (of: KubeObject, at?: Entry): Reply => ({
     type: "object",
@@ -150,11 +150,11 @@ async function attemptUpdate(
   // If this update removes the last finalizer of a deleted object, the object can be removed now.
   const removes = old.metadata.deletionTimestamp !== undefined && finishesDeletion(def, object);
   if (dryRun) {
-    await hookOf(kernel.hooks, def)?.beforeDryRun?.(object, old);
+    await hookOf(ctx.hooks, def)?.beforeDryRun?.(object, old);
     const metadata = { ...object.metadata, resourceVersion: entry.object.metadata.resourceVersion };
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
-  if (removes) return removeReleased(kernel, def, stored, old, draft?.object ?? object, reply);
+  if (removes) return removeReleased(ctx, def, stored, old, draft?.object ?? object, reply);
   // An update that changes nothing is not written, unless the stored value is encrypted with an old key and so needs a new one, or
   // upstream would fill in defaults now.
   const isSame =
@@ -163,7 +163,7 @@ async function attemptUpdate(
   const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
   const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
-  const result = await writeObject(kernel, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
+  const result = await writeObject(ctx, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };
 }
@@ -205,14 +205,14 @@ function checkPreconditions(
 }
 
 async function removeReleased(
-  kernel: Kernel,
+  ctx: ServerContext,
   def: ResourceDefinition,
   stored: Entry,
   old: KubeObject,
   object: KubeObject,
   reply: (of: KubeObject) => Reply,
 ): Promise<Attempt<Reply>> {
-  const result = await removeObject(kernel, def, stored, old);
+  const result = await removeObject(ctx, def, stored, old);
   if (!result.ok) return { newer: result.current };
   const removed = { ...object, metadata: { ...object.metadata, resourceVersion: String(result.revision) } };
   return { result: reply(withNulls(def, removed, false)), unchanged: false };

@@ -2,7 +2,7 @@ import { isApiError, type KubeObject, type ResourceDefinition, tooLarge } from "
 import { RegexBudget, RegexBudgetError, withRegexBudget } from "@flotilla/api/custom/regex.ts";
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { cacheOf, keyOf } from "../../storage/keys.ts";
-import type { Kernel } from "../kernel.ts";
+import type { ServerContext } from "../context.ts";
 
 /**
  * Runs `validate`, and appends its warnings to `warnings`. Upstream allocates a Service's addresses and ports first, so an allocation error
@@ -10,14 +10,14 @@ import type { Kernel } from "../kernel.ts";
  * @returns for a Service, a copy with the addresses and ports that it will get. Validating admission has to see them.
  */
 export async function validated(
-  kernel: Kernel,
+  ctx: ServerContext,
   def: ResourceDefinition,
   object: KubeObject,
   old: KubeObject | undefined,
   { dryRun, warnings }: { dryRun: boolean; warnings: string[] },
   validate: () => string[],
 ): Promise<Draft | undefined> {
-  const hook = hookOf(kernel.hooks, def);
+  const hook = hookOf(ctx.hooks, def);
   const reserve = dryRun ? hook?.beforeDryRun : hook?.checkWrite;
   let found: string[];
   try {
@@ -33,7 +33,7 @@ export async function validated(
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
     // Creating an existing object must fail with AlreadyExists, not with an error about its own address being allocated.
-    const isThere = !old && cacheOf(kernel, def).get(keyOf(def, namespace, name)) !== undefined;
+    const isThere = !old && cacheOf(ctx, def).get(keyOf(def, namespace, name)) !== undefined;
     draft = await draftOf(hook, object, old, dryRun).catch((error) => {
       if (!isThere) throw error;
       return undefined;

@@ -7,7 +7,7 @@ import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHooks } from "../storage/hooks.ts";
 
 /** The dependencies that every registry operation needs. */
-export interface Kernel {
+export interface ServerContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -30,23 +30,23 @@ declare const cachesAreFilled: unique symbol;
  * A server context whose caches are synced. The server's controllers require this type, because with empty caches they would create or delete the
  * wrong objects. Only `fillCaches` returns it.
  */
-export type LoadedKernel = Kernel & { readonly [cachesAreFilled]: true };
+export type SyncedServerContext = ServerContext & { readonly [cachesAreFilled]: true };
 
 /** Lists all objects from etcd into the caches. Waits indefinitely if etcd is unavailable. */
-export async function fillCaches(kernel: Kernel): Promise<LoadedKernel> {
-  await kernel.store.start();
-  return kernel as LoadedKernel;
+export async function fillCaches(ctx: ServerContext): Promise<SyncedServerContext> {
+  await ctx.store.start();
+  return ctx as SyncedServerContext;
 }
 
 export function writeContext(
-  kernel: Kernel,
+  ctx: ServerContext,
   namespace: string,
   { user, info, warnings }: Pick<Call, "user"> & Partial<Pick<Call, "info" | "warnings">>,
 ): WriteContext {
   return {
-    now_ms: kernel.clock.now(),
-    newUid: () => uuid(kernel.random),
-    randomSuffix: (length) => randomName(kernel.random, length),
+    now_ms: ctx.clock.now(),
+    newUid: () => uuid(ctx.random),
+    randomSuffix: (length) => randomName(ctx.random, length),
     namespace,
     ...(info ? { verb: info.verb } : {}),
     ...(warnings ? { warn: (text: string) => void warnings.push(text) } : {}),

@@ -4,23 +4,23 @@ import { FakeClock } from "@flotilla/testing";
 import { alwaysAllow } from "../../authz/authorizer.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { MemoryStore } from "../../storage/testing/memory-store.ts";
-import type { Kernel, LoadedKernel } from "../kernel.ts";
+import type { ServerContext, SyncedServerContext } from "../context.ts";
 
 /** Creates what the server's own controllers need to run in tests: a fake clock, a store in memory, and no admission. */
-export function kernelRig() {
+export function serverRig() {
   const clock = new FakeClock();
   const store = new MemoryStore();
-  const kernel = {
+  const ctx = {
     clock,
     random: seededRandom(1),
     log: silentLogger,
     definitions: builtinDefinitions(),
     store: store as unknown as EtcdStore,
     authorizer: { ...alwaysAllow }, // tests may replace its decisions
-    admission: { mutate: async () => {}, validate: async () => {}, close() {} } as unknown as Kernel["admission"],
+    admission: { mutate: async () => {}, validate: async () => {}, close() {} } as unknown as ServerContext["admission"],
     hooks: new Map(),
     minRequestTimeout_seconds: 1,
-  } satisfies Kernel as Kernel as LoadedKernel; // the caches of this store are always filled
+  } satisfies ServerContext as ServerContext as SyncedServerContext; // the caches of this store are always filled
   /** Advances the clock by `delta_ms` in small steps, so that pending storage requests complete in between. */
   const run = async (delta_ms: number) => {
     for (let step = 0; step < 20; step++) {
@@ -28,5 +28,5 @@ export function kernelRig() {
       for (let answer = 0; answer < 10; answer++) await new Promise(setImmediate);
     }
   };
-  return { clock, store, kernel, run, stop: new AbortController() };
+  return { clock, store, kernel: ctx, run, stop: new AbortController() };
 }
