@@ -19,7 +19,7 @@ import type { RequestInfo } from "../request/request-info.ts";
 import { cachedChanges, cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
 import { forward, forwardUpgrade } from "../streams/forward.ts";
 import { startLocalServices } from "./autoregister.ts";
-import { AVAILABLE, checkServiceEndpoints, discoveryFailed, type Verdict } from "./availability.ts";
+import { AVAILABLE, checkServiceEndpoints, discoveryFailed, serviceOf, type Verdict } from "./availability.ts";
 import { identityHeaders } from "./identity.ts";
 import type { LegacyResource, Priorities, RemoteVersion } from "./merge.ts";
 import { AGGREGATOR_GROUP, builtinPriority, CUSTOM_PRIORITY } from "./priorities.ts";

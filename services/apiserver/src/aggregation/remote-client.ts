@@ -5,6 +5,7 @@ import { type Random, readJson } from "@flotilla/base";
 import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import type { Destination } from "../streams/forward.ts";
+import { serviceOf } from "./availability.ts";
 
 /** The client certificate by which extension servers recognize this server as their front proxy. */
 export interface ProxyClient {

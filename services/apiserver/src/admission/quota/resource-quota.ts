@@ -1,3 +1,4 @@
+import type { Stored } from "@flotilla/api";
 import {
   chargeQuota,
   type DeviceObjects,
