@@ -5,16 +5,16 @@ import type { Kinds } from "./server/kinds.ts";
 import type { Chosen } from "./server/kubeconfig.ts";
 import type { Server } from "./server/server.ts";
 
-/** What a command gets when it runs. */
+/** The context of one command invocation. */
 export interface Call<F extends Flags = Flags> {
   readonly env: Environment;
   /** The command's name as users type it, such as "kubectl create deployment". */
   readonly path: string;
   readonly args: readonly string[];
-  /** How many of the arguments stand before "--", or -1 without it. */
+  /** The number of arguments before "--", or -1 if there is none. */
   readonly dash: number;
   readonly flags: Values<F> & Omit<Values<typeof GLOBAL_FLAGS>, keyof F>;
-  /** Whether the user has given this flag. */
+  /** Whether the flag was set on the command line. */
   given(name: keyof F & string): boolean;
   readonly context: Chosen;
   readonly namespace: string;
@@ -26,7 +26,7 @@ export interface Call<F extends Flags = Flags> {
   complain(text: string): void;
 }
 
-/** A command or one of its subcommands. All of them are in commands/index.ts. */
+/** A command or subcommand. All are registered in commands/index.ts. */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Command<F extends Flags = any> {
   readonly name: string;
@@ -35,7 +35,7 @@ export interface Command<F extends Flags = any> {
   readonly summary: string;
   /** What follows the name: "(TYPE [NAME] | TYPE/NAME)". */
   readonly usage: string;
-  /** Complete command lines, each with what it does. */
+  /** Example command lines with their descriptions. */
   readonly examples?: readonly (readonly [line: string, does: string])[];
   readonly flags: F;
   readonly required?: readonly (keyof F & string)[];
@@ -44,5 +44,5 @@ export interface Command<F extends Flags = any> {
   run?(call: Call<F>): Promise<void>;
 }
 
-/** Lets the compiler find out the types of the flags. */
+/** An identity function that infers the flags' types. */
 export const command = <const F extends Flags>(definition: Command<F>): Command<F> => definition;

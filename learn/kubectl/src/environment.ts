@@ -2,68 +2,68 @@ import type { Pod } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 
-/** Everything that a command can touch. A web page, a terminal and a test each bring their own. */
+/** All I/O of a command. The browser, the CLI and tests each provide an implementation. */
 export interface Environment {
   readonly clock: Clock;
   readonly random: Random;
   readonly files: Files;
-  /** Sends requests to the API server of this context. In a web page there is only one cluster, so the context doesn't matter. */
+  /** Connects to the API server of this context. The playground has only one cluster, so it ignores the context. */
   connect(context: Context): Connection;
   /** The path of the kubeconfig in `files`. */
   readonly kubeconfig: string;
-  /** Reads the whole standard input. */
+  /** Reads all of stdin. */
   input(): Promise<string>;
-  /** The standard input as it arrives, for exec, attach and run. */
+  /** Stdin as a stream, for exec, attach and run. */
   readonly keys?: AsyncIterable<Uint8Array>;
-  /** The terminal of the standard input. Undefined if it is a file or a pipe. */
+  /** Undefined if stdin is a file or a pipe. */
   readonly terminal?: Terminal;
   print(text: string | Uint8Array): void;
   complain(text: string): void;
-  /** Lets the user's programs reach a port of a pod. Undefined where there are no such programs. */
+  /** Forwards a local port to a pod. Undefined if the environment can't listen on ports. */
   forward?(pod: Pod, port: ForwardedPort): Forwarding;
-  /** Lets the user change a text, as `kubectl edit` needs. Rejects if the editor fails. */
+  /** Opens an editor, for `kubectl edit`. Rejects if the editor fails. */
   edit?(text: string): Promise<string>;
   /** Aborts when the user presses Ctrl-C. */
   readonly signal: AbortSignal;
-  /** What commands remember for later ones, such as the kinds that the server has. */
+  /** A cache that outlives the command, for example for discovery results. */
   readonly memory: Map<string, unknown>;
 }
 
 export interface Terminal {
-  /** Lets each key arrive as it is typed, also Ctrl-C, because the program in a container handles it. Returns a function that ends this. */
+  /** Switches to raw mode, so that every key, including Ctrl-C, goes to the container. Returns a function that restores the mode. */
   takeKeys(): () => void;
 }
 
-/** Files that commands read and write. Paths are relative to the user's current folder, or begin with a slash. */
+/** The file system. Paths are absolute or relative to the working directory. */
 export interface Files {
   /** Returns undefined if there is no such file. */
   read(path: string): Promise<Uint8Array | undefined>;
   write(path: string, content: string | Uint8Array): Promise<void>;
-  /** Makes a folder, with those around it. */
+  /** Creates a directory and its parents. */
   folder(path: string): Promise<void>;
-  /** Returns the rights of a file, such as 0o755. Without it, no file is a program. */
+  /** Returns a file's permissions, such as 0o755. Without this method, no file is executable. */
   mode?(path: string): Promise<number>;
-  /** Returns the names in a folder, or undefined if this isn't a folder. */
+  /** Returns the names in a directory, or undefined if the path isn't a directory. */
   list(path: string): Promise<string[] | undefined>;
 }
 
 export interface ForwardedPort {
-  /** The port on the user's computer, or 0 for any that is free. */
+  /** The local port, or 0 for any free one. */
   readonly local: number;
   readonly remote: number;
   /** Called for each connection. */
   used(): void;
-  /** Called when the pod can't be reached any more. */
+  /** Called when the connection to the pod is lost. */
   lost(): void;
 }
 
 export interface Forwarding {
-  /** The port on the user's computer. */
+  /** The local port. */
   readonly port: number;
   close(): void;
 }
 
-/** The cluster and the user that the kubeconfig and the flags have chosen. */
+/** The cluster and user selected by the kubeconfig and flags. */
 export interface Context {
   /** The address of the API server, or "" if none is configured. */
   readonly server: string;

@@ -11,12 +11,12 @@ export class CommandError extends Error {
   }
 }
 
-/** A failure whose text is printed as it is. An empty text only sets the exit code. */
+/** An error whose message is printed without a prefix. An empty message only sets the exit code. */
 export class PlainError extends CommandError {
   override name = "PlainError";
 }
 
-/** A failure in the middle of an output. What was written until then is printed, too. */
+/** An error in the middle of printing. The output up to that point is printed too. */
 export class PartlyPrintedError extends CommandError {
   override name = "PartlyPrintedError";
   readonly printed: string;
@@ -27,7 +27,7 @@ export class PartlyPrintedError extends CommandError {
   }
 }
 
-/** Several failures at once. Each is printed on a line of its own, and the texts of plain ones have no prefix. */
+/** An aggregate of errors. Each is printed on its own line, without the "error: " prefix. */
 export class ManyErrors extends Error {
   override name = "ManyErrors";
   readonly errors: readonly unknown[];
@@ -51,7 +51,7 @@ export class ConnectionError extends Error {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Throws what has been collected: nothing, the only error, or all of them. */
+/** Throws the collected errors, if any: a single one as it is, several as an aggregate. */
 export function throwAll(errors: readonly unknown[]): void {
   if (errors.length === 0) return;
   throw errors.length === 1 ? errors[0] : new ManyErrors(errors);
@@ -99,7 +99,7 @@ function standardText(error: unknown): string | undefined {
 
 const hostOf = (server: string): string => server.replace(/^\w+:\/\//, "").replace(/\/.*$/, "");
 
-/** An object that the server has refused. Each wrong field has its own line if there are several. */
+/** Formats an Invalid error. If several fields are invalid, each gets its own line. */
 function invalidText({ status: { message = "", details } }: ApiError): string {
   const { kind = "", name = "", causes = [] } = details ?? {};
   const named = kind !== "" || name !== "";

@@ -14,10 +14,7 @@ import { suggestions } from "./suggest.ts";
 
 const KINDS = "kinds of ";
 
-/**
- * Runs a command line such as ["get", "pods"], and returns the exit code. Everything that it prints is the same as with the real
- * kubectl 1.36.
- */
+/** Runs a command line such as ["get", "pods"], and returns the exit code. The output matches that of kubectl 1.36. */
 export async function kubectl(args: readonly string[], env: Environment): Promise<number> {
   try {
     await run(args, env);
@@ -59,7 +56,7 @@ function parse(flags: Flags, tokens: readonly string[], path: string): Parsed {
   }
 }
 
-/** Finds the command that the first arguments name. Global flags may stand before it and between its parts. */
+/** Finds the command that the leading arguments name. Global flags may precede it or appear between subcommands. */
 function findCommand(args: readonly string[]): { command: Command | undefined; path: string; rest: readonly string[] } {
   let command: Command | undefined;
   let path = "kubectl";
@@ -113,7 +110,7 @@ function withoutSubcommand({ args }: Parsed, path: string, help: string, env: En
 
 async function callOf({ values, given, args, dash }: Parsed, command: Command, path: string, env: Environment): Promise<Call> {
   const own = Object.keys(command.flags);
-  const flags = values as Call["flags"]; // parseFlags has read them by these definitions
+  const flags = values as Call["flags"]; // parseFlags parsed them with these definitions
   const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) => (own.includes(name) ? [[name, flag.initial]] : []));
   const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>; // only these names are used below
   const context = choose(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);

@@ -77,6 +77,13 @@ export function parseCidr(text: string): IpRange | undefined {
   return { bits: parsed.bits, address: (parsed.value >> host) << host, prefix: Number(prefix) };
 }
 
+/** Like `parseCidr`, for constants and validated input (Go's netip.MustParsePrefix). @throws Error if the CIDR is invalid */
+export function mustParseCidr(text: string): IpRange {
+  const range = parseCidr(text);
+  if (!range) throw new Error(`invalid CIDR address: ${text}`);
+  return range;
+}
+
 export const formatCidr = ({ bits, address, prefix }: IpRange): string => `${formatIp({ bits, value: address })}/${prefix}`;
 
 /** The number of addresses in a CIDR. */

@@ -205,7 +205,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   assert.deepEqual(addresses(await lookup(port, "A", "fixed.example")), ["10.9.9.9"]);
   assert.deepEqual(events, [
     "Warning NotSupported ignored in the Corefile: plugin minimal",
-    'Warning InvalidCorefile Corefile:1: server block "nonsense" has no braces; the one before stays in use',
+    'Warning InvalidCorefile Corefile:1: server block "nonsense" has no braces; keeping the previous Corefile',
   ]);
   assert.match(await metrics.registry.metrics(), /coredns_reload_failed_total 1/);
 });

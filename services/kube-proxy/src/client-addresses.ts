@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import { type Clock, familyOf, formatCidr, type IpFamily, type Logger, parseCidr } from "@flotilla/base";
+import { type Clock, familyOf, formatCidr, type IpFamily, type Logger, mustParseCidr } from "@flotilla/base";
 import { aliasRangeOf, ClientAliases } from "@flotilla/forwarding";
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { BridgeRedirects } from "./bridge-redirects.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import type { Node } from "@flotilla/api";
-import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
+import { familyOf, formatCidr, mustParseCidr } from "@flotilla/base";
 import { inCIDR } from "./node-addresses.ts";
 
 /** A pod bridge: its pod CIDR and its MAC address. */

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { familyOf, formatCidr, type Logger, parseCidr } from "@flotilla/base";
+import { familyOf, formatCidr, type Logger, mustParseCidr } from "@flotilla/base";
 import { canHaveAliases, createSockets, Listeners } from "@flotilla/forwarding";
 import { ip, makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { ClientAddresses } from "./client-addresses.ts";

@@ -8,7 +8,7 @@ import { FaultAgent } from "./fault-agent.ts";
 /** A fake agent: a shell script that reports an effect for each task, and completion for tasks without a kind. */
 const agentThat = (reports: string) => `echo; while read -r task; do case "$task" in
   *kind*) echo '{"id":"x",${reports}}' ;;
-  *) echo '{"id":"x","struck":2,"text":"hit twice","ended":true}' ;;
+  *) echo '{"id":"x","hits":2,"text":"hit twice","ended":true}' ;;
 esac; done`;
 const AGENT = agentThat('"hits":2,"text":"hit twice"');
 

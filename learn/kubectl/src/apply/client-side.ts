@@ -16,7 +16,9 @@ export interface Applied {
   readonly outcome: "created" | "configured" | "unchanged";
 }
 
-/** Creates or changes an object so that it is as in the file. Fields that others have set stay. @throws ApiError */
+/**
+ * Client-side apply: creates the object, or patches it to match the manifest. Fields set by other writers are preserved. @throws ApiError
+ */
 export async function applyObject(call: Call, found: Found, query: Query, dryRun: boolean): Promise<Applied> {
   const wanted = { ...found, object: lastApplied(found.object) };
   const present = await readOne(call.server, found).catch((error) => {
@@ -50,7 +52,7 @@ export async function applyObject(call: Call, found: Found, query: Query, dryRun
 const neverApplied = ({ kind, name }: Found): string =>
   `Warning: resource ${kind.resource}/${name} is missing the ${LAST_APPLIED} annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically.\n`;
 
-/** A null in a file only means something for an object that exists: the field is removed. */
+/** A null in a manifest deletes a field, which only applies to existing objects. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isObject(value)) return value;
@@ -61,10 +63,10 @@ function withoutNulls(value: unknown): unknown {
   );
 }
 
-/** Returns the strategic merge patch that changes the object on the server as a command has changed its copy. */
+/** Returns the strategic merge patch from the live object to a command's modified copy. */
 export const differences = (found: Found, object: KubeObject): object => patchBetween(found, found.object, object, found.object);
 
-/** Returns the patch that `kubectl apply` sends, but for the annotation in which it remembers the object. */
+/** Returns the patch that `kubectl apply` sends, except for the last-applied annotation. */
 export const patchToApply = (found: Found, live: KubeObject): object => patchBetween(found, lastOf(live), found.object, live);
 
 function lastOf({ metadata }: KubeObject): KubeObject {
@@ -73,10 +75,10 @@ function lastOf({ metadata }: KubeObject): KubeObject {
 }
 
 function patchBetween({ kind }: Found, ...objects: [last: object, now: object, server: object]): object {
-  // Objects are compared member by member, whatever their type says.
+  // Objects are compared field by field, regardless of their type.
   const [last, now, server] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
   return threeWayPatch(findStruct(schemaOf(kind)), last, now, server);
 }
 
-/** Servers only know strategic merge patches for built-in kinds. */
+/** Servers only support strategic merge patches for built-in kinds. */
 export const patchTypeOf = ({ kind }: Pick<Found, "kind">) => (findStruct(schemaOf(kind)) ? "strategic" : "merge");

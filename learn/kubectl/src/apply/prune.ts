@@ -16,7 +16,7 @@ export const PRUNE_FLAGS = {
   "prune-allowlist": list("The kinds that --prune may delete, as GROUP/VERSION/KIND. core stands for the group without a name."),
 };
 
-/** The kinds that are pruned if the user names none. */
+/** The kinds that are pruned without --prune-allowlist. */
 const DEFAULT_KINDS = [
   ...["core/v1/ConfigMap", "core/v1/Endpoints", "core/v1/PersistentVolumeClaim", "core/v1/Pod", "core/v1/ReplicationController"],
   ...["core/v1/Secret", "core/v1/Service", "batch/v1/Job", "batch/v1/CronJob", "networking.k8s.io/v1/Ingress", "apps/v1/DaemonSet"],
@@ -38,7 +38,7 @@ export interface PruneFlags {
 }
 type PruneCall = Pick<Call, "kinds" | "server" | "env" | "complain"> & { readonly flags: PruneFlags };
 
-/** @throws CommandError if the flags don't fit together */
+/** @throws CommandError if the flags conflict */
 export function checkPrune({ all, selector, prune, "server-side": serverSide }: PruneFlags): void {
   if (all && selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
   if (!prune) return;
@@ -49,7 +49,7 @@ export function checkPrune({ all, selector, prune, "server-side": serverSide }: 
   if (serverSide) throw new CommandError("--prune is in alpha and doesn't currently work on objects created by server-side apply");
 }
 
-/** Finds the kinds of --prune-allowlist. @throws CommandError */
+/** Resolves the kinds in --prune-allowlist. @throws CommandError */
 export async function prunedKinds({ kinds, flags }: PruneCall): Promise<Kind[]> {
   const given = flags["prune-allowlist"];
   const found: Kind[] = [];
@@ -68,9 +68,9 @@ export async function prunedKinds({ kinds, flags }: PruneCall): Promise<Kind[]> 
 }
 
 /**
- * Deletes the objects that `kubectl apply` has made before and that aren't among the present ones.
- * @param namespaces where the present objects are
- * @param report is told of each object that goes
+ * Deletes previously applied objects that are no longer in the manifests.
+ * @param namespaces the namespaces of the applied objects
+ * @param report called for each pruned object
  */
 export async function prune(
   call: PruneCall,
@@ -107,7 +107,7 @@ async function pruneOne(
   report(found.object, "pruned");
 }
 
-/** kubectl writes this warning with the library that it uses for logs. */
+/** Upstream logs this warning with klog. */
 function logHeader({ env: { clock } }: PruneCall): string {
   const now = new Date(clock.now()).toISOString();
   return `W${now.slice(5, 7)}${now.slice(8, 10)} ${now.slice(11, -1)}000       1`;

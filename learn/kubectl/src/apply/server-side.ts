@@ -17,7 +17,7 @@ are the ways you can resolve this warning:
   stop managing the field (remove it from their configuration).
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
-/** Lets the server merge the object, which remembers who owns which field. @throws CommandError if others own some of them */
+/** Server-side apply. @throws CommandError if fields conflict with other managers */
 export async function applyOnServer({ server }: Pick<Call, "server">, found: Found, query: Query, force: boolean): Promise<KubeObject> {
   try {
     return await patchObject(server, found, "apply", found.object, { ...query, force });

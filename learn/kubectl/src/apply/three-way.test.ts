@@ -15,7 +15,7 @@ test("only what was applied before is removed", () => {
   assert.deepEqual(threeWayPatch(undefined, after, after, { data: { ...after.data, others: "4" } }), {});
 });
 
-test("containers are compared by their names", () => {
+test("containers are merged by name", () => {
   const [web, log] = [
     { name: "web", image: "web:1" },
     { name: "log", image: "log:1" },

@@ -1,10 +1,10 @@
 /**
- * Compares what a user has applied last time, what the user applies now, and what the server has. The result is a strategic merge patch
- * (community: strategic-merge-patch.md). Without a schema it is a merge patch, in which lists are replaced as a whole.
+ * Computes a three-way patch from the last-applied configuration, the new manifest and the live object. The result is a strategic merge
+ * patch (community: strategic-merge-patch.md). Without a schema it is a JSON merge patch, which replaces lists entirely.
  *
- *   last time  a: 1  b: 1        The user has removed b, so it is deleted.
- *   now        a: 2              The user has changed a, so it is set.
- *   server     a: 1  b: 1  c: 1  Somebody else has added c, so it stays.
+ *   last applied  a: 1  b: 1        The user removed b, so it is deleted.
+ *   manifest      a: 2              The user changed a, so it is set.
+ *   live          a: 1  b: 1  c: 1  Another writer added c, so it is kept.
  */
 import { isObject, jsonEqual } from "@flotilla/api";
 import { type Field, findStruct, type StructType } from "@flotilla/api/schema/schema.ts";
@@ -34,7 +34,7 @@ function compareMember(patch: Obj, field: Field | undefined, key: string, [last,
   } else if (server === undefined || !jsonEqual(now, server)) patch[key] = now;
 }
 
-/** With the strategy retainKeys, the server removes all members that the user doesn't name: they exclude each other. */
+/** With the retainKeys strategy, the server clears all fields that the manifest doesn't set, because they are mutually exclusive. */
 function compareObjects(field: Field | undefined, [last, now, server]: Three<Obj>): Obj {
   const schema = field?.ref === undefined ? undefined : findStruct(field.ref);
   const patch = threeWayPatch(schema, last, now, server);

@@ -40,7 +40,7 @@ export const apiResources = command({
     if (!FORMATS.includes(format)) throw noPrinter(flags.output, FORMATS.slice(1));
     if (!sortBy) throw new CommandError("--sort-by accepts only name or kind");
     const all = await kinds.all();
-    // A kind that several versions have is only shown in the first, which is the preferred one.
+    // A kind that is served in several versions is only shown in the first, the preferred version.
     const preferred = all.filter((kind) => all.find((other) => groupResource(other) === groupResource(kind)) === kind);
     const shown = preferred
       .filter(({ verbs }) => verbs.length > 0 && flags.verbs.every((verb) => verbs.includes(verb)))
@@ -64,7 +64,7 @@ export const apiResources = command({
   },
 });
 
-/** The kind as the API's type APIResource has it. */
+/** Converts a kind to an APIResource. */
 const resourceOf = ({ resource, singular, namespaced, group, version, kind, verbs, shortNames, categories }: Kind): object => ({
   ...{ name: resource, singularName: singular, namespaced, ...(group && { group }), version, kind, verbs },
   ...(shortNames.length > 0 && { shortNames }),

@@ -50,13 +50,13 @@ export const autoscale = command({
       if (flags["dry-run"] === "client") return report(made, "created");
       const body = flags["save-config"] ? lastApplied(made) : made;
       const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
-      // If this fails, upstream tries the API's first version, and then often only says "empty input".
+      // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty input".
       report(await server.ask(path, { method: "POST", body, query: writeQuery(call) }), "autoscaled");
     });
   },
 });
 
-/** @throws CommandError if flags are wrong */
+/** @throws CommandError if the flags are invalid */
 function metricsOf({ flags }: AutoscaleCall): object[] {
   const { min, max, cpu, memory } = flags;
   const percent = flags["cpu-percent"];
@@ -71,7 +71,7 @@ function metricsOf({ flags }: AutoscaleCall): object[] {
   ];
 }
 
-/** Reads "70%", "500m" or "500", which has the usual unit of the resource. @throws CommandError */
+/** Parses "70%", "500m", or "500" in the resource's default unit. @throws CommandError */
 function targetOf(given: string, resource: string, unit: string): object {
   const value = given.trim();
   if (value.endsWith("%")) {

@@ -39,7 +39,7 @@ export const cp = command({
 async function copyFrom(call: CopyCall, from: Remote, to: string): Promise<void> {
   const { env, path } = call;
   const pieces: Uint8Array[] = [];
-  // As upstream, it prints the messages of tar as output.
+  // As upstream, tar's stderr goes to stdout.
   await runIn(call, from, ["tar", "cf", "-", from.path], { print: (piece) => pieces.push(piece), complain: call.print });
   const instead = `${path.split(" ")[0]} exec -n ${JSON.stringify(from.namespace ?? "")} ${JSON.stringify(from.pod)} -- tar cf - ${JSON.stringify(from.path)} | tar xf -`;
   await unpack(env.files, pieces, { from: from.path, to, instead, complain: call.complain });
@@ -67,7 +67,7 @@ interface Streams {
   readonly keys?: AsyncIterable<Uint8Array>;
 }
 
-/** Runs a program in the pod that the user has named. @throws ApiError, CommandError */
+/** Runs a command in the pod. @throws ApiError, CommandError */
 async function runIn(
   call: CopyCall,
   { pod: name, namespace = call.namespace }: Remote,

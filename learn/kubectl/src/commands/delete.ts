@@ -72,7 +72,7 @@ export const remove = command({
   },
 });
 
-/** Who deletes all objects of a kind needn't know that others have deleted some of them in the meantime. */
+/** A bulk delete ignores objects that were deleted concurrently. */
 function ignoresMissing(call: DeleteCall): boolean {
   const { flags } = call;
   if (call.given("ignore-not-found")) return flags["ignore-not-found"];
@@ -86,7 +86,7 @@ function graceOf({ flags, complain }: DeleteCall): number {
   if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
   if (flags.all && flags["field-selector"] !== "") throw new CommandError("cannot set --all and --field-selector at the same time");
   let grace_s = flags.now ? 1 : flags["grace-period"];
-  // To be safe, a period of 0 without --force is one second.
+  // For safety, a grace period of 0 without --force becomes one second.
   if (grace_s === 0 && !flags.force) grace_s = 1;
   if (flags.force && grace_s < 0) grace_s = 0;
   if (flags.force && grace_s > 0) throw new CommandError("--force and --grace-period greater than 0 cannot be specified together");
@@ -109,7 +109,7 @@ async function targets(call: DeleteCall): Promise<{ found: Found[]; errors: unkn
     server,
     wanted.filter((each) => each.type === "many"),
   );
-  // An object that is deleted by name needn't be read before.
+  // An object that is deleted by name doesn't have to be fetched first.
   return {
     found: [...named.map((each) => ({ ...each, object: { metadata: {} } as Found["object"] })), ...listed.found],
     errors: listed.errors,

@@ -38,7 +38,7 @@ export const describe = command({
     const targets = await findTargets(call, args, options);
     const onlyMissing = targets.errors.length > 0 && targets.errors.every((error) => isNotFound(error));
     if (targets.found.length === 0 && onlyMissing) return byPrefix(call, targets);
-    // With several objects, events are only shown if the user asks for them.
+    // With several objects, events are only shown with an explicit --show-events.
     const several = targets.errors.length > 0 || targets.found.length > 1;
     await show(call, targets.found, [...targets.errors], flags["show-events"] && (call.given("show-events") || !several));
     if (targets.found.length > 0 || targets.errors.length > 0) return;
@@ -60,7 +60,7 @@ async function show(call: DescribeCall, found: readonly Found[], errors: unknown
   throwAll(errors);
 }
 
-/** If there is no object with this name, all are described whose names begin with it. */
+/** If no object has this exact name, describes all that have it as a prefix. */
 async function byPrefix(call: DescribeCall, { errors }: Targets): Promise<void> {
   const { args, kinds, namespace, server, flags } = call;
   const [type, prefix] = args;

@@ -48,18 +48,18 @@ export const diff = command({
   },
 });
 
-/** Lets the server apply the object without keeping it. */
+/** Applies the object as a server-side dry run. */
 function applied({ server, flags }: DiffCall, found: Found, live: KubeObject | undefined): Promise<KubeObject> {
   const query = { dryRun: "All", fieldManager: flags["field-manager"] };
   if (flags["server-side"]) return patchObject(server, found, "apply", found.object, { ...query, force: flags["force-conflicts"] });
   if (!live) return createObject(server, found, query);
   const { metadata } = found.object;
-  // kubectl remembers an object with its annotations, even if there are none. So they must not seem to be removed.
+  // The last-applied configuration always has `annotations`, even if empty, so the patch must not appear to remove them.
   const object = { ...found.object, metadata: { ...metadata, annotations: metadata.annotations ?? {} } };
   return patchObject(server, found, patchTypeOf(found), patchToApply({ ...found, object }, live), query);
 }
 
-/** Returns both objects as YAML. The values of Secrets are hidden, so that only their changes can be seen. */
+/** Returns both objects as YAML. Secret values are masked, so that the diff only shows which ones changed. */
 function textsOf(live: KubeObject | undefined, merged: KubeObject): [string, string] {
   const both = [live, merged].map((object) => {
     if (!object) return undefined;

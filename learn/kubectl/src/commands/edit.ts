@@ -63,7 +63,7 @@ async function editUntilValid(call: EditCall, found: Found): Promise<void> {
   }
 }
 
-/** Returns undefined if the server has taken the change, or else why it was wrong, as comments for the editor. */
+/** Returns undefined if the server accepted the change, or else the errors as comments for the editor. */
 async function save(call: EditCall, found: Found, object: KubeObject, edited: string): Promise<string | undefined> {
   let wanted: KubeObject;
   try {

@@ -75,11 +75,11 @@ async function fieldsOf({ flags, kinds }: EventsCall): Promise<string> {
 const timeOf = ({ series, lastTimestamp, eventTime }: Event): number =>
   Date.parse((series?.lastObservedTime ?? lastTimestamp ?? eventTime) || "0001-01-01T00:00:00Z");
 
-/** Returns a function that shows events in a table, or as the whole object that they are or are in. */
+/** Returns a function that prints events as table rows, or prints the Event or EventList in the -o format. */
 async function printerFor({ flags, env }: EventsCall): Promise<(events: readonly Event[], whole: object) => string> {
   if (flags.output !== "" || flags.template !== "") {
     const print = await printerOf(flags, env.files, [], "declared");
-    // Upstream doesn't print the names of a list, and says nothing about it.
+    // With -o name, upstream silently prints nothing for a list.
     return (_, whole) => (flags.output.toLowerCase() === "name" && "items" in whole ? "" : print(whole));
   }
   const writer = new TabWriter(TABLE);

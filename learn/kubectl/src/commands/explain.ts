@@ -60,7 +60,7 @@ export const explain = command({
   },
 });
 
-/** The name of a kind may contain dots, as in "widgets.example.com.spec". So the longest name that fits is taken. */
+/** A resource name may contain dots, as in "widgets.example.com.spec", so the longest match wins. */
 async function find(kinds: Kinds, text: string): Promise<{ kind: Kind; path: string[] }> {
   const parts = split(text, ".");
   for (let length = parts.length; length > 1; length--) {

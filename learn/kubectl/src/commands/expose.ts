@@ -57,7 +57,7 @@ export const expose = command({
   },
 });
 
-/** Where the containers of a kind are, and by which labels its pods are found. */
+/** How to get the containers and the pod selector of each kind that can be exposed. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const EXPOSABLE: Record<string, { containers(spec: any): Container[]; selector(object: any): Record<string, string> }> = {
   Pod: {
@@ -135,7 +135,7 @@ function affinity(value: string): string {
   throw new CommandError(`unknown session affinity: ${value}`);
 }
 
-/** Reads labels such as "app=web,tier=front". @throws CommandError */
+/** Parses labels such as "app=web,tier=front". @throws CommandError */
 export function labelsOf(text: string): Record<string, string> {
   return Object.fromEntries(
     text.split(",").map((spec) => {

@@ -42,7 +42,7 @@ export const get = command({
   },
 });
 
-/** @throws CommandError if the flags and arguments don't fit together */
+/** @throws CommandError if the flags and arguments conflict */
 function check(call: GetCall): void {
   const { flags, args, path } = call;
   const watching = flags.watch || flags["watch-only"];

@@ -38,8 +38,8 @@ import { version } from "./version.ts";
 import { wait } from "./wait.ts";
 
 /**
- * All commands, in the order of `kubectl --help`. Only those are here whose output is the same as that of the real kubectl. To add one,
- * write a file beside this one and a line in this list.
+ * All commands, in the order of `kubectl --help`. Only commands whose output matches the real kubectl's are listed. To add one, write a
+ * file in this directory and list it here.
  */
 export const SECTIONS: readonly Section[] = [
   { title: "Basic Commands (Beginner)", commands: [create, expose, run, set] },

@@ -122,7 +122,7 @@ async function printLog(call: LogsCall, { metadata }: Pod, container: string, qu
   }
 }
 
-/** The last line may have no end. */
+/** The last line may lack a newline. */
 async function printLines(chunks: AsyncIterable<Uint8Array>, print: (line: string) => void): Promise<void> {
   const decoder = new TextDecoder();
   let rest = "";

@@ -40,7 +40,7 @@ export const patch = command({
     const { flags, server, args, env, kinds, context } = call;
     check(call);
     const change = parse(flags["patch-file"] === "" ? flags.patch : await patchFile(call), "patch");
-    const type = flags.type.toLowerCase() as PatchType; // `check` has looked it up
+    const type = flags.type.toLowerCase() as PatchType; // `check` has validated it
     const { subresource } = flags;
     const { found, errors } = flags.local ? await readFiles(env, kinds, flags, context) : await findTargets(call, args, { subresource });
     const report = await resultPrinter(call);
@@ -85,7 +85,7 @@ function patched({ kind, object }: Found, type: PatchType, change: unknown): Kub
   return applyStrategicPatch(schema, object as never, change as never) as never; // it works on objects of any kind
 }
 
-/** Says for which kind the server doesn't know this type of patch. */
+/** Adds the patch type and kind to an UnsupportedMediaType error. */
 function withMediaType(error: unknown, type: PatchType, { kind }: Found): unknown {
   if (!isApiError(error, "UnsupportedMediaType")) return error;
   const media = { strategic: "application/strategic-merge-patch+json", merge: "application/merge-patch+json" }[type as string];

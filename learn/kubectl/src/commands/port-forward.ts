@@ -31,7 +31,7 @@ export const portForward = command({
   },
 });
 
-/** Forwards ports until the user ends this. @throws CommandError if the pod is gone */
+/** Forwards ports until the command is interrupted. @throws CommandError if the connection to the pod is lost */
 async function forward(
   { env, print, complain }: Call,
   listen: NonNullable<Call["env"]["forward"]>,

@@ -29,7 +29,7 @@ export const replace = command({
   flags: FLAGS,
   async run(given) {
     check(given);
-    // The input can only be read once.
+    // Stdin can only be read once.
     const input = given.flags.filename.includes("-") ? await given.env.input() : "";
     const call = { ...given, env: { ...given.env, input: async () => input } };
     const { flags, env, kinds, context, server } = call;
@@ -58,7 +58,7 @@ function check({ flags }: ReplaceCall): void {
   if (flags.force && flags["dry-run"] !== "none") throw new CommandError("--dry-run can not be used when --force is set");
 }
 
-/** Deletes the objects of the file as `kubectl delete` does. Those that don't exist are only created afterwards. */
+/** Deletes the manifests' objects as `kubectl delete` does, ignoring those that don't exist. */
 async function deleteFirst(call: ReplaceCall): Promise<void> {
   const initial = Object.fromEntries(Object.entries(remove.flags).map(([name, flag]) => [name, flag.initial]));
   const { filename, recursive, timeout } = call.flags;
@@ -66,7 +66,7 @@ async function deleteFirst(call: ReplaceCall): Promise<void> {
   await remove.run!({ ...(call as Call), args: [], flags: flags as never, given: (name) => name === "ignore-not-found" });
 }
 
-/** An object without a version replaces whatever is there. */
+/** An object without a resourceVersion replaces the current version. */
 async function replaceOne(call: ReplaceCall, found: Found): Promise<KubeObject> {
   const { server, flags } = call;
   const subresource = flags.subresource || undefined;

@@ -69,7 +69,7 @@ export const run = command({
   },
 });
 
-/** @throws CommandError if flags don't fit together */
+/** @throws CommandError if the flags conflict */
 function check({ flags, path }: RunCall, attach: boolean): void {
   if (!IMAGE.test(flags.image)) throw new CommandError(`Invalid image name ${JSON.stringify(flags.image)}: invalid reference format`);
   if (flags.tty && !flags.stdin) throw usageError(path, "-i/--stdin is required for containers with -t/--tty=true");
@@ -132,7 +132,7 @@ const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wa
   name,
 });
 
-/** Shows the container's output until it has ended. @throws PlainError with its exit code */
+/** Streams the container's output until it exits. @throws PlainError with its exit code */
 async function follow(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
   const wanted = await wantedOf(call, metadata.name);

@@ -10,7 +10,7 @@ import { resultPrinter, writeFlags } from "../objects/write.ts";
 import { deadline } from "../wait/deadline.ts";
 
 const POLL_MS = 1000;
-/** How long an update is tried again if others change the object at the same time. */
+/** How long an update is retried on conflicts. */
 const RETRY_MS = 5 * 60_000;
 const { "field-manager": _, ...WRITE_FLAGS } = writeFlags("");
 
@@ -84,7 +84,7 @@ async function scaleOne(call: ScaleCall, found: Found): Promise<number> {
   }
 }
 
-/** Returns the new scale if the present one is as the user has said. */
+/** Checks the preconditions against the current Scale, and returns the updated one. */
 async function checked({ flags, server }: ScaleCall, path: string): Promise<Scale> {
   const now = await server.ask<Scale>(path);
   const replicas = now.spec?.replicas ?? 0;

@@ -7,7 +7,7 @@ import { aligned, TABLE } from "../print/tab-writer.ts";
 import type { Query } from "../server/server.ts";
 
 const API = "/apis/metrics.k8s.io/v1beta1";
-/** Pods that are younger may not have been measured yet. */
+/** Younger pods may not have metrics yet. */
 const YOUNG_MS = 120_000;
 const BYTES_PER_MI = 1 << 20;
 
@@ -125,7 +125,7 @@ const pod = command({
 
 const sumOf = (lists: readonly ResourceList[]): ResourceList => lists.reduce(addResourceLists, {});
 
-/** @throws CommandError if there are pods, so that something must be wrong or is still to come */
+/** @throws CommandError if there are pods, since their metrics are then missing or not available yet */
 function checkAge(pods: readonly Stored<Pod>[], now_ms: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {

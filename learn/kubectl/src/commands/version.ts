@@ -12,7 +12,7 @@ interface Version {
 }
 
 const CLIENT: Version = { major: KUBERNETES_MAJOR, minor: KUBERNETES_MINOR, gitVersion: GIT_VERSION };
-/** Newer and older servers may behave differently. */
+/** The supported minor version skew. */
 const SKEW_MAX = 1;
 
 export const version = command({

@@ -1,12 +1,12 @@
 import type { Files } from "../environment.ts";
 import { type TarEntry, writeTar } from "./tar.ts";
 
-/** So much of an archive is sent at once. */
+/** The size of the chunks in which an archive is sent. */
 const PIECE_BYTES = 32 << 10;
 const FILE_MODE = 0o644;
 const FOLDER_MODE = 0o755;
 
-/** Returns an archive with a file or a folder of the user's, in pieces. @param name what it is called in the archive */
+/** Archives a local file or directory, and yields the archive in chunks. @param name its name in the archive */
 export async function* packFiles(files: Files, path: string, name: string): AsyncGenerator<Uint8Array> {
   const entries: TarEntry[] = [];
   for await (const entry of entriesOf(files, path, name)) entries.push(entry);
@@ -17,7 +17,7 @@ export async function* packFiles(files: Files, path: string, name: string): Asyn
 async function* entriesOf(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
   const names = await files.list(path);
   if (names) {
-    // Folders come into being with what is in them.
+    // Non-empty directories are created implicitly.
     if (names.length === 0) yield { name, type: "directory", mode: FOLDER_MODE, content: new Uint8Array() };
     for (const inner of names) yield* entriesOf(files, `${path}/${inner}`, `${name}/${inner}`);
     return;

@@ -1,6 +1,6 @@
 import { CommandError } from "../errors.ts";
 
-/** Where files are: on the user's computer or in a pod. */
+/** A local path or a path in a pod. */
 export interface Place {
   readonly pod?: string;
   readonly namespace?: string;
@@ -10,7 +10,7 @@ export interface Place {
 const FORMAT = "filespec must match the canonical format: [[namespace/]pod:]file/path";
 const withoutSlash = (path: string): string => (path === "/" ? path : path.replace(/\/$/, ""));
 
-/** Reads "FILE", "POD:FILE" or "NAMESPACE/POD:FILE". @throws CommandError */
+/** Parses "FILE", "POD:FILE" or "NAMESPACE/POD:FILE". @throws CommandError */
 export function placeOf(text: string): Place {
   const colon = text.indexOf(":");
   if (colon < 0) return { path: withoutSlash(text) };

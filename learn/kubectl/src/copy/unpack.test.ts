@@ -26,13 +26,13 @@ async function unpacked(entries: readonly TarEntry[], from: string, to: string):
   return { written, warnings };
 }
 
-test("files of a pod keep their places below the target", async () => {
+test("files from a pod keep their relative paths below the destination", async () => {
   const entries = [entry("var/log/", { type: "directory" }), entry("var/log/a"), entry("var/log/deep/b")];
   assert.deepEqual(await unpacked(entries, "/var/log", "out"), { written: ["out/a", "out/deep/b"], warnings: "" });
   assert.deepEqual(await unpacked([entry("etc/hosts")], "/etc/hosts", "hosts"), { written: ["hosts"], warnings: "" });
 });
 
-test("a hostile archive can't write elsewhere", async () => {
+test("a malicious archive can't write outside the destination", async () => {
   const { written, warnings } = await unpacked([entry("d/../../x"), entry("d/l", { type: "symlink", target: "/etc" })], "d", "out");
   assert.deepEqual(written, []);
   assert.match(warnings, /outside target destination, skipping\n.*skipping symlink: "out\/l" -> "\/etc" \(consider using "tar"\)/);

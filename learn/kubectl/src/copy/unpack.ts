@@ -7,12 +7,12 @@ export interface UnpackOptions {
   /** The path in the container from which the archive was made. */
   readonly from: string;
   readonly to: string;
-  /** The command that also copies links. */
+  /** The alternative command to suggest, which also copies symlinks. */
   readonly instead: string;
   complain(text: string): void;
 }
 
-/** Writes the files of an archive. Nothing is written outside of `to`, whatever names a hostile container gives them. @throws CommandError */
+/** Extracts an archive. Nothing is written outside `to`, whatever names a malicious container uses. @throws CommandError */
 export async function unpack(files: Files, pieces: readonly Uint8Array[], { from, to, instead, complain }: UnpackOptions): Promise<void> {
   const prefix = partsOf(from).join("/");
   let hasLink = false;
@@ -36,7 +36,7 @@ export async function unpack(files: Files, pieces: readonly Uint8Array[], { from
   }
 }
 
-/** Returns the parts of a path, as tar writes it: without a slash at the beginning, and without ".." there. */
+/** Returns a path's segments as tar writes them: without a leading slash or leading "..". */
 function partsOf(path: string): string[] {
   const parts: string[] = [];
   for (const part of path.split("/")) {

@@ -6,7 +6,7 @@ import { controllerOf } from "./pod.ts";
 import { describePodTemplate } from "./pod-template.ts";
 import { names } from "./workloads.ts";
 
-/** Longer lists of indexes are cut off behind the next one. */
+/** Longer index lists are truncated at the next comma. */
 const INDEXES_LENGTH_MAX = 50;
 
 export const job = describer<Job>({

@@ -146,7 +146,7 @@ function fieldOf(pod: Pod | undefined, path: string): string {
     "spec.nodeName": pod.spec?.nodeName,
     "spec.serviceAccountName": pod.spec?.serviceAccountName,
   };
-  // The status isn't known to upstream's converter here.
+  // Upstream's converter doesn't resolve status fields here.
   return FIELDS[path] ?? "";
 }
 

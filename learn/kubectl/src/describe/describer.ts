@@ -10,12 +10,12 @@ export interface Reader {
   list<T = KubeObject>(path: string, query?: Query): Promise<T[]>;
 }
 
-/** Describes the objects of one kind. All of them are in kinds.ts. */
+/** Describes the objects of one kind. All describers are registered in kinds.ts. */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface Describer<T = any> {
   /** The kind with its group, such as "Deployment.apps". */
   readonly kind: string;
-  /** False if events don't appear below. */
+  /** False to omit the Events section. */
   readonly events?: false;
   describe(object: T, out: Description, read: Reader): void | Promise<void>;
 }

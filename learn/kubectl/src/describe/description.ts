@@ -1,10 +1,10 @@
-/** Collects the lines of a description. The cells of a line are aligned with those of its neighbours. */
+/** Collects the lines of a description. Cells are aligned across adjacent lines. */
 import { humanDuration } from "@flotilla/api";
 import { LAST_APPLIED } from "../objects/last-applied.ts";
 import { aligned } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
 
-/** Longer annotations are cut off. */
+/** Longer annotations are truncated. */
 const ANNOTATION_LENGTH_MAX = 140;
 
 type Cell = string | number | bigint | boolean | undefined;
@@ -63,7 +63,7 @@ export class Description {
   }
 }
 
-/** Returns how long ago a moment was, such as "5m". */
+/** Returns the age of a timestamp, such as "5m". */
 export const since = (time: string | null | undefined, now_ms: number): string =>
   time ? humanDuration(now_ms - Date.parse(time)) : "<unknown>";
 

@@ -21,7 +21,7 @@ export function describeEvents(out: Description, events: readonly Event[]): void
   }
 }
 
-/** When something was seen: "5s", or "5s (x3 over 2m)". @param since returns how long ago a moment was */
+/** Formats an event's age: "5s", or "5s (x3 over 2m)". @param since returns the age of a timestamp */
 export function lastSeen({ eventTime, firstTimestamp, lastTimestamp, series, count = 0 }: Event, since: Description["since"]): string {
   const first = since(eventTime || firstTimestamp);
   if (series) return `${since(series.lastObservedTime)} (x${series.count} over ${first})`;

@@ -1,4 +1,4 @@
-/** Describes objects of kinds that have no describer of their own, such as custom resources: all fields, with titles made of their names. */
+/** The generic describer, for kinds such as custom resources. It prints all fields, with titles derived from their names. */
 import { isObject, type KubeObject } from "@flotilla/api";
 import { goText } from "../print/go-text.ts";
 import { head } from "./config.ts";

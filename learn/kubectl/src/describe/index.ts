@@ -12,7 +12,7 @@ export { Description } from "./description.ts";
 export { describePodTemplate } from "./pod-template.ts";
 export { compactRules, type PolicyRule } from "./rbac.ts";
 
-/** The annotation of a static pod's mirror with the UID that the pod's events name. */
+/** The mirror pod annotation. It holds the UID that the static pod's events refer to. */
 const MIRROR = "kubernetes.io/config.mirror";
 
 /** Returns the description of an object, as `kubectl describe` prints it. */

@@ -9,7 +9,7 @@ import { clusterRole, clusterRoleBinding, role, roleBinding } from "./rbac.ts";
 import { persistentVolume, persistentVolumeClaim, storageClass } from "./storage.ts";
 import { daemonSet, deployment, replicaSet, statefulSet } from "./workloads.ts";
 
-/** The kinds whose description isn't just a list of their fields. */
+/** The kinds that have a dedicated describer. */
 export const DESCRIBERS: readonly Describer[] = [
   ...[pod, deployment, replicaSet, statefulSet, daemonSet, job, cronJob],
   ...[service, endpoints, endpointSlice, ingress, ingressClass, networkPolicy],

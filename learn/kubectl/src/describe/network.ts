@@ -12,7 +12,7 @@ const slicesOf = (read: Reader, namespace: string | undefined, service: string |
     labelSelector: `kubernetes.io/service-name=${service}`,
   });
 
-/** Lists the first ready endpoints of a port, and how many there are besides. */
+/** Lists a port's first ready endpoints, and the number of remaining ones. */
 function endpointsText(slices: readonly EndpointSlice[], portName: string): string {
   if (slices.length === 0) return "<none>";
   const found = slices.flatMap(({ ports, endpoints }) => {

@@ -73,7 +73,7 @@ function conditions(out: Description, { spec, status }: Pod): void {
   for (const each of all) out.line(1, `${each.type} `, `${each.status} `);
 }
 
-/** "ReplicaSet/web-1", the object to which this one belongs. */
+/** The object's controller, such as "ReplicaSet/web-1". */
 export function controllerOf({ metadata }: { metadata: Pod["metadata"] }): string | undefined {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
   return owner && `${owner.kind}/${owner.name}`;

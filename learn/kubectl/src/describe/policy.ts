@@ -71,7 +71,7 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
   },
 });
 
-/** A metric is of one of five types, which differ in what is measured. Values that aren't known yet are shown as "<unknown>". */
+/** Describes a metric of any of the five source types. Values that aren't known yet are shown as "<unknown>". */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 function describeMetric(out: Description, metric: any, known: any): void {
   const source = metric.resource ?? metric.containerResource ?? metric.pods ?? metric.object ?? metric.external;

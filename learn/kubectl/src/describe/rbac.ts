@@ -33,7 +33,7 @@ interface Simple {
 
 export type PolicyRule = NonNullable<Role["rules"]>[number];
 
-/** Splits the rules into one for each resource, and then joins those that only differ in their verbs. */
+/** Splits the rules into one per resource, then merges those that differ only in their verbs. */
 export function compactRules(rules: readonly PolicyRule[]): (Simple & { resource: string })[] {
   const simple = rules.flatMap(({ apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs = [] }) => {
     const names = resourceNames.length === 0 ? [[]] : resourceNames.map((name) => [name]);

@@ -5,7 +5,7 @@ import { type Description, pairsOf, shortened } from "./description.ts";
 const ATTRIBUTE_LENGTH_MAX = 140;
 type Row = readonly [title: string, value: unknown];
 
-/** For each source of a volume its text, and what is shown of it. Values that aren't set are shown as Go's zero values. */
+/** The description and fields of each volume source. Unset fields are shown as Go's zero values. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
 const SOURCES: Record<string, (source: any) => readonly [type: string, ...rows: Row[]]> = {
   hostPath: ({ path, type }) => ["HostPath (bare host directory volume)", ["Path", path], ["HostPathType", type ?? "<none>"]],

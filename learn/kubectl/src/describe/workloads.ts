@@ -141,7 +141,7 @@ export function describeConditions(
   for (const { type, status, reason } of conditions) out.line(1, `${type} `, status, reason);
 }
 
-/** Counts the pods that belong to this object by their phase. */
+/** Counts the pods that this object controls, by phase. */
 async function podCounts(read: Reader, { metadata, spec }: ReplicaSet | DaemonSet | StatefulSet): Promise<string> {
   const labelSelector = selectorText(spec?.selector);
   const pods = await read.list<Pod>(`/api/v1/namespaces/${metadata.namespace}/pods`, { labelSelector });

@@ -6,7 +6,7 @@ const FIELD_INDENT = 3;
 const TEXT_INDENT = 5;
 const LIST_ITEM = /^(\d+\.?|-|\*)\s/;
 
-/** Puts the lines of a paragraph together and breaks them anew. Lists, empty lines and code stay as they are. */
+/** Reflows paragraphs. Lists, empty lines and code are left as they are. */
 function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = "";
@@ -34,7 +34,7 @@ function wrapped(text: string, width: number): string[] {
 const indented = (lines: readonly string[], indent: number): string =>
   lines.map((line) => `${line === "" ? "" : " ".repeat(indent) + line}\n`).join("");
 
-/** What lies behind a reference, a list or a map, or undefined if this schema has fields or a value itself. */
+/** Returns the schema behind a reference, array or map, or undefined for an object or scalar. */
 function inside(schema: Schema, document: Document): Schema | undefined {
   const target = resolved(schema, document);
   return target === schema ? (schema.items ?? valuesOf(schema) ?? (schema.properties ? undefined : schema.allOf?.[0])) : target;
@@ -42,7 +42,7 @@ function inside(schema: Schema, document: Document): Schema | undefined {
 
 function typeOf(schema: Schema, document: Document): string {
   const next = inside(schema, document);
-  // A quantity can be written as a text or as a number, which the old format doesn't tell.
+  // A quantity may be a string or a number, which the old format doesn't show.
   const type = schema.type ?? schema.oneOf?.[0]?.type ?? "";
   if (!next) return schema.properties ? "Object" : type === "object" ? "map[string]" : type;
   return (schema.items ? "[]" : valuesOf(schema) ? "map[string]" : "") + typeOf(next, document);

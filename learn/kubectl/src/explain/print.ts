@@ -3,7 +3,7 @@ import { type Document, resolved, type Schema, typeOf, valuesOf } from "./schema
 const WIDTH = 78;
 const VALUES_MAX = 4;
 
-/** Breaks lines between words, so that they have at most this many characters if their words allow it. */
+/** Word-wraps text to this width. Longer words aren't split. */
 export function wrapped(text: string, width: number): string {
   const lines = text.split("\n").map((line) => {
     let [result, last] = ["", 0];
@@ -20,8 +20,8 @@ export function wrapped(text: string, width: number): string {
 const indented = (text: string, by: number): string => text.replace(/^/gm, " ".repeat(by));
 
 /**
- * Shows a field and the fields in it.
- * @param path the names that lead to the field
+ * Explains a field and its subfields.
+ * @param path the field's path
  * @returns undefined if there is no such field
  */
 export function explained(schema: Schema, path: readonly string[], document: Document, recursive: boolean): string | undefined {

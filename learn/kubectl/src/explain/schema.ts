@@ -24,7 +24,7 @@ export interface Document {
 
 const PREFIX = "#/components/schemas/";
 
-/** Returns the schema to which a reference leads, or the schema itself. */
+/** Resolves a $ref. Other schemas are returned as they are. */
 export function resolved(schema: Schema, { components }: Document): Schema {
   const { $ref } = schema;
   return ($ref?.startsWith(PREFIX) && components?.schemas?.[$ref.slice(PREFIX.length)]) || schema;

@@ -3,15 +3,15 @@ import { parseDuration } from "@flotilla/base";
 /** A flag of a command. Its name is the key in the command's table of flags. */
 export interface Flag<T = unknown> {
   readonly initial: T;
-  /** The initial value as the help shows it. */
+  /** The default value as shown in the help. */
   readonly shown: string;
   readonly help: string;
   readonly short?: string | undefined;
   /** The value of a flag that is given without one, such as --watch. */
   readonly bare?: string;
-  /** What is printed when the flag is used although it is outdated. */
+  /** The deprecation message. */
   readonly deprecated?: string;
-  /** @throws Error with the reason, in the words of Go's parsers */
+  /** @throws Error with the message of Go's parser */
   parse(text: string, before: T | undefined): T;
 }
 
@@ -29,7 +29,6 @@ export const text = (help: string, short?: string, initial = ""): Flag<string> =
   parse: (value) => value,
 });
 
-/** A whole number. */
 export const int = (help: string, initial = 0): Flag<number> => ({ initial, help, shown: String(initial), parse: intOf });
 
 /** A duration in milliseconds, such as 5m30s. */
@@ -38,7 +37,7 @@ export const duration = (help: string, initial_ms = 0): Flag<number> => ({
   parse: durationOf,
 });
 
-/** Values with commas between them. The flag may be repeated. */
+/** A comma-separated list. The flag may be repeated. */
 export const list = (help: string, short?: string): Flag<readonly string[]> => ({
   ...{ initial: [], help, short, shown: "[]" },
   parse: (value, before = []) => [...before, ...(value === "" ? [] : value.split(","))],
@@ -61,7 +60,7 @@ function intOf(value: string): number {
   return Number(value);
 }
 
-/** @throws Error in the words of Go's time.ParseDuration */
+/** @throws Error with the message of Go's time.ParseDuration */
 export function durationOf(value: string): number {
   const duration_ms = parseDuration(value);
   if (duration_ms !== undefined) return duration_ms;

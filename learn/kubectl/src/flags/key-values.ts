@@ -16,7 +16,7 @@ export interface Sources {
   readonly "from-env-file": readonly string[];
 }
 
-/** Refuses a key that is invalid or taken. */
+/** Rejects an invalid or duplicate key. */
 export type CheckKey = (key: string, taken: ReadonlyMap<string, Uint8Array>) => void;
 
 /** Returns the value of each key. @throws CommandError */

@@ -4,17 +4,17 @@ import type { Flag, Flags } from "./flag.ts";
 
 export interface Parsed {
   readonly values: Record<string, unknown>;
-  /** The names of the flags that the user has given. */
+  /** The names of the flags that were set. */
   readonly given: ReadonlySet<string>;
   readonly args: readonly string[];
-  /** How many of the arguments stand before "--", or -1 without it. */
+  /** The number of arguments before "--", or -1 if there is none. */
   readonly dash: number;
   readonly warnings: readonly string[];
 }
 
 /**
- * Reads flags and arguments in any order, as GNU programs do.
- * @throws CommandError in the words of kubectl
+ * Parses interspersed flags and arguments, GNU style.
+ * @throws CommandError with kubectl's message
  */
 export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
   const values: Record<string, unknown> = Object.fromEntries(Object.entries(flags).map(([name, { initial }]) => [name, initial]));
@@ -51,7 +51,7 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
 interface Setting {
   name: string;
   flag: Flag;
-  /** `taken` says that the value was the next token. */
+  /** `taken` is true if the value was the next token. */
   value: { text: string; taken: boolean };
 }
 

@@ -6,7 +6,7 @@ import type { GetCall } from "./options.ts";
 
 const MORE_FORMATS = ["custom-columns", "custom-columns-file", "wide"];
 
-/** Returns the function that prints whole objects. `kubectl get` also has columns that the user chooses. @throws CommandError */
+/** Returns the printer for entire objects, including the custom-columns formats of `kubectl get`. @throws CommandError */
 export async function objectPrinter({ flags, env }: GetCall): Promise<Print> {
   const columns = await columnsOf(flags.output, flags.template, env.files);
   if (!columns) return printerOf(flags, env.files, MORE_FORMATS);

@@ -26,7 +26,7 @@ export const GET_FLAGS = {
 
 export type GetCall = Call<typeof GET_FLAGS>;
 
-/** Whether the output is a table of the server's. */
+/** Whether the output is a server-side table. */
 export const isTable = ({ flags: { output, template } }: GetCall): boolean => (output === "" && template === "") || output === "wide";
 
 export const TABLE_TYPE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";

@@ -6,7 +6,7 @@ import { sortObjects } from "../print/sort.ts";
 import { objectPrinter } from "./columns.ts";
 import type { GetCall } from "./options.ts";
 
-/** Prints whole objects. Only a single object that was named alone is printed as it is; all others come in a list. */
+/** Prints entire objects. A single named object is printed as it is, and anything else as a List. */
 export async function printObjects(call: GetCall, wanted: readonly Wanted[]): Promise<void> {
   const { flags, server } = call;
   const print = await objectPrinter(call);

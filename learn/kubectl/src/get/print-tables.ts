@@ -1,4 +1,4 @@
-/** Prints the tables that the server makes of its objects. */
+/** A server-side table and the kind of its objects. */
 
 import { ageOf, isNotFound, isObject, type KubeObject, type Table } from "@flotilla/api";
 import type { NonEmpty } from "@flotilla/base";
@@ -21,7 +21,7 @@ export async function printTables(call: GetCall, wanted: readonly Wanted[]): Pro
   const { flags, namespace } = call;
   const { tables, errors } = await readTables(call, wanted);
   const sortBy = flags["sort-by"];
-  // As upstream, which only looks into the rows of a single table.
+  // As upstream, which only sorts the rows of a single table.
   if (sortBy !== "" && tables.length > 1) throw fieldNotFound(sortBy);
   const severalKinds = new Set(tables.map(({ kind }) => kind)).size > 1;
   const blocks: string[] = [];
@@ -58,7 +58,7 @@ export function tablePrinter({ flags }: GetCall, kind: Kind, withKind: boolean):
   });
 }
 
-/** Neighbouring tables of the same kind share their headers and widths. */
+/** Adjacent tables of the same kind share their headers and widths. */
 function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
   const result: NonEmpty<KindTable>[] = [];
   for (const each of tables) {
@@ -114,7 +114,7 @@ export function asTable({ env }: GetCall, kind: Kind, answer: unknown): KindTabl
   return { kind, table: { kind: "Table", apiVersion: "meta.k8s.io/v1", metadata: {}, columnDefinitions: [...columnDefinitions], rows } };
 }
 
-/** Reads the newest state of the objects in files. */
+/** Returns references to the objects in the manifests, so that their live state can be fetched. */
 export async function wantedInFiles(call: GetCall): Promise<Wanted[]> {
   const { env, kinds, flags, context } = call;
   const { found, errors } = await readFiles(env, kinds, flags, context);

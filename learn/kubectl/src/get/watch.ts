@@ -11,7 +11,7 @@ import { asTable, tablePrinter, tableRequest } from "./print-tables.ts";
 
 type Show = (object: unknown, event: string) => string;
 
-/** Shows what is there, and then every change until the user ends the command. */
+/** Prints the current objects, then every change until the command is interrupted. */
 export async function printChanges(call: GetCall, wanted: Wanted): Promise<void> {
   const { flags, server } = call;
   const show = await shower(call, wanted);
@@ -26,7 +26,7 @@ export async function printChanges(call: GetCall, wanted: Wanted): Promise<void>
     if (wanted.type === "one") {
       const object = await readOne(server, wanted, request);
       if (!quiet) print(object, "ADDED");
-      // The server reports the object that is there once more.
+      // The watch starts with an ADDED event for the object that was just printed.
       skip = true;
     } else {
       for await (const page of readPages<Page>(server, wanted, { ...request, chunk: flags["chunk-size"] })) {

@@ -4,7 +4,7 @@ import type { Environment } from "../environment.ts";
 import { yamlText } from "../print/yaml.ts";
 import { build } from "./build.ts";
 
-/** Builds a folder of files that only exist in this test. */
+/** Builds a kustomization from in-memory files. */
 async function built(files: Record<string, string>, folder = "over"): Promise<{ text: string; warnings: string }> {
   let warnings = "";
   const list = (path: string) => {
@@ -34,7 +34,7 @@ spec:
 `,
 };
 
-test("names, labels, images and patches of an overlay reach the objects of the base, and references follow", async () => {
+test("an overlay's names, labels, images and patches apply to the base, and references are updated", async () => {
   const overlay = `resources: [../base]
 namePrefix: site-
 namespace: demo
@@ -93,7 +93,7 @@ spec:
   );
 });
 
-test("what this kubectl can't do is refused, and outdated fields are only mentioned", async () => {
+test("unsupported features are rejected, and deprecated fields only cause warnings", async () => {
   const refused = async (text: string, why: RegExp) =>
     assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), ({ message }: Error) => why.test(message), text);
   await refused("helmCharts: [{name: a}]", /can't use the field "helmCharts"/);
@@ -106,7 +106,7 @@ test("what this kubectl can't do is refused, and outdated fields are only mentio
   assert.match(warnings, /^# Warning: 'bases' is deprecated. Please use 'resources' instead/);
 });
 
-test("a misspelled field is refused at any depth, and so is a wrong pattern", async () => {
+test("a misspelled field is rejected at any depth, and so is an invalid pattern", async () => {
   const refused = (text: string, why: RegExp) => assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), why);
   await refused("configMapGenerator: [{name: a, literal: [a=b]}]", /json: unknown field "literal"/);
   await refused("resources: [../base]\npatches: [{target: {nme: web}, patch: '{}'}]", /json: unknown field "nme"/);

@@ -1,4 +1,4 @@
-/** Reads a kustomization with all that it is based on, and returns its objects. The steps and their order are those of kustomize 5. */
+/** Builds a kustomization with its bases. The steps and their order are those of kustomize 5. */
 
 import { isObject, type KubeObject } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";
@@ -17,7 +17,7 @@ import { addAffixes, setImage, setNamespace, setReplicas } from "./transform.ts"
 
 const FILES = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/** Returns the objects of a kustomization. @param folder where its file is. @throws CommandError */
+/** Returns the objects of a kustomization. @param dir the kustomization root. @throws CommandError */
 export async function build(env: Environment, folder: string): Promise<KubeObject[]> {
   const target = new Target(env, folder.replace(/(?<=.)\/+$/, ""));
   const kustomization = await target.read();
@@ -39,18 +39,18 @@ function normalized(path: string): string {
   return parts.join("/") || ".";
 }
 
-/** Upstream first takes a resource for a file and then for a folder, and says why it is neither. */
+/** Upstream tries to load a resource as a file and then as a directory, and reports both errors. */
 function notLoaded(why: string, path: string, what: "file" | "nothing"): CommandError {
   const nothing = `not a valid directory: evalsymlink failure on '${path}' : lstat ${path}: no such file or directory`;
   const reason = what === "file" ? `'${path}': file is not directory` : nothing;
   return new CommandError(`accumulating resources: accumulation err='${why}': must build at directory: ${reason}`);
 }
 
-/** A folder with a kustomization. */
+/** A kustomization root, like upstream's KustTarget. */
 class Target {
   private readonly env: Environment;
   private readonly folder: string;
-  /** The folders that have led here. */
+  /** The roots that include this one, for cycle detection. */
   private readonly above: readonly string[];
 
   constructor(env: Environment, folder: string, above: readonly string[] = []) {
@@ -79,7 +79,7 @@ class Target {
     return kustomization;
   }
 
-  /** @param resources what there is already. A component changes the objects of the kustomization that uses it */
+  /** @param resources those accumulated so far. A component modifies the objects of the kustomization that includes it */
   async build(kustomization: Kustomization, resources: readonly Resource[]): Promise<Resource[]> {
     const all = [...resources];
     for (const path of [...(kustomization.resources ?? []), ...(kustomization.bases ?? [])]) {
@@ -141,13 +141,13 @@ class Target {
     throw new CommandError("must specify one of patch and path in\n{}\n");
   }
 
-  /** Replacements can also stand in a file of their own. */
+  /** Replacements can also be in a separate file. */
   private async replacements(one: Replacement): Promise<readonly Replacement[]> {
     if (!one.path) return [one];
     return readDocuments(await this.text(one.path), one.path).flat() as Replacement[]; // they are checked when they are used
   }
 
-  /** Reads a file with objects, or a folder with a kustomization. */
+  /** Loads a manifest file or a kustomization directory. */
   private async load(path: string): Promise<Resource[]> {
     if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path))
       throw new CommandError(
@@ -193,7 +193,7 @@ class Target {
     return target;
   }
 
-  /** Returns the path of a file. A kustomization may only read files from its own folder. @throws CommandError */
+  /** Resolves a file's path. A kustomization may only read files in or below its root. @throws CommandError */
   private inside(path: string): string {
     const whole = normalized(path.startsWith("/") ? path : `${this.folder}/${path}`);
     if (this.folder !== "." && !whole.startsWith(`${this.folder}/`))

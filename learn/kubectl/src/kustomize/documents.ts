@@ -1,7 +1,7 @@
 import { parseAllDocuments } from "yaml";
 import { CommandError } from "../errors.ts";
 
-/** Reads the documents of a file as kustomize does, whose YAML is newer than that of the rest of kubectl: `n` is a text, and not false. */
+/** Parses a file's documents as YAML 1.2, as kustomize does. Unlike in the rest of kubectl, `n` is a string and not false. */
 export function readDocuments(text: string, source: string): unknown[] {
   return [parseAllDocuments(text, { version: "1.2", merge: true })].flat().flatMap((document) => {
     const [error] = document.errors;

@@ -1,11 +1,11 @@
-/** Changes fields of objects whose places are paths such as "spec/template/spec/containers/image". Lists on the way have no part in it. */
+/** Modifies fields at paths such as "spec/template/spec/containers/image". Lists along a path are traversed implicitly. */
 import { isObject } from "@flotilla/api";
 
 type Obj = Record<string, unknown>;
 
 /**
- * Replaces the values at a path. `change` gets undefined if there is none, and what it returns isn't set if it is undefined.
- * @param create whether missing objects on the way are made
+ * Replaces the values at a path. `change` gets undefined for a missing field, and returns undefined to leave it unchanged.
+ * @param create whether to create missing parent objects
  */
 export function changeFields(from: unknown, path: string, change: (value: unknown, parent: Obj) => unknown, create = false): void {
   const [name = "", ...rest] = path.split(/(?<!\\)\//);
@@ -25,7 +25,7 @@ export function changeFields(from: unknown, path: string, change: (value: unknow
   changeFields(from[key], rest.join("/"), change, create);
 }
 
-/** Where each kind has the template of its pods, and where the spec of a pod is. */
+/** The path of each kind's pod template. */
 export const TEMPLATES: Readonly<Record<string, string>> = {
   ...{ Deployment: "spec/template/", ReplicaSet: "spec/template/", DaemonSet: "spec/template/", StatefulSet: "spec/template/" },
   ...{ ReplicationController: "spec/template/", Job: "spec/template/", CronJob: "spec/jobTemplate/spec/template/" },

@@ -1,4 +1,4 @@
-/** Makes ConfigMaps and Secrets from literals and files. */
+/** Generates ConfigMaps and Secrets from literals and files. */
 
 import type { KubeObject } from "@flotilla/api";
 import { toBase64 } from "@flotilla/base";
@@ -59,7 +59,7 @@ export async function generate(
   return resource;
 }
 
-/** "key=file" and "file" both name a file beside the kustomization. Its key stays the file's own name. */
+/** Resolves the path in "key=file" or "file" against the kustomization root. The default key is the file's base name. */
 function withPath(source: string, at: (path: string) => string): string {
   const equals = source.indexOf("=");
   return equals < 0 ? `${source.split("/").at(-1)}=${at(source)}` : `${source.slice(0, equals)}=${at(source.slice(equals + 1))}`;
@@ -73,12 +73,12 @@ function addValues(object: WithData, values: ReadonlyMap<string, Uint8Array>): v
   }
 }
 
-/** Returns undefined if this is no text. */
+/** Returns undefined if the bytes aren't valid UTF-8. */
 function textIn(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    return undefined; // not valid UTF-8
+    return undefined; // binary data
   }
 }
 
@@ -108,10 +108,10 @@ export function addGenerated(resources: Resource[], made: Resource, behavior: Ge
 const LETTERS: Record<string, string> = { 0: "g", 1: "h", 3: "k", a: "m", e: "t" };
 const HASH_LENGTH = 10;
 
-/** Returns the hash of an object's content, in which letters replace what could look like a word or a number. */
+/** Returns the name suffix hash. Some hex digits are replaced, so that it can't look like a word or a number. */
 export function hashOf({ object }: Resource): string {
   const { kind, data, binaryData, type } = object as WithData;
-  // Upstream looks for the name in the wrong place, so the hash doesn't depend on it.
+  // Upstream reads the name from the wrong field, so the hash doesn't depend on it.
   const content = { kind, name: "", data: data ?? "", ...(binaryData && { binaryData }), ...(kind === "Secret" && { type }) };
   const bytes = sha256(new TextEncoder().encode(compactJson(content)));
   const hex = [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");

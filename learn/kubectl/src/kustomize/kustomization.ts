@@ -1,4 +1,4 @@
-/** What a file kustomization.yaml can contain (kustomize: api/types). */
+/** The schema of kustomization.yaml (kustomize: api/types). */
 import { isObject } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 import { readDocuments } from "./documents.ts";
@@ -104,7 +104,7 @@ export interface Kustomization {
   readonly sortOptions?: { readonly order?: "legacy" | "fifo" };
 }
 
-/** The fields that an object may have. `true` stands for any value. What is inside of a list is checked item by item. */
+/** The allowed fields of an object. `true` allows any value. Lists are checked item by item. */
 interface Fields {
   readonly [name: string]: true | Fields;
 }
@@ -145,13 +145,13 @@ const FIELDS: Record<keyof Kustomization, true | Fields> = {
   ...{ patchesStrategicMerge: true, patchesJson6902: PATCH, replacements: REPLACEMENT, sortOptions: { order: true } },
 };
 
-/** Fields that the real kubectl has, and this one hasn't. They need other programs, or are outdated. */
+/** Fields that only the real kubectl supports. They need external binaries or are deprecated. */
 const MISSING = [
   ...["vars", "crds", "openapi", "configurations", "generators", "transformers", "validators", "buildMetadata", "imageTags"],
   ...["helmCharts", "helmGlobals", "helmChartInflationGenerator", "legacySortOptions", "encoding"],
 ];
 
-/** @throws CommandError if an object has a field that doesn't exist, so that no mistake is ignored */
+/** @throws CommandError on an unknown field, so that typos aren't ignored */
 function checkFields(value: unknown, fields: Fields, path: string): void {
   if (Array.isArray(value)) for (const item of value) checkFields(item, fields, path);
   if (!isObject(value)) return;
@@ -167,7 +167,7 @@ const REPLACED: Partial<Record<keyof Kustomization, string>> = {
   ...{ bases: "resources", commonLabels: "labels", patchesJson6902: "patches", patchesStrategicMerge: "patches" },
 };
 
-/** Returns the warnings about outdated fields, in kustomize's words. */
+/** Returns kustomize's warnings about deprecated fields. */
 export const outdated = (kustomization: Kustomization): string[] =>
   Object.entries(REPLACED)
     .filter(([field]) => field in kustomization)

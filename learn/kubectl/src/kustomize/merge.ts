@@ -1,4 +1,4 @@
-/** Merges patches as kustomize does. The API server does it differently: there, new items come behind the old ones. */
+/** Merges patches as kustomize does. The API server differs: it appends new list items after the existing ones. */
 import { isObject, jsonEqual } from "@flotilla/api";
 import { type Field, findStruct, type StructType } from "@flotilla/api/schema/schema.ts";
 
@@ -37,7 +37,7 @@ function mergedList(field: Field, live: readonly unknown[], patch: readonly unkn
   const type = findStruct(field.ref);
   if ((patch as Obj[]).some((item) => item[DIRECTIVE] === "replace"))
     return patch.filter((item) => isObject(item) && item[DIRECTIVE] !== "replace");
-  /** Ports, for example, are only the same if their protocols are the same, too, as far as both have one. */
+  /** Secondary keys, such as a port's protocol, must match too if both items have them. */
   const keys = [key, ...field.listMapKeys.filter((other) => other !== key)];
   const isSame = (one: Obj, other: Obj) =>
     keys.every((name) => one[name] === other[name] || (name !== key && !(name in one && name in other)));

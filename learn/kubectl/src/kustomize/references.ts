@@ -1,9 +1,9 @@
-/** Objects that refer to others by name get the new names. */
+/** Updates name references after objects have been renamed. */
 import { isObject } from "@flotilla/api";
 import { changeFields, podSpecPath } from "./fields.ts";
 import type { Resource } from "./resource.ts";
 
-/** Where the spec of a pod names objects of each kind. */
+/** The pod spec fields that refer to each kind. */
 const IN_PODS: Readonly<Record<string, readonly string[]>> = {
   ConfigMap: [
     ...["volumes/configMap/name", "volumes/projected/sources/configMap/name"],
@@ -24,7 +24,7 @@ const WORKLOADS = ["Deployment", "ReplicaSet", "ReplicationController", "Statefu
 const ROLES = "rules/resourceNames";
 const NGINX = "metadata/annotations/nginx.ingress.kubernetes.io\\/";
 
-/** Where other objects name objects of each kind. */
+/** The fields of other objects that refer to each kind. */
 const ELSEWHERE: readonly (readonly [target: string, referrer: string, path: string])[] = [
   ...WORKLOADS.map((target) => [target, "HorizontalPodAutoscaler", "spec/scaleTargetRef/name"] as const),
   ...["ConfigMap", "Secret"].flatMap((target) => ["Role", "ClusterRole"].map((referrer) => [target, referrer, ROLES] as const)),
@@ -77,13 +77,13 @@ function fixField(referrer: Resource, target: string, path: string, resources: r
     return now ? { ...value, name: now.name, ...(now.namespace && { namespace: now.namespace }) } : value;
   };
   changeFields(referrer.object, path, (value, parent) => {
-    // A role binding says which kind of role it means.
+    // A roleRef names the kind that it refers to.
     if (path === "roleRef/name" && parent["kind"] !== target) return value;
     return changed(value);
   });
 }
 
-/** Finds the object that had this name once. If there are several, that with the same prefixes and suffixes is meant. */
+/** Finds the object that once had this name. If there are several, prefers the one with the referrer's prefixes and suffixes. */
 function findReferral(
   referrer: Resource,
   target: string,

@@ -1,4 +1,4 @@
-/** Copies values from one object into others, as the field `replacements` says. */
+/** Implements `replacements`, which copy values from one object into others. */
 
 import { cloneJson, isObject } from "@flotilla/api";
 import { assert, isNonEmpty } from "@flotilla/base";
@@ -9,11 +9,11 @@ import { isSelected } from "./select.ts";
 
 const DEFAULT_PATH = "metadata.name";
 
-/** Splits "spec.containers.[name=web].image" at its points, but not inside of brackets. */
+/** Splits "spec.containers.[name=web].image" at dots outside brackets. */
 const partsOf = (path: string): string[] =>
   (path.match(/(?:\[[^\]]*\]|\\\.|[^.])+/g) ?? []).map((part) => part.replaceAll("\\.", ".").replace(/^\[([^=\]]*)\]$/, "$1"));
 
-/** A place in an object whose value can be read and set. */
+/** A reference to a field that can be read and set. */
 interface Place {
   readonly parent: Record<string | number, unknown>;
   readonly key: string | number;
@@ -76,7 +76,7 @@ export function replaceValues(resources: readonly Resource[], replacement: Repla
     }
 }
 
-/** A number or a text stays what it is, as far as possible. */
+/** Preserves the field's type, number or string, where possible. */
 function inPlace(before: unknown, value: unknown, { delimiter, index = 0 }: FieldOptions): unknown {
   if (!delimiter)
     return typeof before === "number" && /^\d+$/.test(String(value))

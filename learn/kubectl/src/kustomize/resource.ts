@@ -7,13 +7,13 @@ interface Name {
 
 const CLUSTER_WIDE = new Set(BUILTIN_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ group, kind }) => `${group}/${kind}`));
 
-/** An object on its way through the kustomizations. It remembers its earlier names, by which other objects refer to it. */
+/** An object being transformed. It keeps its previous names, by which other objects may refer to it. */
 export class Resource {
   readonly object: KubeObject;
   readonly names: Name[];
-  /** The prefixes and suffixes that its name has got. Objects refer to those with the same ones. */
+  /** The prefixes and suffixes added to its name. References prefer objects with the same ones. */
   affixes = "";
-  /** Whether its name gets a hash of its content, so that pods notice a change. */
+  /** Whether its name gets a content hash, so that a change rolls out new pods. */
   needsHash = false;
 
   constructor(object: KubeObject) {
@@ -42,7 +42,7 @@ export class Resource {
     return CLUSTER_WIDE.has(`${this.group}/${this.kind}`);
   }
 
-  /** Whether a file means this object by its present name or an earlier one. */
+  /** Whether `other` identifies this object, by its current or a previous name. */
   isNamed(other: KubeObject): boolean {
     const { kind, apiVersion = "", metadata } = other;
     const isSame = ({ name, namespace }: Name) =>
@@ -55,7 +55,7 @@ export class Resource {
     this.object.metadata.name = name;
   }
 
-  /** Returns labels or annotations, which are made if there are none. */
+  /** Returns the labels or annotations, creating the map if needed. */
   texts(which: "labels" | "annotations"): Record<string, string> {
     const { metadata } = this.object;
     if (!isObject(metadata[which])) metadata[which] = {};

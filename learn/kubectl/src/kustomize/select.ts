@@ -13,7 +13,7 @@ function matches(pattern: string | undefined, text = ""): boolean {
   }
 }
 
-/** Whether a selector means this object. Its texts are regular expressions, and names may be earlier ones. */
+/** Whether a selector matches this object. Its fields are regular expressions, and previous names match too. */
 export function isSelected(
   resource: Resource,
   { group, version, kind, name, namespace, labelSelector, annotationSelector }: Selector,

@@ -1,6 +1,6 @@
 import type { Resource } from "./resource.ts";
 
-/** Kinds that others need come first, and those that could refuse the others come last. */
+/** Dependencies come first, and admission webhooks, which could reject other objects, come last. */
 const FIRST = [
   ...["Namespace", "ResourceQuota", "StorageClass", "CustomResourceDefinition", "ServiceAccount", "PodSecurityPolicy", "Role"],
   ...["ClusterRole", "RoleBinding", "ClusterRoleBinding", "ConfigMap", "Secret", "Endpoints", "Service", "LimitRange", "PriorityClass"],
@@ -13,7 +13,7 @@ function rank(kind: string): number {
   return first >= 0 ? first - FIRST.length : LAST.indexOf(kind) + 1;
 }
 
-/** Groups and names that are missing come behind all others. */
+/** Empty groups and names sort last. */
 const keyOf = ({ group, version, kind, now }: Resource): string =>
   [`${group || "~G"}_${version || "~V"}_${kind || "~K"}`, now.namespace || "~X", now.name || "~N"].join("|");
 

@@ -1,4 +1,4 @@
-/** The small changes that a kustomization makes to all of its objects. */
+/** The built-in transformers for namespaces, names, replicas and images. */
 import { isObject } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 import { changeFields } from "./fields.ts";
@@ -12,14 +12,14 @@ export function setNamespace(resource: Resource, namespace: string): void {
   else if (!resource.isClusterWide) object.metadata.namespace = namespace;
   if (kind === "APIService") changeFields(object, "spec/service/namespace", () => namespace, true);
   if (kind === "CustomResourceDefinition") changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
-  // Only the account that every namespace has is sure to be in this one.
+  // Only the default service account is known to exist in this namespace.
   if (/^(Cluster)?RoleBinding$/.test(kind))
     changeFields(object, "subjects", (subjects) =>
       [subjects].flat().map((one) => (isObject(one) && one["name"] === "default" ? { ...one, namespace } : one)),
     );
 }
 
-/** Kinds whose names mean something to others. */
+/** Kinds whose names are significant and must not change. */
 const FIXED_NAMES = ["CustomResourceDefinition", "APIService", "Namespace"];
 
 export function addAffixes(resource: Resource, { namePrefix = "", nameSuffix = "" }: Kustomization): void {

@@ -1,7 +1,7 @@
 import { isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 
-/** What the arguments of a command name: types such as "pods,services", with names or without. */
+/** The resource arguments of a command: types such as "pods,services", with or without names. */
 export interface Named {
   readonly types: readonly string[];
   readonly names: readonly string[];
@@ -18,7 +18,7 @@ Example resource specifications include:
 
 const distinct = (text: string): string[] => [...new Set(text.split(","))];
 
-/** Reads arguments of the form `TYPE[,TYPE…] [NAME…]` or `TYPE/NAME…`. @throws CommandError */
+/** Parses arguments of the form `TYPE[,TYPE…] [NAME…]` or `TYPE/NAME…`. @throws CommandError */
 export function readArguments(given: readonly string[]): Named {
   const types = distinct(given[0] ?? "");
   const args = given.length >= 2 && types.length > 1 ? types.flatMap((type) => given.slice(1).map((name) => `${type}/${name}`)) : given;

@@ -23,12 +23,12 @@ export const cascade: Flag<string> = {
 export interface DeleteOptions {
   /** Background, Foreground or Orphan. */
   readonly cascade: string;
-  /** How many seconds pods have to end. A negative number leaves this to the pod. */
+  /** The grace period in seconds. If negative, the pod's own is used. */
   readonly grace_s: number;
   readonly "dry-run": DryRun;
 }
 
-/** Deletes an object, and returns its UID if the server tells it. @throws ApiError */
+/** Deletes an object, and returns its UID if the response has it. @throws ApiError */
 export async function deleteObject(
   server: Server,
   found: Omit<Found, "object">,

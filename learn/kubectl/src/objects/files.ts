@@ -21,7 +21,7 @@ export interface FileOptions {
   readonly recursive: boolean;
 }
 
-/** Whether the user has given objects by -f or -k. */
+/** Whether -f or -k was given. */
 export const isGivenFiles = ({ filename, kustomize }: Pick<FileOptions, "filename" | "kustomize">): boolean =>
   filename.length > 0 || Boolean(kustomize);
 

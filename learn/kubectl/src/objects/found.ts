@@ -6,7 +6,7 @@ import type { Kind } from "../server/kinds.ts";
 import type { Query, Server } from "../server/server.ts";
 import type { Wanted } from "./select.ts";
 
-/** An object that a command works on, with the place from which it came. */
+/** An object that a command operates on, with its source. Upstream calls this resource.Info. */
 export interface Found {
   readonly kind: Kind;
   readonly namespace: string | undefined;
@@ -27,7 +27,7 @@ const listName = (kind: Kind): string => `${apiVersionOf(kind)}, Resource=${kind
 export interface ReadOptions {
   readonly accept?: string | undefined;
   readonly query?: Query;
-  /** How many objects are read at once. 0 means all. */
+  /** The page size. 0 disables pagination. */
   readonly chunk?: number;
   readonly subresource?: string | undefined;
 }
@@ -66,7 +66,7 @@ export async function* readPages<T extends { metadata?: { continue?: string } }>
   } while (next);
 }
 
-/** Says what could not be listed, as client-go does. */
+/** Adds the resource and selectors to a list error, as upstream does. */
 function listError(error: unknown, kind: Kind, { labelSelector = "", fieldSelector = "" }: Query): unknown {
   if (!isApiError(error, "BadRequest", "NotFound")) return error;
   const subject = JSON.stringify(listName(kind));
@@ -113,7 +113,7 @@ export const ofList = (kind: Kind, item: KubeObject): Found => ({
   object: { apiVersion: apiVersionOf(kind), kind: kind.kind, ...item },
 });
 
-/** Puts an object from a file into the command's namespace. @throws CommandError if it belongs to another one */
+/** Defaults a manifest's namespace to the command's. @throws CommandError if it conflicts with --namespace */
 export function inNamespace(found: Found, namespace: string, enforced: boolean): Found {
   const { kind, object } = found;
   const own = object.metadata?.namespace;

@@ -1,4 +1,4 @@
-/** What `kubectl label` and `kubectl annotate` have in common. */
+/** The flags shared by `kubectl label` and `kubectl annotate`. */
 import { cloneJson, type KubeObject } from "@flotilla/api";
 import { createMergePatch } from "@flotilla/api/patch/merge-patch.ts";
 import type { Call } from "../command.ts";
@@ -25,7 +25,7 @@ export type MetadataCall = Call<ReturnType<typeof metadataFlags>>;
 
 export type Place = "labels" | "annotations";
 
-/** Says what has changed, such as "labeled". */
+/** Returns the operation to report, such as "labeled". */
 export type Outcome = (added: number, removed: number) => string;
 
 /** @throws CommandError if there is nothing to do */

@@ -1,7 +1,7 @@
 import type { KubeObject } from "@flotilla/api";
 import { compactJson } from "../print/json.ts";
 
-/** The annotation in which `kubectl apply` remembers what it has applied, so that it later knows which fields are gone. */
+/** The annotation in which `kubectl apply` stores the applied configuration, to detect removed fields later. */
 export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Returns the object with its own configuration as the annotation. */

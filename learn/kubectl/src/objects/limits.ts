@@ -1,7 +1,7 @@
 import { canonicalQuantity } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 
-/** Reads amounts such as "cpu=1,memory=64Mi". @throws CommandError */
+/** Parses a resource list such as "cpu=1,memory=64Mi". @throws CommandError */
 export const limitsOf = (text: string): Record<string, string> => (text === "" ? {} : Object.fromEntries(text.split(",").map(limitOf)));
 
 function limitOf(statement: string): [string, string] {

@@ -1,6 +1,6 @@
 import { CommandError } from "../errors.ts";
 
-/** The changes that arguments such as `a=b` and `a-` ask for. */
+/** The changes specified by arguments such as `a=b` and `a-`. */
 export interface Pairs {
   readonly set: Readonly<Record<string, string>>;
   readonly remove: readonly string[];

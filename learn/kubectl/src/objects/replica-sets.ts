@@ -8,7 +8,7 @@ const HASH = "pod-template-hash";
 export interface ReplicaSets {
   /** Those with pods, or all if `withEmpty` is set. */
   readonly old: ReplicaSet[];
-  /** The one with the deployment's present template. */
+  /** The one with the Deployment's current template. */
   readonly newest: ReplicaSet | undefined;
 }
 
@@ -25,7 +25,7 @@ export async function replicaSetsOf(
   return { old: own.filter((set) => set !== newest), newest };
 }
 
-/** Whether two templates are equal, apart from the label that only those of replica sets have. */
+/** Whether two templates are equal, ignoring the pod-template-hash label. */
 export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
   jsonEqual(withoutHash(a), withoutHash(b));
 

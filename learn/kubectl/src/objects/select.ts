@@ -20,13 +20,13 @@ export interface SelectOptions {
   readonly fieldSelector?: string | undefined;
   /** --all */
   readonly all?: boolean | undefined;
-  /** Whether a type alone means all of its objects, as for `kubectl get`. */
+  /** Whether a type without names selects all of its objects, as in `kubectl get`. */
   readonly typeAlone?: boolean;
   readonly oneType?: boolean;
   readonly subresource?: string | undefined;
 }
 
-/** Finds out what the arguments and selectors mean. The order of the checks is upstream's. @throws CommandError */
+/** Resolves the arguments and selectors. The order of the checks is upstream's. @throws CommandError */
 export async function select(kinds: Kinds, named: Named, options: SelectOptions): Promise<Wanted[]> {
   const { types: given, names, pairs } = named;
   const { all, subresource, oneType } = options;
@@ -70,7 +70,7 @@ export async function select(kinds: Kinds, named: Named, options: SelectOptions)
   throw new CommandError("resource(s) were provided, but no name was specified");
 }
 
-/** One after the other, so that the first problem is the one that users see. */
+/** Runs sequentially, so that the first error is the one reported. */
 async function inOrder<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
   for (const item of items) results.push(await work(item));

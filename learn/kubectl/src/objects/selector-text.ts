@@ -1,5 +1,5 @@
 import { type LabelSelector, labelSelectorMatcher } from "@flotilla/api";
 
-/** A selector as a text such as "app=web,tier in (a,b)", or "<none>". */
+/** Formats a selector as "app=web,tier in (a,b)", or "<none>". */
 export const selectorText = (selector: LabelSelector | undefined): string =>
   selector === undefined ? "<none>" : String(labelSelectorMatcher(selector)) || "<none>";

@@ -4,7 +4,7 @@ import { CommandError } from "../errors.ts";
 
 const OPERATORS: Record<string, string> = { in: "In", notin: "NotIn", "!=": "NotIn", exists: "Exists", "!": "DoesNotExist" };
 
-/** Returns the selector object of a text such as "app=web,tier in (a,b)". @throws CommandError */
+/** Parses a selector such as "app=web,tier in (a,b)". @throws CommandError */
 export function selectorOf(text: string): LabelSelector {
   const requirements = parseRequirements(text);
   if (typeof requirements === "string")

@@ -14,7 +14,7 @@ export interface Targets {
 
 type TargetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context"> & { readonly flags: FileOptions };
 
-/** Reads the objects that a command shall work on, as they are on the server. They are named by arguments or by files. */
+/** Fetches the live objects that a command's arguments or manifests name. */
 export async function findTargets(
   call: TargetCall,
   args: readonly string[],
@@ -41,7 +41,7 @@ export async function findTargets(
   return { found, errors, single: files.found.length === 1 && flags.filename[0] !== "-" };
 }
 
-/** Does something with each object. Those that fail are reported in the end. */
+/** Calls `work` for each object, and throws the collected errors at the end. */
 export async function forEach({ found, errors }: Targets, work: (found: Found) => Promise<void>): Promise<void> {
   const failed = [...errors];
   for (const each of found) {

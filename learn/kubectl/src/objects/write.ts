@@ -59,7 +59,7 @@ interface WriteFlags extends OutputFlags {
 }
 export type WriteCall = Pick<Call, "env" | "print" | "server"> & { readonly flags: WriteFlags };
 
-/** Returns the parameters that tell the server how to write. */
+/** Returns the query parameters of a write request. */
 export const writeQuery = ({ flags }: Pick<WriteCall, "flags">): Query => ({
   fieldManager: flags["field-manager"],
   fieldValidation: flags.validate,
@@ -68,7 +68,7 @@ export const writeQuery = ({ flags }: Pick<WriteCall, "flags">): Query => ({
 
 const SUFFIXES: Record<DryRun, string> = { none: "", client: " (dry run)", server: " (server dry run)" };
 
-/** Returns a function that tells what has happened to an object, or prints the object if the user has chosen a format. */
+/** Returns a function that prints the operation on an object, or the object itself if -o is set. */
 export async function resultPrinter(
   { flags, env, print }: WriteCall,
   order?: MemberOrder,
@@ -79,10 +79,10 @@ export async function resultPrinter(
   return (object) => print(printer(object));
 }
 
-/** Whether the user wants to see whole objects, and not what has happened to them. */
+/** Whether -o selects entire objects rather than a summary of the operation. */
 export const printsObjects = ({ flags: { output } }: WriteCall): boolean => output !== "" && output !== "name";
 
-/** Adds the file to an error, and what was done with it. */
+/** Adds the operation and the source file to an error. */
 export function withSource(error: unknown, verb: string, source: string | undefined): unknown {
   if (!source) return error;
   const message = `error when ${verb} ${quoted(source)}: ${messageOf(error)}`;

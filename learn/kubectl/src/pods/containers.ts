@@ -2,7 +2,7 @@ import type { Pod } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 import { quoted } from "../print/go-text.ts";
 
-/** The annotation that says which container is meant if the user names none. */
+/** The annotation that names a pod's default container. */
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 const namesOf = (containers: readonly { name: string }[] | undefined, mark = ""): string[] =>
@@ -16,8 +16,8 @@ const listOf = ({ spec }: Pod): string =>
   [...namesOf(spec?.containers), ...namesOf(spec?.ephemeralContainers, " (ephem)"), ...namesOf(spec?.initContainers, " (init)")].join(", ");
 
 /**
- * Returns the name of the container that the user means.
- * @param tell gets a message if the pod has other containers, and the user has named none
+ * Returns the name of the requested or default container.
+ * @param notify called with a message if one of several containers was chosen by default
  * @throws CommandError if there is no such container
  */
 export function containerOf(pod: Pod, asked: string, tell: (text: string) => void): string {

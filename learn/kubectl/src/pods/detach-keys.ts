@@ -2,7 +2,7 @@ import { CommandError } from "../errors.ts";
 
 const CONTROL = 0x40;
 
-/** Reads keys such as "ctrl-p,ctrl-q" or "x". @throws CommandError */
+/** Parses keys such as "ctrl-p,ctrl-q" or "x". @throws CommandError */
 export function detachKeysOf(text: string): Uint8Array {
   const keys = text.split(",").map((key) => {
     const [, control] = /^ctrl-([a-z@[\\\]^_])$/.exec(key) ?? [];

@@ -28,7 +28,7 @@ const SERVICE = {
   },
 } as Service;
 
-test("ports of a pod have numbers or names", () => {
+test("pod ports can be given by number or name", () => {
   assert.deepEqual(portsOfPod(["8080", "80:http", ":http", "http"], POD), [
     { local: 8080, remote: 8080 },
     { local: 80, remote: 8080 },
@@ -41,7 +41,7 @@ test("ports of a pod have numbers or names", () => {
   assert.throws(() => portsOfPod(["80:"], POD), /remote port cannot be empty/);
 });
 
-test("ports of a Service lead to those of its pods", () => {
+test("Service ports map to their target ports", () => {
   assert.deepEqual(portsOfService(["80", "8081:second", "first"], SERVICE, POD), [
     { local: 80, remote: 8080 },
     { local: 8081, remote: 9090 },

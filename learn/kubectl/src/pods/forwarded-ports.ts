@@ -2,14 +2,14 @@ import type { Container, Pod, Service } from "@flotilla/api";
 import { beforeFirst, hasLength } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 
-/** A port on the user's computer, and the port of the pod to which it leads. */
+/** A local port and the pod port that it is forwarded to. */
 export interface PortPair {
-  /** 0 is any port that is free. */
+  /** 0 means any free port. */
   readonly local: number;
   readonly remote: number;
 }
 
-/** Returns the ports that "8080:http", ":80" and "80" mean for a pod. @throws CommandError */
+/** Resolves port specs such as "8080:http", ":80" and "80" for a pod. @throws CommandError */
 export function portsOfPod(wanted: readonly string[], pod: Pod): PortPair[] {
   const declared = containersOf(pod).flatMap(({ ports = [] }) =>
     ports.map(({ containerPort, protocol }) => ({ port: containerPort, protocol })),
@@ -22,7 +22,7 @@ export function portsOfPod(wanted: readonly string[], pod: Pod): PortPair[] {
   });
 }
 
-/** Does the same for the ports of a Service, which lead to ports of its pod. @throws CommandError */
+/** Resolves port specs for a Service, mapping them to the pod's target ports. @throws CommandError */
 export function portsOfService(wanted: readonly string[], { metadata, spec }: Service, pod: Pod): PortPair[] {
   const declared = spec?.ports ?? [];
   return wanted.map((text) => {
@@ -61,7 +61,7 @@ function namedPort(pod: Pod, name: string): number {
   return found.containerPort;
 }
 
-/** @throws CommandError if the port only takes UDP */
+/** @throws CommandError if the port is UDP only */
 function checked(port: number, shown: string, declared: readonly { port: number; protocol?: string | undefined }[]): number {
   const protocols = declared.filter((one) => one.port === port).map(({ protocol = "TCP" }) => protocol);
   if (protocols.includes("UDP") && !protocols.includes("TCP")) throw new CommandError(`UDP protocol is not supported for ${shown}`);

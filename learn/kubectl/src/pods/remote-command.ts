@@ -1,4 +1,4 @@
-/** Runs programs in containers over a WebSocket with the protocol v5.channel.k8s.io: the first byte of a message names its channel. */
+/** The exec and attach client, over a WebSocket with the v5.channel.k8s.io protocol: a message's first byte is its channel. */
 import type { Status } from "@flotilla/api";
 import { readJson } from "@flotilla/base";
 import type { Call } from "../command.ts";
@@ -10,7 +10,7 @@ const STDIN = 0;
 const STDOUT = 1;
 const STDERR = 2;
 const RESULT = 3;
-/** Tells that a channel has ended. The next byte says which one. */
+/** Signals that a channel is closed. The next byte is the channel. */
 const CLOSE = 255;
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 
@@ -18,13 +18,13 @@ export interface RemoteOptions {
   readonly path: string;
   readonly query: Query;
   readonly command: readonly string[];
-  /** Whether the program gets the command's own input. */
+  /** Whether to forward stdin. */
   readonly stdin: boolean;
-  /** The keys with which the user leaves a terminal while its program goes on. */
+  /** The key sequence that detaches from the container and leaves it running. */
   readonly detachKeys?: Uint8Array;
 }
 
-/** Resolves when the program has ended well, or when the user has left it. @throws PlainError with the program's exit code */
+/** Resolves when the process exits with code 0 or the user detaches. @throws PlainError with the exit code */
 export async function runRemote(
   { env, server }: Pick<Call, "env" | "server">,
   { path, query, command, stdin, detachKeys }: RemoteOptions,
@@ -54,7 +54,7 @@ export async function runRemote(
   if (result?.status === "Failure") throw failure(result);
 }
 
-/** Passes keys on until the user types the ones that end this. Like upstream, it holds the beginning of these back until the next key. */
+/** Forwards keys until the detach sequence is typed. As upstream, a partial match is buffered until the next key. */
 async function* untilDetached(
   keys: AsyncIterable<Uint8Array> | undefined,
   ending: Uint8Array,

@@ -10,7 +10,7 @@ export interface CustomColumn {
   readonly path: readonly Part[];
 }
 
-/** Reads columns such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`. @throws CommandError */
+/** Parses columns such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`. @throws CommandError */
 export function parseColumns(spec: string): CustomColumn[] {
   return spec.split(",").map((part) => {
     const colon = part.indexOf(":");

@@ -3,7 +3,7 @@ import { isObject } from "@flotilla/api";
 import { exponentText, floatText, goSource, goText, quoted } from "./go-text.ts";
 import { type GoNumber, numberOf, typeOf } from "./go-values.ts";
 
-/** Writes values side by side, as fmt.Sprint does: with a space between two of them if neither is a text. */
+/** Like fmt.Sprint: adds a space between two values if neither is a string. */
 export const printed = (values: readonly unknown[]): string =>
   values
     .map((value, at) => (at > 0 && typeof value !== "string" && typeof values[at - 1] !== "string" ? " " : "") + goText(value))
@@ -19,7 +19,7 @@ interface Verb {
 
 const VERB = /%([-+# 0]*)(?:\[(\d+)\])?(\*|\d+)?(?:\.(\*|\d*))?(?:\[(\d+)\])?(.)?/gsu;
 
-/** Writes values into a text with verbs such as %s. Mistakes appear in the text, as in Go. */
+/** Like fmt.Sprintf. As in Go, format errors appear in the output. */
 export function printf(format: string, ...values: unknown[]): string {
   let next = 0;
   let isReordered = false;

@@ -12,7 +12,7 @@ export function goText(value: unknown): string {
   return `map[${members.map((name) => `${name}:${goText(value[name])}`).join(" ")}]`;
 }
 
-/** Writes a value as it would stand in a Go program, for %#v. */
+/** Formats a value in Go syntax, for %#v. */
 export function goSource(value: unknown): string {
   if (value === null || value === undefined) return "interface {}(nil)";
   if (typeof value === "string") return quoted(value);
@@ -22,7 +22,7 @@ export function goSource(value: unknown): string {
   return `map[string]interface {}{${members.map((key) => `${quoted(key)}:${goSource(value[key])}`).join(", ")}}`;
 }
 
-/** How many digits a number can have before its point until Go writes it with an exponent. */
+/** The number of integer digits above which Go uses an exponent. */
 const DIGITS_MAX = 6;
 
 /**
@@ -40,11 +40,11 @@ export function floatText(value: number, precision?: number): string {
 /** Go's exponents have two digits at least. */
 export const exponentText = (power: number): string => `${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 
-/** Writes a text in quotes as Go's %q does. */
+/** Quotes a string as Go's %q does. */
 export const quoted = (text: string): string =>
   `"${text.replace(/["\\]/g, "\\$&").replace(/(?! )[\p{C}\p{Z}]/gu, (char) => ESCAPES[char] ?? escapedCode(char.codePointAt(0)!))}"`;
 
-/** Writes a character by its number, as Go and KYAML do: \x1b, \u200b, \U000e0001. */
+/** Escapes a code point, as Go and KYAML do: \x1b, \u200b, \U000e0001. */
 export function escapedCode(code: number): string {
   const [letter, digits] = code < 0x80 ? ["x", 2] : code <= 0xffff ? ["u", 4] : ["U", 8];
   return `\\${letter}${code.toString(16).padStart(digits as number, "0")}`;
@@ -54,7 +54,7 @@ const ESCAPES: Record<string, string> = { "\n": "\\n", "\t": "\\t", "\r": "\\r",
 const UNESCAPED = Object.fromEntries(Object.entries(ESCAPES).map(([char, written]) => [written.charAt(1), char]));
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3})|(.))/gsu;
 
-/** Reads a text that stands in quotes of any kind in Go. Returns undefined if it has a wrong escape sequence. */
+/** Unquotes a Go string or character literal. Returns undefined if it has an invalid escape sequence. */
 export function unquoted(text: string): string | undefined {
   const mark = text.charAt(0);
   const inside = text.slice(1, -1);

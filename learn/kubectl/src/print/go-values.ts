@@ -3,7 +3,7 @@ import { isObject } from "@flotilla/api";
 
 export type NumberType = "int" | "int64" | "uint8" | "float64";
 
-/** A number that the template has made itself. Those of objects are of type int64, or float64 if they have a fraction. */
+/** A number created by the template. Numbers in objects are int64, or float64 if they have a fraction. */
 export class GoNumber {
   readonly value: number;
   readonly type: NumberType;
@@ -28,7 +28,7 @@ export function typeOf(value: unknown): string {
   return numberOf(value)?.type ?? (isObject(value) ? "map[string]interface {}" : typeof value === "boolean" ? "bool" : "string");
 }
 
-/** Whether `if` accepts the value: everything but false, 0, nothing, and what is empty. */
+/** Go template truthiness: everything except false, 0, nil and empty values. */
 export function isTrue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0;
   const number = numberOf(value);

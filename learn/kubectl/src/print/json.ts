@@ -4,6 +4,6 @@ import { deeplySorted } from "@flotilla/api/patch/go-order.ts";
 /** JSON in one line, such as {"a":1}. */
 export const compactJson = (value: unknown): string => jsonText(deeplySorted(value));
 
-/** JSON with a line for each member, which begins with four spaces for each level. */
+/** JSON indented by four spaces. */
 export const prettyJson = (value: unknown, sorted = true): string =>
   indentJson(sorted ? compactJson(value) : jsonText(value)).replace(/^ +/gm, (space) => space + space);

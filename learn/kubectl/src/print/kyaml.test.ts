@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kyamlText } from "./kyaml.ts";
 
-test("KYAML has quotes around all texts, and lines of their own for those of a long one", () => {
+test("KYAML quotes all strings and keeps the lines of multi-line strings", () => {
   const object = {
     kind: "ConfigMap",
     data: { yes: "1", "a.txt": "one\n  two", on: "" },

@@ -1,6 +1,5 @@
 /**
- * Writes KYAML as sigs.k8s.io/yaml/kyaml does: YAML with braces and brackets, in which the indentation means nothing and all texts
- * have quotes (KEP-5295).
+ * Writes KYAML as sigs.k8s.io/yaml/kyaml does: flow-style YAML in which indentation is insignificant and all strings are quoted (KEP-5295).
  */
 
 import { isObject } from "@flotilla/api";
@@ -8,7 +7,7 @@ import { afterLast } from "@flotilla/base";
 import { escapedCode } from "./go-text.ts";
 import { readsAsOther } from "./yaml.ts";
 
-/** Returns a document with the line before it. The members of objects stay in their order. */
+/** Returns a document with a leading "---". Key order is preserved. */
 export const kyamlText = (value: unknown): string => `---\n${node(value, 0)}\n`;
 
 const indentation = (level: number): string => "  ".repeat(level);
@@ -31,7 +30,7 @@ function list(items: readonly unknown[], level: number): string {
 }
 
 const PLAIN = /^[\p{L}\p{N}_](?:[\p{L}\p{N}_./-]*[\p{L}\p{N}_])?$/u;
-/** Words that some reader of YAML could take for something else than a text. */
+/** Words that some YAML parsers would read as non-strings. */
 const OTHER_WORDS = /^(?:null|true|t|y|yes|on|false|f|n|no|off|nan|inf|infinity)$/i;
 
 const keyText = (key: string): string =>
@@ -41,7 +40,7 @@ const keyText = (key: string): string =>
 
 const SHORT: Record<string, string> = { "\n": "\\n", "\t": "\\t" };
 
-/** Each line of a text gets a line of its own. A backslash before spaces at its beginning keeps them. */
+/** Each line of a string is written on its own line. A backslash preserves leading spaces. */
 function text(value: string, level: number): string {
   const written = (line: string) => [...line].map((char) => (char === "\t" ? char : escaped(char))).join("");
   if (!value.includes("\n")) return `"${written(value)}"`;

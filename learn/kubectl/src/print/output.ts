@@ -33,9 +33,8 @@ export interface OutputFlags extends TemplateFlags {
 }
 
 /**
- * The order in which JSON and KYAML have the members of objects. The real kubectl reads most objects without a type, and prints them
- * sorted. Some commands know the types, and print the members as declared, with null for some that aren't set. "given" leaves them as
- * they are.
+ * The key order in JSON and KYAML. The real kubectl decodes most objects as unstructured, and prints them sorted. Some commands use typed
+ * objects, and print fields in declaration order, with null for some unset ones. "given" keeps the order.
  */
 export type MemberOrder = "sorted" | "declared" | "given";
 

@@ -1,6 +1,6 @@
 /**
- * Aligns text whose cells end with tabs, like Go's text/tabwriter. A column reaches over all neighbouring lines that have a cell in it,
- * so each block of lines gets its own widths:
+ * Aligns tab-terminated cells, like Go's text/tabwriter. A column spans all adjacent lines that have a cell in it, so each block of lines
+ * gets its own widths:
  *
  *   Name:\tweb               Name:   web
  *   Labels:\ta=b             Labels: a=b
@@ -67,8 +67,8 @@ export class TabWriter {
 const lineOf = (cells: readonly string[], widths: readonly number[]): string =>
   cells.map((cell, at) => (widths[at] !== undefined ? cell + " ".repeat(widths[at] - lengthOf(cell)) : cell)).join("");
 
-/** Counts characters and not their halves, of which emoji have two. */
+/** Counts code points rather than UTF-16 units. */
 const lengthOf = (text: string): number => (/[\ud800-\udbff]/.test(text) ? [...text].length : text.length);
 
-/** Aligns a text of its own, such as a description. */
+/** Aligns a standalone text, such as a description. */
 export const aligned = (text: string, layout: Layout = DESCRIPTION): string => new TabWriter(layout).align(text);

@@ -1,4 +1,4 @@
-/** Prints the tables with which the API server answers `kubectl get`. */
+/** Prints the API server's Table responses for `kubectl get`. */
 
 import type { Column, KubeObject, Table } from "@flotilla/api";
 import { jsonEqual } from "@flotilla/api";
@@ -9,13 +9,13 @@ export interface TableOptions {
   readonly wide?: boolean;
   readonly noHeaders?: boolean;
   readonly withNamespace?: boolean;
-  /** Is put before the names, such as "deployment.apps". */
+  /** A prefix for names, such as "deployment.apps". */
   readonly kind?: string | undefined;
   readonly columnLabels?: readonly string[];
   readonly showLabels?: boolean;
 }
 
-/** What happened to the objects of a watch. The words have the same length, so that the columns stay where they are. */
+/** Watch event types, padded to the same length so that the columns don't shift. */
 const EVENTS: Record<string, string> = { ADDED: "ADDED   ", MODIFIED: "MODIFIED", DELETED: "DELETED ", ERROR: "ERROR   " };
 
 /** Prints several tables of the same kind, with headers only where the columns change. */
@@ -79,7 +79,7 @@ function cellText(cell: unknown): string {
   return escapeTerminal(end < 0 ? cell : `${cell.slice(0, end)}...`);
 }
 
-/** Shows control characters, since objects must not change the user's terminal. */
+/** Escapes control characters, so that objects can't manipulate the user's terminal. */
 export const escapeTerminal = (text: string): string => text.replaceAll("\x1b", "^[").replaceAll("\r", "\\r");
 
 /** "a=b,c=d", or "<none>" without labels. */

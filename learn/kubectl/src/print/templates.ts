@@ -1,4 +1,4 @@
-/** The formats of -o that print objects with a template of the user's: JSONPath and Go's templates. */
+/** The template formats of -o: JSONPath and Go templates. */
 import type { Files } from "../environment.ts";
 import { CommandError, PartlyPrintedError } from "../errors.ts";
 import { executeGoTemplate, parseGoTemplate } from "./go-template/index.ts";
@@ -30,13 +30,13 @@ export async function templatePrinter(flags: TemplateFlags, files: Files): Promi
   return GO_FORMATS.includes(format) ? goPrinter(template, isStrict) : pathPrinter(format, template, isStrict);
 }
 
-/** Splits "jsonpath={.kind}". The template may contain further signs of equality. */
+/** Splits "jsonpath={.kind}". The template may contain "=". */
 export function splitFormat(output: string): [format: string, template?: string] {
   const at = output.indexOf("=");
   return at < 0 ? [output] : [output.slice(0, at), output.slice(at + 1)];
 }
 
-/** Reads a template, and words the mistakes in it. */
+/** Parses a template, and wraps errors as kubectl does. */
 function parsed<T>(kind: string, template: string, parse: (text: string) => T): T {
   try {
     return parse(template);

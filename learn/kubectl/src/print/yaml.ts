@@ -32,7 +32,7 @@ function block(value: object, indent: number): string {
     .join("");
 }
 
-/** The first key of a map stands on the line of its dash. */
+/** The first key of a map is on the same line as the dash. */
 function inItem(item: unknown, indent: number): string {
   if (isEmpty(item) || typeof item !== "object" || item === null) return ` ${scalar(item, indent + 2, indent + 2)}`;
   return ` ${block(item, indent + 2).slice(indent + 3)}`;
@@ -92,7 +92,7 @@ const hasSpecial = (text: string): boolean => SPECIAL.test(text) || /[\x85\u2028
 
 const needsQuotes = (text: string): boolean => /^(?:---|\.\.\.)|^[#,[\]{}&*!|>'"%@`]|^[?:-](?:\s|$)|:(?:\s|$)|\s#|^\s|\s$/.test(text);
 
-/** Whether the text can be a literal block (`|`), in which it is as it is. */
+/** Whether the string can be written as a literal block (`|`). */
 const isPlainBlock = (text: string): boolean => !hasSpecial(text) && !/ \n| $/.test(text);
 
 function literal(text: string, indent: number): string {
@@ -103,7 +103,7 @@ function literal(text: string, indent: number): string {
   return `|${hint}${end}\n${lines.map((line) => (line === "" ? "" : space + line)).join("\n")}`;
 }
 
-/** Continues long texts on a new line. This happens at the first single space after the line has become too long. */
+/** Folds long strings at the first single space after the line exceeds the width. */
 function folded(text: string, indent: number, column: number, quote = 0): string {
   if (column + text.length <= WIDTH) return text;
   let out = "";
@@ -192,7 +192,7 @@ function digitsFrom(chars: readonly string[], start: number): string {
   return chars.slice(start, end).join("");
 }
 
-/** Whether the digits before this place have another one than 0, so that a 0 here is no leading one. */
+/** Whether a nonzero digit precedes this position, so that a 0 here isn't a leading zero. */
 function followsNumber(chars: readonly string[], start: number): boolean {
   for (let at = start - 1; isDigit(chars[at]); at--) if (chars[at] !== "0") return true;
   return false;

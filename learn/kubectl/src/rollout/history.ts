@@ -15,13 +15,13 @@ import { checkKind } from "./kinds.ts";
 
 export const CHANGE_CAUSE = "kubernetes.io/change-cause";
 
-/** A state that the workload has had. */
+/** A revision in a workload's rollout history. */
 export interface Revision {
   readonly number: number;
   readonly cause: string | undefined;
   readonly template: PodTemplateSpec;
   readonly current: boolean;
-  /** What keeps the revision: a replica set, or a ControllerRevision. */
+  /** The ReplicaSet or ControllerRevision that stores the revision. */
   readonly keeper: KubeObject;
 }
 
@@ -66,7 +66,7 @@ async function ofOthers(read: Reader, { metadata, spec }: StatefulSet): Promise<
   });
 }
 
-/** A ControllerRevision contains the patch that brings the template back. */
+/** A ControllerRevision contains a patch that restores the template. */
 function templateIn({ data }: ControllerRevision): Record<string, unknown> {
   const spec = isObject(data) ? data["spec"] : undefined;
   const template = isObject(spec) ? spec["template"] : undefined;

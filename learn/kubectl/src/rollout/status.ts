@@ -1,4 +1,4 @@
-/** Tells how far a rollout is, in the words of kubectl. */
+/** A rollout's progress, with kubectl's messages. */
 import type { DaemonSet, Deployment, KubeObject, StatefulSet } from "@flotilla/api";
 import { CommandError } from "../errors.ts";
 import { REVISION } from "../objects/replica-sets.ts";

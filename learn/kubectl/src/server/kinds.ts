@@ -6,7 +6,7 @@ import type { Server } from "./server.ts";
 
 export type Kind = ServedKind;
 
-/** Asks the server which kinds it has. */
+/** Fetches the served kinds through aggregated discovery. */
 export async function discover(server: Server): Promise<Kind[]> {
   const read = async (path: string) => servedKinds(await server.ask<GroupDiscoveryList>(path, { accept: ALL_GROUPS }));
   return (await Promise.all([read("/api"), read("/apis")])).flat();
@@ -16,15 +16,12 @@ export async function discover(server: Server): Promise<Kind[]> {
 export const groupResource = ({ resource, group }: Pick<ResourceType, "resource" | "group">): string =>
   group === "" ? resource : `${resource}.${group}`;
 
-/**
- * Finds the kinds that users name: by their plural, singular or short name or their kind, with or without a group and a version. The
- * answers are those of client-go's RESTMapper.
- */
+/** Resolves a plural, singular, short name or kind, with an optional group and version, as client-go's RESTMapper does. */
 export class Kinds {
   private readonly load: () => Promise<Kind[]>;
   private known: Kind[] | undefined;
 
-  /** @param remembered what an earlier command has learned. If a name isn't among it, the server is asked again */
+  /** @param remembered cached discovery results. On a cache miss, discovery runs again */
   constructor(load: () => Promise<Kind[]>, remembered?: Kind[]) {
     this.load = load;
     this.known = remembered;

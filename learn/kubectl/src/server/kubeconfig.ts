@@ -37,7 +37,7 @@ export function entryOf<K extends string>(list: Named<K>[] | null | undefined, k
   return found && (found[key] ?? {});
 }
 
-/** What the global flags change about the kubeconfig's choice. */
+/** The global flags that override the kubeconfig. */
 export interface Overrides {
   readonly context: string;
   readonly cluster: string;

@@ -13,7 +13,7 @@ export interface Ask {
   /** The type of the body. By default it is JSON. */
   readonly contentType?: string;
   readonly accept?: string;
-  /** Ends this request alone. */
+  /** Cancels only this request. */
   readonly signal?: AbortSignal;
 }
 
@@ -28,7 +28,7 @@ export interface ServerOptions {
   warn(text: string): void;
 }
 
-/** The API server, as commands see it. */
+/** The REST client that commands use. */
 export class Server {
   private readonly connection: Connection;
   private readonly options: ServerOptions;
@@ -43,18 +43,18 @@ export class Server {
     return this.options.address;
   }
 
-  /** Returns the JSON of the answer. @throws ApiError */
+  /** Sends a request and parses the JSON response. @throws ApiError */
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async ask<T = any>(path: string, request: Ask = {}): Promise<T> {
     return readJson<T>(await this.askText(path, request));
   }
 
-  /** Returns the answer as text. @throws ApiError */
+  /** Sends a request and returns the response as text. @throws ApiError */
   async askText(path: string, request: Ask = {}): Promise<string> {
     return textOf(await this.open(path, request));
   }
 
-  /** Sends a request. The caller reads the body of the answer. @throws ApiError; ConnectionError */
+  /** Sends a request. The caller reads the response body. @throws ApiError; ConnectionError */
   async open(path: string, { method = "GET", query = {}, body, contentType, accept, signal: own }: Ask): Promise<HttpResponse> {
     const { headers, timeout_ms, signal } = this.options;
     const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
@@ -120,7 +120,7 @@ async function textOf({ body }: HttpResponse): Promise<string> {
 
 const VERBS: Record<string, string> = { GET: "get", POST: "post", PUT: "put", PATCH: "patch", DELETE: "delete" };
 
-/** Returns the error of an answer. Some paths answer with plain text, for which client-go words the error itself. */
+/** Converts an error response. Some paths respond with plain text, for which client-go generates the message. */
 function failure(code: number, text: string, method: string, path: string): ApiError {
   try {
     const status = readJson<Status>(text);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { headersOf } from "./settings.ts";
 
-test("each group and each further fact about a user has a header of its own", () => {
+test("each impersonated group and extra value gets its own header", () => {
   const flags = { as: "me", "as-group": ["a", "b"], "as-uid": "", "as-user-extra": ["Team=x", "team=y=z"] };
   assert.deepEqual(headersOf({ user: {} }, flags), {
     "user-agent": "kubectl/v1.36",

@@ -12,7 +12,7 @@ export interface Identity {
 /** A header with several values is sent several times. */
 export type Headers = Record<string, string | string[]>;
 
-/** Returns the headers that say who sends the request, and in whose name. */
+/** Returns the authentication and impersonation headers. */
 export function headersOf({ user }: Pick<Chosen, "user">, flags: Identity): Headers {
   const headers: Headers = { "user-agent": "kubectl/v1.36" };
   if (user["token"]) headers["authorization"] = `Bearer ${user["token"]}`;
@@ -27,7 +27,7 @@ export function headersOf({ user }: Pick<Chosen, "user">, flags: Identity): Head
   return headers;
 }
 
-/** @throws CommandError in the words of client-go */
+/** @throws CommandError with client-go's message */
 export function timeoutOf(text: string): number {
   try {
     return /^\d+$/.test(text) ? Number(text) * 1000 : durationOf(text);

@@ -15,7 +15,7 @@ export type Watched =
   | { readonly type: "one"; readonly kind: Kind; readonly namespace: string | undefined; readonly name: string }
   | { readonly type: "many"; readonly kind: Kind; readonly namespace: string | undefined; readonly selection: Query };
 
-/** Returns the changes until the server or the user ends the watch. @throws ApiError */
+/** Yields events until the server closes the watch or it is aborted. @throws ApiError */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export async function* watch<T = any>(
   server: Server,

@@ -5,13 +5,13 @@ import { testOf } from "./conditions.ts";
 const conditions = [{ type: "Ready", status: "False" }];
 const pod = { metadata: { name: "web", generation: 2 }, status: { phase: "Running", conditions, observedGeneration: 2 } };
 
-test("conditions are compared without regard to case, and only with the newest version of an object", () => {
+test("conditions match case-insensitively, and only for the current generation", () => {
   assert.equal(testOf("condition=ready=false")(pod), true);
   assert.equal(testOf("condition=Ready")(pod), false);
   assert.equal(testOf("condition=Ready=false")({ ...pod, status: { ...pod.status, observedGeneration: 1 } } as typeof pod), false);
 });
 
-test("a path must lead to a single value", () => {
+test("a JSONPath must select a single value", () => {
   assert.equal(testOf("jsonpath={.status.phase}=Running")(pod), true);
   assert.equal(testOf("jsonpath=.status.phase")(pod), true);
   assert.equal(testOf('jsonpath={.status.conditions[?(@.type=="Ready")].status}=False')(pod), true);

@@ -3,10 +3,10 @@ import { isNonEmpty } from "@flotilla/base";
 import { CommandError } from "../errors.ts";
 import { findAll, parseTemplate, relaxedPath } from "../print/json-path/index.ts";
 
-/** Whether an object is as the user wants it. @throws CommandError if that can't be told */
+/** Whether an object meets the wait condition. @throws CommandError if it can't be evaluated */
 export type Test = (object: KubeObject) => boolean;
 
-/** Reads what `kubectl wait --for` is given, except for create and delete. @throws CommandError */
+/** Parses the value of `kubectl wait --for`, except for create and delete. @throws CommandError */
 export function testOf(text: string): Test {
   if (text.startsWith("condition=")) return conditionTest(text.slice("condition=".length));
   if (text.startsWith("jsonpath=")) return pathTest(text.slice("jsonpath=".length));
@@ -30,7 +30,7 @@ function conditionTest(text: string): Test {
     const { metadata, status } = object as Conditioned;
     const condition = status?.conditions?.find(({ type }) => type?.toLowerCase() === name.toLowerCase());
     if (!condition) return false;
-    // The condition may be about an older version of the object.
+    // The condition may refer to an older generation.
     const observed = condition.observedGeneration ?? status?.observedGeneration;
     if (observed !== undefined && observed < (metadata.generation ?? 0)) return false;
     return condition.status?.toLowerCase() === value.toLowerCase();

@@ -3,7 +3,7 @@ import type { Environment } from "../environment.ts";
 /** How long a command waits if the user has set no limit. */
 const FOREVER_MS = 7 * 24 * 3600 * 1000;
 
-/** Returns a function that tells how many milliseconds are left. */
+/** Returns a function that returns the remaining time in milliseconds. */
 export function deadline({ clock }: Pick<Environment, "clock">, timeout_ms: number): () => number {
   const end_ms = clock.monotonic() + (timeout_ms === 0 ? FOREVER_MS : timeout_ms);
   return () => end_ms - clock.monotonic();

@@ -4,7 +4,7 @@ import type { Found } from "../objects/found.ts";
 import { deadline } from "./deadline.ts";
 import { until } from "./until.ts";
 
-/** Waits until all objects are gone. One that was made again under the same name is another object. @throws CommandError if it takes too long */
+/** Waits until all objects are deleted. A re-created object with a new UID counts as deleted. @throws CommandError on timeout */
 export async function waitForEnd(
   call: Pick<Call, "env" | "server">,
   deleted: readonly { found: Omit<Found, "object">; uid: string | undefined }[],

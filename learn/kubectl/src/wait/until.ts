@@ -8,12 +8,12 @@ import { deadline } from "./deadline.ts";
 
 export type Wanted = Omit<Found, "object">;
 
-/** How long to wait before a watch that has ended is opened again. */
+/** The delay before a closed watch is reopened. */
 const AGAIN_MS = 100;
 
 /**
- * Follows an object until `test` returns something. The object is undefined while it doesn't exist.
- * @returns undefined if the time is over
+ * Watches an object until `test` returns a value. The object is undefined while it doesn't exist.
+ * @returns undefined on timeout
  */
 export async function until<T>(
   { env, server }: Pick<Call, "env" | "server">,
@@ -36,7 +36,7 @@ export async function until<T>(
     try {
       for (;;) {
         const next = events.next();
-        next.catch(() => {}); // the watch is ended below while it waits
+        next.catch(() => {}); // the watch is aborted below while this is pending
         const event = await raceTimeout(env.clock, left_ms(), next);
         if (event === undefined) return undefined;
         if (event.done) break;

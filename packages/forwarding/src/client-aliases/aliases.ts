@@ -5,6 +5,7 @@ import {
   type IpAddress,
   type IpFamily,
   type IpRange,
+  mustParseCidr,
   parseCidr,
   parseIp,
   rangeIncludes,
@@ -34,7 +35,7 @@ export function aliasRangeOf({ bits, address, prefix }: IpRange): IpRange {
 /** Whether every address in a CIDR has an alias, and none is an alias itself. */
 export function canHaveAliases(range: string): boolean {
   const parsed = parseCidr(range);
-  const aliases = parseCidr(ALIASES[familyOf(range)])!;
+  const aliases = mustParseCidr(ALIASES[familyOf(range)]);
   return parsed !== undefined && parsed.prefix >= aliases.prefix && formatCidr(aliasRangeOf(parsed)) !== formatCidr(parsed);
 }
 
@@ -44,4 +45,4 @@ function replacePrefix({ bits, value }: IpAddress): IpAddress {
   return { bits, value: (head << rest) | (value & ((1n << rest) - 1n)) };
 }
 
-const LOCAL = ["127.0.0.0/8", "169.254.0.0/16", "240.0.0.0/4", "::/16", "100::/16", "fe80::/10"].map((range) => parseCidr(range)!);
+const LOCAL = ["127.0.0.0/8", "169.254.0.0/16", "240.0.0.0/4", "::/16", "100::/16", "fe80::/10"].map((range) => mustParseCidr(range));

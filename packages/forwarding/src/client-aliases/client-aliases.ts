@@ -1,4 +1,4 @@
-import { type Clock, familyOf, type IpRange, type Logger, parseCidr, parseIp, rangeIncludes } from "@flotilla/base";
+import { type Clock, familyOf, type IpRange, type Logger, mustParseCidr, parseIp, rangeIncludes } from "@flotilla/base";
 import type { SourceAddresses } from "../types.ts";
 import { ALIASES, aliasOf, aliasRangeOf } from "./aliases.ts";
 import { type Exceptions, tableOf } from "./table.ts";
@@ -50,7 +50,7 @@ export class ClientAliases implements SourceAddresses {
   constructor(deps: ClientAliasesDeps, config: Config = {}) {
     this.ports = deps;
     this.config = config;
-    this.ranges = (config.ranges ?? []).map((range) => parseCidr(range)!);
+    this.ranges = (config.ranges ?? []).map((range) => mustParseCidr(range));
   }
 
   of(client: string, done: Done): void {

@@ -47,7 +47,7 @@ export interface Outcome {
 }
 
 export function eventOf(
-  { call, originalUser: originalUser, decision, received_ms }: Omit<AuditContext, "body">,
+  { call, originalUser, decision, received_ms }: Omit<AuditContext, "body">,
   stage: Stage,
   now_ms: number,
   outcome?: Outcome,

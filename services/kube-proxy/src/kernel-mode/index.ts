@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
+import { familyOf, formatCidr, mustParseCidr } from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
 import { BridgeRedirects } from "../bridge-redirects.ts";
 import type { Mode, ModeConfig, ModeDeps } from "../mode.ts";

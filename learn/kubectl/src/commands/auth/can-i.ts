@@ -8,7 +8,7 @@ import { aligned, TABLE } from "../../print/tab-writer.ts";
 const REVIEWS = "/apis/authorization.k8s.io/v1";
 const RESOURCE_VERBS = "get list watch create update patch delete deletecollection use bind impersonate escalate *".split(" ");
 const PATH_VERBS = "get put post head options delete patch *".split(" ");
-/** These can be allowed or forbidden, but they aren't kinds. */
+/** RBAC rules can name these, but they aren't API resources. */
 const NO_KINDS = ["users", "groups"];
 
 const FLAGS = {

@@ -2,7 +2,7 @@ import type { Call } from "../../command.ts";
 import { PlainError } from "../../errors.ts";
 import { type Kubeconfig, readKubeconfig, writeKubeconfig } from "../../server/kubeconfig.ts";
 
-/** The members that Go's types have, in their order. */
+/** The fields of the Go structs, in declaration order. */
 const ORDER = {
   cluster: [
     ...["server", "tls-server-name", "insecure-skip-tls-verify", "certificate-authority", "certificate-authority-data"],
@@ -55,13 +55,13 @@ function entries<K extends Key>(list: readonly { name: string }[] | null | undef
   return list
     .map((entry) => {
       const members = Object.entries((entry as Entry<K>)[key] ?? {}).sort(([a], [b]) => rank(a) - rank(b));
-      // A computed name has the type string for the compiler.
+      // TypeScript widens a computed key to string.
       return { name: entry.name, [key]: Object.fromEntries(members) } as Entry<K>;
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The help of the command stands before the error, because nobody can guess the arguments. */
+/** Prints the command's help before the error, since the error doesn't name the expected arguments. */
 export function checkCount({ args, complain, help }: Call, fits: boolean): void {
   if (fits) return;
   complain(help());

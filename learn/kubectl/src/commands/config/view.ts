@@ -4,7 +4,7 @@ import { bool } from "../../flags/flag.ts";
 import { OUTPUT_FLAGS, printerOf } from "../../print/output.ts";
 import { type CompleteConfig, readConfig } from "./file.ts";
 
-/** What is hidden unless the user asks for it. */
+/** The fields that are redacted without --raw. */
 const SECRETS = /^(token|password)$/;
 const DATA = /-data$/;
 

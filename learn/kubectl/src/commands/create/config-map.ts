@@ -48,11 +48,11 @@ const checkKey =
       );
   };
 
-/** Returns undefined if the bytes are no text. */
+/** Returns undefined if the bytes aren't valid UTF-8. */
 function textOf(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    return undefined; // not valid UTF-8
+    return undefined; // binary data
   }
 }

@@ -44,7 +44,7 @@ export const deployment = generator({
   },
 });
 
-/** "quay.io/team/web:1" becomes "web". Characters that names can't have are replaced, and a suffix avoids that two become the same. */
+/** "quay.io/team/web:1" becomes "web". Invalid characters are replaced, and a random suffix then prevents collisions. */
 function containerName(image: string, suffix: () => string): string {
   const name = beforeFirst(beforeFirst(afterLast(image, "/"), ":"), "@");
   return /[_.]/.test(name) ? `${name.replace(/[_.]/g, "-")}-${suffix()}` : name;

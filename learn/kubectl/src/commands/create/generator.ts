@@ -12,13 +12,13 @@ type CreateFlags = typeof CREATE_FLAGS;
 export interface Generator<F extends Flags> extends Omit<Command<F>, "run"> {
   /** What could not be created, for the error message. Without it, the server's error is shown as it is. */
   readonly failure?: string;
-  /** Whether the kind has no namespace. */
+  /** Whether the kind is cluster-scoped. */
   readonly global?: boolean;
-  /** Returns the object, without its namespace. @throws CommandError if flags don't fit together */
+  /** Returns the object without its namespace. @throws CommandError if the flags conflict */
   make(call: Call<F & CreateFlags>, name: string, command: readonly string[]): KubeObject | Promise<KubeObject>;
 }
 
-/** Makes a subcommand of `kubectl create`, which creates an object of one kind from flags. */
+/** Defines a subcommand of `kubectl create` that generates an object from flags. */
 export function generator<const F extends Flags>({ failure, global = false, make, ...definition }: Generator<F>): Command<F & CreateFlags> {
   return {
     ...definition,
@@ -57,7 +57,7 @@ async function send(call: Call<CreateFlags>, object: KubeObject, global: boolean
   }
 }
 
-/** Returns the pairs of texts such as "a=b", of which the value may contain "=". */
+/** Splits "key=value". The value may contain "=". */
 export function pairOf(text: string): [string, string] {
   const equals = text.indexOf("=");
   return [text.slice(0, equals), text.slice(equals + 1)];

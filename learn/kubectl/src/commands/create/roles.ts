@@ -7,7 +7,7 @@ import { generator } from "./generator.ts";
 const RESOURCE_VERBS = "* get delete list create update patch watch proxy deletecollection use bind escalate impersonate".split(" ");
 const PATH_VERBS = "* get put post head options delete patch".split(" ");
 const RBAC = "rbac.authorization.k8s.io";
-/** These verbs are only for these resources, some of which the API doesn't list. */
+/** These verbs only apply to these resources, some of which aren't in discovery. */
 const SPECIAL_VERBS: Record<string, readonly string[]> = {
   use: ["podsecuritypolicies.policy", "podsecuritypolicies.extensions"],
   bind: [`roles.${RBAC}`, `clusterroles.${RBAC}`],
@@ -41,7 +41,7 @@ async function resourceOf(kinds: Kinds, text: string): Promise<Resource> {
   return { group: kind?.group ?? group.join("."), resource: kind?.resource ?? resource, subresource, kind };
 }
 
-/** @throws CommandError if the server has no such resource, or if a verb isn't for it */
+/** @throws CommandError if the server has no such resource, or if a verb doesn't apply to it */
 function checkResources(resources: readonly Resource[], verbs: readonly string[]): void {
   for (const { group, resource, kind } of resources) {
     if (resource === "*") return;

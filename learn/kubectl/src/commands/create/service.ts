@@ -14,7 +14,7 @@ interface ServiceOptions {
   readonly externalName?: string;
 }
 
-/** @throws CommandError if a port is wrong */
+/** @throws CommandError if a port is invalid */
 function serviceOf(name: string, type: string, { tcp, clusterIP = "", nodePort = 0, externalName }: ServiceOptions): KubeObject {
   if (clusterIP === "None" && type !== "ClusterIP") throw new CommandError("ClusterIP=None can only be used with ClusterIP service type");
   if (clusterIP !== "None" && tcp.length === 0 && type !== "ExternalName")

@@ -11,13 +11,13 @@ export const NODE_FLAGS = { "dry-run": dryRun, selector: text("Only nodes with t
 
 type NodeCall = Call<typeof NODE_FLAGS>;
 
-/** What has happened to a node or a pod is always told in this form. */
+/** Results for nodes and pods are always printed in the default format. */
 export const reportOf = (call: NodeCall) => {
   const flags = { output: "", template: "", "allow-missing-template-keys": true, "show-managed-fields": false };
   return resultPrinter({ ...call, flags: { ...flags, "dry-run": call.flags["dry-run"] } });
 };
 
-/** @throws CommandError unless the user has named nodes in one of the two ways */
+/** @throws CommandError unless nodes are given either by name or by selector */
 export async function nodesOf(call: NodeCall, usage: string): Promise<readonly Found[]> {
   const { args, flags, path } = call;
   if (args.length === 0 && !call.given("selector")) throw usageError(path, `USAGE: ${usage} [flags]`);
@@ -32,7 +32,7 @@ export async function nodesOf(call: NodeCall, usage: string): Promise<readonly F
   return found;
 }
 
-/** Forbids or allows new pods on the nodes. */
+/** Marks the nodes as unschedulable or schedulable. */
 export async function setCordon(call: NodeCall, nodes: readonly Found[], cordoned: boolean): Promise<void> {
   const { flags, server, complain } = call;
   const report = await reportOf(call);

@@ -63,7 +63,7 @@ async function drainNode(call: DrainCall, node: Found): Promise<void> {
   if (failed.length > 0) throw new ManyErrors(failed);
 }
 
-/** Evicts a pod, again and again if a disruption budget doesn't allow it yet, and waits until it is gone. */
+/** Evicts a pod, retrying while a PodDisruptionBudget blocks it, and waits until it is deleted. */
 async function remove(call: DrainCall, pod: Pod, left_ms: () => number): Promise<void> {
   const { flags, server, env, print, complain } = call;
   const { name, namespace, uid } = pod.metadata;

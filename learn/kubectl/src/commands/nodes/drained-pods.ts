@@ -2,7 +2,7 @@ import { isNotFound, type Pod } from "@flotilla/api";
 import { messageOf } from "../../errors.ts";
 import type { DrainCall } from "./drain.ts";
 
-/** What happens to a pod when its node is drained. Without a message, nothing is said about it. */
+/** The drain filter's result for one pod. Without a warning or error, nothing is printed about it. */
 interface Verdict {
   readonly remove: boolean;
   readonly warning?: string;
@@ -10,7 +10,7 @@ interface Verdict {
 }
 const REMOVE: Verdict = { remove: true };
 
-/** Says which pods of a node can be removed. They are named below the reasons for which others can't. */
+/** Returns the pods to delete from a node, and warnings and errors that group the affected pods by reason. */
 export async function judge(call: DrainCall, node: string): Promise<{ pods: Pod[]; warnings: string[]; errors: string[] }> {
   const query = { fieldSelector: `spec.nodeName=${node}`, labelSelector: call.flags["pod-selector"] };
   const { items } = await call.server.ask<{ items: Pod[] }>("/api/v1/pods", { query });

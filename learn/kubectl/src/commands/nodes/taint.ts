@@ -72,7 +72,7 @@ async function check({ flags, kinds }: TaintCall, resources: Readonly<NonEmpty<s
     throw new CommandError("at least one resource name must be specified since 'all' parameter is not set");
 }
 
-/** Whether the second taint, whose effect may be missing, means the first one. */
+/** Whether the second taint, whose effect is optional, matches the first. */
 const matches = (taint: Taint, { key, effect }: Taint): boolean => taint.key === key && (effect === "" || taint.effect === effect);
 
 function parseTaints(specs: readonly string[], path: string): Changes {

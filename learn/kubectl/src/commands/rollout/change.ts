@@ -1,4 +1,4 @@
-/** What `rollout pause`, `resume` and `restart` have in common: they change a single field. */
+/** The shared implementation of `rollout pause`, `resume` and `restart`, which each patch a single field. */
 import type { KubeObject } from "@flotilla/api";
 import type { Call, Command } from "../../command.ts";
 import { CommandError, messageOf, throwAll } from "../../errors.ts";
@@ -13,7 +13,7 @@ import { groupResource } from "../../server/kinds.ts";
 const FLAGS = { ...OUTPUT_FLAGS, ...FILE_FLAGS, selector: text("Only objects with these labels.", "l") };
 
 interface Change extends Pick<Command, "name" | "summary" | "examples"> {
-  /** What has happened afterwards, such as "paused". */
+  /** The operation to report, such as "paused". */
   readonly done: string;
   /** What is printed if nothing had to change. */
   readonly already?: string;
@@ -30,7 +30,7 @@ export const changeCommand = ({ done, already, patch, ...definition }: Change): 
     if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
     const { found, errors } = await findTargets(call, args, { selector: flags.selector, typeAlone: true });
     if (found.length === 0 && errors.length === 0) return call.complain(`No resources found in ${namespace} namespace.\n`);
-    // As upstream, which only looks at the format of -o when it has changed the object.
+    // As upstream, -o is only validated after the object has been patched.
     const report = async (object: KubeObject, what: string) =>
       (await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } }, "declared"))(object, what);
     const failed = [...errors];

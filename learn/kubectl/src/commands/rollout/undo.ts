@@ -43,7 +43,7 @@ export const undo = command({
   },
 });
 
-/** @returns what has happened */
+/** @returns the operation to report */
 async function rollBack(call: UndoCall, found: Found): Promise<string> {
   const { flags, server, env } = call;
   const wanted = flags["to-revision"];
@@ -70,7 +70,7 @@ async function rollBack(call: UndoCall, found: Found): Promise<string> {
   return "rolled back";
 }
 
-/** Annotations that say something about the deployment itself. All others return with the revision. */
+/** Annotations that describe the Deployment itself. All others are restored from the revision. */
 const OWN_ANNOTATIONS = [
   ...[LAST_APPLIED, REVISION, "deployment.kubernetes.io/revision-history", "deployment.kubernetes.io/desired-replicas"],
   ...["deployment.kubernetes.io/max-replicas", "deprecated.deployment.rollback.to"],

@@ -1,4 +1,4 @@
-/** What `set image`, `set env` and the others have in common: they change objects and send the difference. */
+/** The flags shared by `set image`, `set env` and the others, which modify objects and send the difference as a patch. */
 import { cloneJson, type KubeObject, type PodSpec } from "@flotilla/api";
 import { differences } from "../../apply/client-side.ts";
 import type { Call } from "../../command.ts";
@@ -35,9 +35,9 @@ export async function targetsOf(call: SetCall, resources: readonly string[]): Pr
 }
 
 export interface Change {
-  /** What has happened afterwards, such as "image updated". */
+  /** The operation to report, such as "image updated". */
   readonly done: string;
-  /** What an error begins with, such as "failed to patch image update to pod template:". */
+  /** The prefix of errors, such as "failed to patch image update to pod template:". */
   readonly failure: string;
   /** Whether objects that don't change are written and reported, too. */
   readonly always?: boolean;
@@ -45,7 +45,7 @@ export interface Change {
   change(object: KubeObject, found: Found): void;
 }
 
-/** Changes each object, and tells about those that differ afterwards. */
+/** Patches each object, and reports those that changed. */
 export async function changeAll(call: SetCall, targets: readonly Found[], { done, failure, always, change }: Change): Promise<void> {
   const { flags, server } = call;
   const report = await resultPrinter(call, "declared");
@@ -73,7 +73,7 @@ export async function changeAll(call: SetCall, targets: readonly Found[], { done
   throwAll(errors);
 }
 
-/** Some of the changes aren't possible. The others are made. */
+/** Some of the changes failed. The others are still applied. */
 export class Partly extends PlainError {
   override name = "Partly";
 }
@@ -94,7 +94,7 @@ export function podSpecOf(object: KubeObject): PodSpec {
   return template;
 }
 
-/** Finds containers by their name, in which * stands for anything. */
+/** Finds containers by name. * is a wildcard. */
 export function matching<T extends { readonly name: string }>(containers: readonly T[] = [], pattern: string): T[] {
   const expression = new RegExp(`^${pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*")}$`);
   return containers.filter(({ name }) => expression.test(name));

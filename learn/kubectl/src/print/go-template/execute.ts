@@ -1,4 +1,4 @@
-/** Prints the values of an object with a Go template. Every mistake has the words of Go's text/template. */
+/** Executes a Go template. Error messages match those of Go's text/template. */
 
 import { isObject } from "@flotilla/api";
 import { zip } from "@flotilla/base";
@@ -9,12 +9,12 @@ import { callFunction } from "./functions.ts";
 import { type Command, type Node, type Operand, type Pipe, type Place, textOf } from "./nodes.ts";
 import { NAME, type Template } from "./parse.ts";
 
-/** How deep templates can call each other. */
+/** The maximum depth of template calls. */
 const DEPTH_MAX = 100_000;
 
 /** What a part of the template evaluates to. */
 export interface Value {
-  /** Undefined if a path leads nowhere. */
+  /** Undefined if the path doesn't exist. */
   readonly data: unknown;
   /** Whether it comes directly from an object or a list. Go then only knows it as an `interface {}`, and errors say so. */
   readonly isMember: boolean;
@@ -29,7 +29,7 @@ interface Variable {
 }
 
 export interface Printed {
-  /** What was printed before the mistake, if there is one. */
+  /** The output up to the error, if there is one. */
   readonly text: string;
   readonly mistake?: string;
 }
@@ -38,7 +38,7 @@ class TemplateError extends Error {
   override name = "TemplateError";
 }
 
-/** @param strict whether a key that doesn't exist is a mistake */
+/** @param strict whether a missing key is an error */
 export function executeGoTemplate(template: Template, root: unknown, strict: boolean): Printed {
   const run = new Run(template, strict);
   try {
@@ -46,7 +46,7 @@ export function executeGoTemplate(template: Template, root: unknown, strict: boo
     return { text: run.text };
   } catch (error) {
     if (error instanceof TemplateError) return { text: run.text, mistake: error.message };
-    // Templates that call themselves forever end here.
+    // Infinite recursion overflows the stack.
     if (error instanceof RangeError)
       return { text: run.text, mistake: `template: ${NAME}: exceeded maximum template depth (${DEPTH_MAX})` };
     throw error;
@@ -57,9 +57,9 @@ class Run {
   text = "";
   private readonly template: Template;
   private readonly strict: boolean;
-  /** The template that runs. */
+  /** The name of the executing template. */
   private current = NAME;
-  /** The part that errors name. */
+  /** The node that errors refer to. */
   private place: Place | undefined;
 
   constructor(template: Template, strict: boolean) {
@@ -67,7 +67,7 @@ class Run {
     this.strict = strict;
   }
 
-  /** @returns "break" or "continue" if a loop must hear of it */
+  /** @returns "break" or "continue" to propagate to the enclosing loop */
   nodes(nodes: readonly Node[], dot: Value, variables: Variable[]): "break" | "continue" | undefined {
     for (const node of nodes) {
       const leap = this.node(node, dot, variables);

@@ -14,27 +14,25 @@ export interface Argument {
   read(): Value;
 }
 
-/** How a function says what is wrong. */
+/** Creates the errors of a function call. */
 export interface Complaints {
-  /** About an argument. */
+  /** An invalid argument. */
   error(message: string): Error;
-  /** About what the function was to do. */
+  /** A failure of the function itself. */
   failed(message: string): Error;
 }
 
-/** A mistake that a function finds in its arguments. */
+/** Thrown by a template function that rejects its arguments. */
 class Mistake extends Error {
   override name = "Mistake";
 }
 
-/**
- * What a parameter takes. "value" tells what doesn't exist (undefined) from what is nothing (null), and "any" has null for both.
- */
+/** A parameter's type. "value" distinguishes missing (undefined) from nil (null), and "any" uses null for both. */
 type Parameter = "value" | "any" | "string";
 
 interface GoFunction {
   readonly parameters: readonly Parameter[];
-  /** The type of all further arguments. Without it there can't be any. */
+  /** The type of the variadic arguments, if the function takes any. */
   readonly more?: Parameter;
   // biome-ignore lint/suspicious/noExplicitAny: the arguments are checked against a signature at run time
   run(...values: any[]): unknown;
@@ -68,7 +66,7 @@ export const isFunction = (name: string): boolean => Object.hasOwn(FUNCTIONS, na
 
 /** @param last the result of the command before it, which becomes the last argument */
 export function callFunction(name: string, given: readonly Argument[], last: Value | undefined, complaints: Complaints): Value {
-  const { parameters, more, run } = FUNCTIONS[name]!; // the parser refuses all others
+  const { parameters, more, run } = FUNCTIONS[name]!; // the parser rejects unknown functions
   const count = given.length + (last ? 1 : 0);
   if (more ? count < parameters.length : count !== parameters.length) {
     const wanted = more ? `at least ${parameters.length} got ${given.length}` : `${parameters.length} got ${count}`;
@@ -211,7 +209,7 @@ function less(value: unknown, other: unknown): boolean {
   return (plain(value) as number) < (plain(other) as number);
 }
 
-/** Whether a path of keys and positions leads to something. */
+/** Whether a path of keys and indexes exists. */
 function exists(value: unknown, ...path: unknown[]): boolean {
   let found = value;
   for (const key of path) {

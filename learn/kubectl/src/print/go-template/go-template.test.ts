@@ -14,7 +14,7 @@ const POD = {
   data: { user: "YWRtaW4=" },
 };
 
-/** What kubectl prints with a template, or what it says is wrong. Each was compared with the real one. */
+/** The output or error for each template, verified against the real kubectl. */
 const CASES: readonly (readonly [template: string, printed: string])[] = [
   ["{{.kind}}/{{.metadata.name}}", "Pod/web"],
   ["{{.nix}} {{.nix.deeper}} {{.metadata.annotations}}", "<no value> <no value> <no value>"],
@@ -42,7 +42,7 @@ test("templates print what the real kubectl prints", () => {
     assert.deepEqual(executeGoTemplate(parseGoTemplate(template), POD, false), { text: printed }, template);
 });
 
-test("a template that can't be parsed is refused in Go's words", () => {
+test("parse errors match Go's messages", () => {
   const wrong = [
     ["{{.x", "unclosed action"],
     ["{{if .x}}", "unexpected EOF"],
@@ -56,7 +56,7 @@ test("a template that can't be parsed is refused in Go's words", () => {
   for (const [template, why] of wrong) assert.throws(() => parseGoTemplate(template), { message: `template: output:1: ${why}` }, template);
 });
 
-test("a mistake during printing names its place, and keeps what was printed before", () => {
+test("an execution error reports its position and keeps the earlier output", () => {
   const run = (template: string, strict = false) => executeGoTemplate(parseGoTemplate(template), POD, strict);
   assert.deepEqual(run("x{{.kind.foo}}"), {
     text: "x",

@@ -1,4 +1,4 @@
-/** Cuts a Go template into tokens, as Go's text/template/parse does. */
+/** Tokenizes a Go template, as Go's text/template/parse does. */
 import { quoted } from "../go-text.ts";
 
 export type TokenType =
@@ -31,7 +31,7 @@ export interface Token {
 const KEYWORDS = ["block", "break", "continue", "define", "else", "end", "if", "nil", "range", "template", "with"];
 
 const WORD = "[\\p{L}\\p{Nd}_]";
-/** What can be inside of an action. The first pattern that fits wins. */
+/** The tokens inside an action. The first matching pattern wins. */
 const PATTERNS: readonly (readonly [TokenType, RegExp])[] = [
   ["space", /[ \t\r\n]+/y],
   ["mark", /:=|[=|(),]/y],
@@ -46,7 +46,7 @@ const PATTERNS: readonly (readonly [TokenType, RegExp])[] = [
   ],
   ["identifier", new RegExp(`${WORD}+`, "uy")],
 ];
-/** What may follow a name. So `$x+2` is refused. */
+/** What may follow a name, so `$x+2` is rejected. */
 const TERMINATOR = /[\s.,|:)(]|\}\}|$/y;
 const WORD_HERE = new RegExp(WORD, "uy");
 
@@ -100,7 +100,7 @@ export function lex(input: string): Token[] {
   return tokens;
 }
 
-/** Finds the end of an action, with the space behind it if that is to be removed. */
+/** Matches an action's closing delimiter, including the whitespace after it if that is trimmed. */
 function closeAt(input: string, at: number): { start: number; end: number } | undefined {
   const trims = /^[ \t\r\n]-\}\}/.test(input.slice(at, at + 4));
   if (!trims) return input.startsWith("}}", at) ? { start: at, end: at + 2 } : undefined;
@@ -108,7 +108,7 @@ function closeAt(input: string, at: number): { start: number; end: number } | un
   return { start: at + 2, end: at + 4 + space.length };
 }
 
-/** Reads the tokens of an action and its end. Returns what is wrong with it. */
+/** Lexes an action through its closing delimiter. Returns an error message if it is invalid. */
 function lexAction(
   input: string,
   position: () => number,

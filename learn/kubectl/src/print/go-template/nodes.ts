@@ -1,4 +1,4 @@
-/** The parts of a parsed Go template. `at` is where each begins, in characters. */
+/** The nodes of a parsed Go template. `at` is the offset in characters. */
 
 export type Node =
   | { readonly type: "text"; readonly text: string }
@@ -13,7 +13,7 @@ interface Control<Type> {
   readonly type: Type;
   readonly pipe: Pipe;
   readonly list: readonly Node[];
-  /** What stands behind `else`. */
+  /** The `else` branch. */
   readonly otherwise: readonly Node[];
 }
 
@@ -43,10 +43,10 @@ export type Operand =
   | { readonly type: "variable"; readonly at: number; readonly name: string; readonly names: readonly string[] }
   | { readonly type: "chain"; readonly at: number; readonly from: Operand; readonly names: readonly string[] };
 
-/** What an error can be about. */
+/** A node that an error can refer to. */
 export type Place = Operand | Command | Extract<Node, { type: "template" }>;
 
-/** Writes a part as errors show it. */
+/** Formats a node for error messages. */
 export function textOf(node: Place): string {
   switch (node.type) {
     case "pipe": {

@@ -12,10 +12,10 @@ export interface Template {
   readonly defined: ReadonlyMap<string, readonly Node[]>;
 }
 
-/** Under this name, errors speak of the template. */
+/** The template's name in error messages. */
 export const NAME = "output";
 
-/** Reads a Go template. @throws CommandError in the words of Go's text/template */
+/** Parses a Go template. @throws CommandError with the message of Go's text/template */
 export function parseGoTemplate(text: string): Template {
   const parser = new Parser(lex(text));
   return { text, nodes: parser.whole(), defined: parser.defined };
@@ -60,7 +60,7 @@ class Parser {
     this.body(name, "define clause");
   }
 
-  /** Reads a template of its own, which sees no variables of the others. */
+  /** Parses a nested template, which has its own variable scope. */
   private body(name: string, context: string): void {
     const { variables, ranges } = this;
     [this.variables, this.ranges] = [["$"], 0];

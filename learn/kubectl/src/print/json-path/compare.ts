@@ -1,6 +1,6 @@
 import { compareQuantity, parseQuantity } from "@flotilla/api";
 
-/** Sorts by values as --sort-by does. Texts that are both quantities, such as "100m" and "2", are compared as such. */
+/** Compares values for --sort-by. Strings that are both quantities, such as "100m" and "2", are compared numerically. */
 export function compareValues(left: unknown, right: unknown): number {
   if (typeof left === "string" && typeof right === "string") {
     const [a, b] = [quantityOf(left), quantityOf(right)];

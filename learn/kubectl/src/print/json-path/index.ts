@@ -25,7 +25,7 @@ const textOf = (value: unknown): string =>
 
 const RELAXED = /^\{\.?([^{}]+)\}$|^\.?([^{}]+)$/;
 
-/** Accepts a path with or without braces and leading point, as --sort-by and custom columns do. @throws Error */
+/** Accepts a path with or without braces and a leading dot, as --sort-by and custom columns do. @throws Error */
 export function relaxedPath(text: string): string {
   if (text === "") return text;
   const [, braced, bare] = RELAXED.exec(text) ?? [];
