@@ -12,7 +12,7 @@ export class Ended extends Error {
   readonly code: number;
 
   constructor(code: number) {
-    super(`ended with ${code}`);
+    super(`terminated with exit code ${code}`);
     this.code = code;
   }
 }

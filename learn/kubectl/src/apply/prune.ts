@@ -9,11 +9,11 @@ import type { DryRun } from "../objects/write.ts";
 import type { Kind } from "../server/kinds.ts";
 
 export const PRUNE_FLAGS = {
-  all: bool("With --prune, look at all objects, not only at those with certain labels."),
+  all: bool("With --prune, consider all objects instead of those that match a selector."),
   cascade,
-  "grace-period": int("How many seconds pruned pods have to end. -1 leaves this to the pod.", -1),
+  "grace-period": int("The termination grace period of pruned pods, in seconds. -1 uses the pod's own.", -1),
   prune: bool("Delete objects that were applied before, but aren't in the files any more. Needs -l or --all."),
-  "prune-allowlist": list("The kinds that --prune may delete, as GROUP/VERSION/KIND. core stands for the group without a name."),
+  "prune-allowlist": list("The kinds that --prune may delete, as GROUP/VERSION/KIND. Use core for the core API group."),
 };
 
 /** The kinds that are pruned without --prune-allowlist. */

@@ -17,17 +17,17 @@ const NO_TEMPLATE = { template: "", "allow-missing-template-keys": true, "show-m
 
 export const apiResources = command({
   name: "api-resources",
-  summary: "Show the kinds of objects that the server has",
+  summary: "Print the supported API resources on the server",
   usage: "[flags]",
   examples: [
     ["kubectl api-resources --api-group=apps", "The kinds of one group"],
-    ["kubectl api-resources --namespaced=false -o name", "The names of kinds outside of namespaces"],
+    ["kubectl api-resources --namespaced=false -o name", "The names of cluster-scoped resources"],
   ],
   flags: {
     "api-group": text("Only the kinds of this group."),
     categories: list("Only kinds in these categories."),
-    namespaced: bool("Only kinds in namespaces, or with =false only the others.", undefined, true),
-    "no-headers": bool("Leave out the first line."),
+    namespaced: bool("Only namespaced resources, or with =false only cluster-scoped ones.", undefined, true),
+    "no-headers": bool("Don't print headers."),
     output: text("json, yaml, kyaml, name or wide.", "o"),
     "sort-by": text("name or kind."),
     verbs: list("Only kinds that allow all of these."),

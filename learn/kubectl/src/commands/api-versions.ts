@@ -4,7 +4,7 @@ import { usageError } from "../errors.ts";
 
 export const apiVersions = command({
   name: "api-versions",
-  summary: "Show the groups and versions that the server has",
+  summary: "Print the supported API versions on the server",
   usage: "",
   flags: {},
   async run({ args, path, server, print }) {

@@ -11,19 +11,19 @@ const WARNING =
 
 const FLAGS = {
   container: text("The container.", "c"),
-  "detach-keys": text("The keys that leave the container's terminal while its program goes on.", undefined, "ctrl-p,ctrl-q"),
+  "detach-keys": text("The key sequence for detaching from the container.", undefined, "ctrl-p,ctrl-q"),
   "pod-running-timeout": duration("How long to wait for a pod.", 60_000),
-  quiet: bool("Only print what the program prints.", "q"),
-  stdin: bool("Pass on the input.", "i"),
-  tty: bool("The input is a terminal.", "t"),
+  quiet: bool("Only print output from the remote session.", "q"),
+  stdin: bool("Pass stdin to the container.", "i"),
+  tty: bool("Stdin is a TTY.", "t"),
 };
 
 export const attach = command({
   name: "attach",
-  summary: "Connect to the program that runs in a container",
+  summary: "Attach to a running container",
   usage: "(POD | TYPE/NAME) -c CONTAINER",
   examples: [
-    ["kubectl attach web-1", "What its program prints from now on"],
+    ["kubectl attach web-1", "Stream the container's output"],
     ["kubectl attach shell -it", "The terminal of a pod that was made with kubectl run -it"],
   ],
   flags: FLAGS,

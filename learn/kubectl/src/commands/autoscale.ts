@@ -13,13 +13,13 @@ const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-autoscale");
 const FLAGS = {
   ...CREATE_FLAGS,
   ...FILE_FLAGS,
-  cpu: text("How much of a processor a pod shall use on average: 70% of what it requests, or an amount such as 500m."),
+  cpu: text("The target average CPU usage per pod: a percentage of its request, such as 70%, or a quantity, such as 500m."),
   "cpu-percent": {
     ...int("The same as --cpu with a percentage.", -1),
     deprecated: "Use --cpu with percentage or resource quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
   },
   max: int("The highest number of pods.", -1),
-  memory: text("How much memory a pod shall use on average: 70% of what it requests, or an amount such as 200Mi."),
+  memory: text("The target average memory usage per pod: a percentage of its request, such as 70%, or a quantity, such as 200Mi."),
   min: int("The lowest number of pods.", -1),
   name: text("The name of the autoscaler. By default it has the name of the object."),
 };
@@ -27,7 +27,7 @@ type AutoscaleCall = Call<typeof FLAGS>;
 
 export const autoscale = command({
   name: "autoscale",
-  summary: "Let the number of pods follow their load",
+  summary: "Create a HorizontalPodAutoscaler for a workload",
   usage: "(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] [--memory=MEMORY]",
   examples: [["kubectl autoscale deployment web --min=2 --max=10 --cpu=80%", "Between 2 and 10 pods, which use 80% of what they request"]],
   flags: FLAGS,

@@ -11,18 +11,18 @@ import { runRemote } from "../pods/remote-command.ts";
 
 const FLAGS = {
   container: text("The container.", "c"),
-  "no-preserve": bool("Don't keep the rights and owners of files that are copied into a container."),
+  "no-preserve": bool("Don't preserve the permissions and ownership of files that are copied into a container."),
 };
 type CopyCall = Call<typeof FLAGS>;
 type Remote = Place & { readonly pod: string };
 
 export const cp = command({
   name: "cp",
-  summary: "Copy files and folders to and from containers",
+  summary: "Copy files and directories to and from containers",
   usage: "<file-spec-src> <file-spec-dest>",
   examples: [
     ["kubectl cp page.html web-1:/www", "A file into a pod, whose image must contain tar"],
-    ["kubectl cp shop/web-1:/var/log/nginx logs", "A folder from a pod of the namespace shop"],
+    ["kubectl cp shop/web-1:/var/log/nginx logs", "A directory from a pod in the namespace shop"],
   ],
   flags: FLAGS,
   async run(call) {

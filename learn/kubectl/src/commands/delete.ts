@@ -21,13 +21,13 @@ const FLAGS = {
   cascade,
   "field-selector": text("Only objects with these fields, such as status.phase=Failed."),
   force: bool("Delete at once, without waiting until a pod's node confirms it."),
-  "grace-period": int("How many seconds pods have to end. -1 leaves this to the pod.", -1),
+  "grace-period": int("The termination grace period in seconds. -1 uses the pod's own.", -1),
   "ignore-not-found": bool("Don't treat objects that don't exist as an error."),
-  now: bool("End pods after one second."),
+  now: bool("Use a grace period of one second."),
   output: text("name only prints the names of the deleted objects.", "o"),
   raw: text("A path on the server to which a DELETE request is sent."),
   selector: text("Only objects with these labels.", "l"),
-  timeout: duration("How long to wait for the end of the objects. 0 means as long as it takes."),
+  timeout: duration("How long to wait for the deletion. 0 means no timeout."),
   wait: bool("Wait until the objects are gone.", undefined, true),
 };
 type DeleteCall = Call<typeof FLAGS>;
@@ -40,7 +40,7 @@ export const remove = command({
     ["kubectl delete pod web-1", "One pod"],
     ["kubectl delete pods,services -l app=web", "All pods and services with a label"],
     ["kubectl delete -f web.yaml", "The objects in a file"],
-    ["kubectl delete pod web-1 --now", "A pod, which gets one second to end"],
+    ["kubectl delete pod web-1 --now", "A pod, with a grace period of one second"],
   ],
   flags: FLAGS,
   async run(call) {

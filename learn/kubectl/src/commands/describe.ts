@@ -12,7 +12,7 @@ import { findTargets, type Targets } from "../objects/targets.ts";
 const FLAGS = {
   ...FILE_FLAGS,
   "all-namespaces": bool("The objects of all namespaces.", "A"),
-  "chunk-size": int("How many objects are read at once. 0 means all.", 500),
+  "chunk-size": int("The page size of list requests. 0 disables pagination.", 500),
   selector: text("Only objects with these labels.", "l"),
   "show-events": bool("Also show the events about the object.", undefined, true),
 };
@@ -20,10 +20,10 @@ type DescribeCall = Call<typeof FLAGS>;
 
 export const describe = command({
   name: "describe",
-  summary: "Show all about an object, with its events",
+  summary: "Show details of a resource, including its events",
   usage: "(-f FILE | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)",
   examples: [
-    ["kubectl describe node worker1", "A node with its pods and what they need"],
+    ["kubectl describe node worker1", "A node with its pods and their resource requests"],
     ["kubectl describe pods -l app=web", "All pods with a label"],
     ["kubectl describe pods web", "All pods whose names begin with web"],
   ],

@@ -11,7 +11,7 @@ import { yamlText } from "../print/yaml.ts";
 
 const FLAGS = {
   ...FILE_FLAGS,
-  "field-manager": text("The name under which the server would remember who owns the fields.", undefined, "kubectl-client-side-apply"),
+  "field-manager": text("The name of the manager used to track field ownership.", undefined, "kubectl-client-side-apply"),
   "force-conflicts": bool("With --server-side, also compare fields that others own."),
   "server-side": bool("Compare with what kubectl apply --server-side would do."),
 };

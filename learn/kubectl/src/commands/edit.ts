@@ -16,7 +16,7 @@ import { groupResource } from "../server/kinds.ts";
 const FLAGS = {
   ...writeFlags("kubectl-edit"),
   ...FILE_FLAGS,
-  subresource: text("Change this part of the object, such as status."),
+  subresource: text("Modify this subresource, such as status."),
 };
 type EditCall = Call<typeof FLAGS>;
 

@@ -14,11 +14,11 @@ import { watch } from "../server/watch.ts";
 const FLAGS = {
   ...OUTPUT_FLAGS,
   "all-namespaces": bool("Show the events of all namespaces.", "A"),
-  "chunk-size": int("How many events are read at once. 0 means all.", 500),
+  "chunk-size": int("The page size of list requests. 0 disables pagination.", 500),
   for: text("Only events about this object, as TYPE/NAME."),
-  "no-headers": bool("Leave out the line with the names of the columns."),
+  "no-headers": bool("Don't print headers."),
   types: list("Only events of these types: Normal or Warning."),
-  watch: bool("Go on and show every new event.", "w"),
+  watch: bool("After listing, watch for new events.", "w"),
 };
 type EventsCall = Call<typeof FLAGS>;
 type Events = Extract<Wanted, { type: "many" }>;

@@ -7,18 +7,18 @@ import { runRemote } from "../pods/remote-command.ts";
 
 export const exec = command({
   name: "exec",
-  summary: "Run a program in a container",
+  summary: "Execute a command in a container",
   usage: "(POD | TYPE/NAME) [-c CONTAINER] [flags] -- COMMAND [args...]",
   examples: [
-    ["kubectl exec web-1 -- date", "A program in a pod"],
+    ["kubectl exec web-1 -- date", "A command in a pod"],
     ["kubectl exec -i deployment/web -- sh", "A shell in one of its pods, with your input"],
   ],
   flags: {
     container: text("The container.", "c"),
     "pod-running-timeout": duration("How long to wait for a pod.", 60_000),
-    quiet: bool("Only print what the program prints.", "q"),
-    stdin: bool("Pass on the input.", "i"),
-    tty: bool("Give the program a terminal.", "t"),
+    quiet: bool("Only print output from the remote session.", "q"),
+    stdin: bool("Pass stdin to the container.", "i"),
+    tty: bool("Allocate a TTY.", "t"),
   },
   async run(call) {
     const { args, dash, flags, path } = call;

@@ -14,7 +14,7 @@ const FORMATS = ["plaintext", "plaintext-openapiv2"];
 
 export const explain = command({
   name: "explain",
-  summary: "Show what the fields of an object mean",
+  summary: "Get documentation for a resource",
   usage: "TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group]",
   examples: [
     ["kubectl explain pods", "What a pod consists of"],

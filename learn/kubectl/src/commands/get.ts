@@ -10,11 +10,11 @@ import { select } from "../objects/select.ts";
 
 export const get = command({
   name: "get",
-  summary: "Show objects, as a table or as they are",
+  summary: "Display one or many resources",
   usage: "(TYPE[.VERSION][.GROUP] [NAME… | -l label] | TYPE/NAME…) [flags]",
   examples: [
     ["kubectl get pods -o wide", "All pods of the namespace, with their nodes and addresses"],
-    ["kubectl get deployment web -o yaml", "One deployment as it is"],
+    ["kubectl get deployment web -o yaml", "One deployment as YAML"],
     ["kubectl get pods,services -A -l app=web", "Pods and services with a label, in all namespaces"],
     ["kubectl get pods -w", "All pods, and then every change"],
     ["kubectl get pods -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName", "Columns of your own"],

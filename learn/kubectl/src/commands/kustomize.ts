@@ -6,11 +6,11 @@ import { yamlText } from "../print/yaml.ts";
 
 export const kustomize = command({
   name: "kustomize",
-  summary: "Print the objects that a kustomization makes",
+  summary: "Build a kustomization",
   usage: "DIR",
   examples: [
-    ["kubectl kustomize overlays/production", "The objects of a folder with a kustomization.yaml"],
-    ["kubectl kustomize", "Those of this folder"],
+    ["kubectl kustomize overlays/production", "Build a directory with a kustomization.yaml"],
+    ["kubectl kustomize", "Build the current directory"],
   ],
   flags: { output: text("A file into which the objects are written.", "o") },
   async run({ args, flags, env, print }) {

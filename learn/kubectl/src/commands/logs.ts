@@ -14,8 +14,8 @@ const FLAGS = {
   "all-containers": bool("The logs of all containers."),
   "all-pods": bool("The logs of all pods of the object, with a prefix."),
   container: text("The container.", "c"),
-  follow: bool("Go on and show what comes.", "f"),
-  "ignore-errors": bool("Go on if a log can't be read."),
+  follow: bool("Stream the logs.", "f"),
+  "ignore-errors": bool("Continue if a log can't be read."),
   "limit-bytes": int("How many bytes are shown at most. 0 means all."),
   "max-log-requests": int("How many logs are followed at the same time at most.", 5),
   "pod-running-timeout": duration("How long to wait for a pod.", 20_000),
@@ -34,11 +34,11 @@ const LINES_WITH_SELECTOR = 10;
 
 export const logs = command({
   name: "logs",
-  summary: "Show what a container has printed",
+  summary: "Print the logs for a container in a pod",
   usage: "[-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]",
   examples: [
     ["kubectl logs web-1", "The log of a pod's container"],
-    ["kubectl logs -f deployment/web", "The log of one of its pods, and what comes"],
+    ["kubectl logs -f deployment/web", "Stream the log of one of its pods"],
     ["kubectl logs -l app=web --prefix", "The last lines of all pods with a label"],
   ],
   flags: FLAGS,

@@ -19,10 +19,10 @@ const TYPES: readonly string[] = ["json", "merge", "strategic"] satisfies PatchT
 const FLAGS = {
   ...writeFlags("kubectl-patch"),
   ...FILE_FLAGS,
-  local: bool("Only change the objects in the files, without asking the server."),
+  local: bool("Only change the objects in the files, without contacting the server."),
   patch: text("The patch as JSON or YAML.", "p"),
   "patch-file": text("A file with the patch."),
-  subresource: text("Change this part of the object, such as status or scale."),
+  subresource: text("Modify this subresource, such as status or scale."),
   type: text("What the patch is: json, merge or strategic.", undefined, "strategic"),
 };
 type PatchCall = Call<typeof FLAGS>;

@@ -10,11 +10,11 @@ const FLAGS = { "pod-running-timeout": duration("How long to wait for a pod.", 6
 
 export const portForward = command({
   name: "port-forward",
-  summary: "Reach a port of a pod on your own computer",
+  summary: "Forward local ports to a pod",
   usage: "TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]",
   examples: [
-    ["kubectl port-forward pod/web-1 8080:80", "Port 8080 of your computer leads to port 80 of the pod"],
-    ["kubectl port-forward service/web :http", "Any free port leads to a pod of the service, at its port named http"],
+    ["kubectl port-forward pod/web-1 8080:80", "Forward local port 8080 to port 80 of the pod"],
+    ["kubectl port-forward service/web :http", "Forward a random local port to the service's port named http"],
   ],
   flags: FLAGS,
   async run(call) {

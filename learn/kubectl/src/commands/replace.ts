@@ -12,9 +12,9 @@ const FLAGS = {
   ...createFlags("kubectl-replace"),
   ...FILE_FLAGS,
   force: bool("Delete the objects first, and then create them again."),
-  "grace-period": int("With --force: how many seconds pods have to end. -1 leaves this to the pod.", -1),
-  subresource: text("Replace this part of the object, such as status or scale."),
-  timeout: duration("With --force: how long to wait for the end of the objects. 0 means as long as it takes."),
+  "grace-period": int("With --force: the termination grace period in seconds. -1 uses the pod's own.", -1),
+  subresource: text("Replace this subresource, such as status or scale."),
+  timeout: duration("With --force: how long to wait for the deletion. 0 means no timeout."),
 };
 type ReplaceCall = Call<typeof FLAGS>;
 

@@ -19,7 +19,7 @@ const FLAGS = {
   ...FILE_FLAGS,
   all: bool("All objects of these types in the namespace."),
   "current-replicas": int("Only scale if there are as many replicas as this. -1 means any number.", -1),
-  replicas: int("How many replicas there shall be."),
+  replicas: int("The desired number of replicas."),
   "resource-version": text("Only scale if this is still the object's version."),
   selector: text("Only objects with these labels.", "l"),
   timeout: duration("How long to wait until there are as many replicas. 0 doesn't wait."),

@@ -12,7 +12,7 @@ const YOUNG_MS = 120_000;
 const BYTES_PER_MI = 1 << 20;
 
 const FLAGS = {
-  "no-headers": bool("Leave out the first line."),
+  "no-headers": bool("Don't print headers."),
   selector: text("Only objects with these labels.", "l"),
   "sort-by": text("cpu or memory."),
 };
@@ -56,7 +56,7 @@ const node = command({
   aliases: ["nodes", "no"],
   summary: "Show how much CPU and memory the nodes use",
   usage: "[NAME | -l label]",
-  flags: { ...FLAGS, "show-capacity": bool("Compare with everything that the node has, and not with what pods can get.") },
+  flags: { ...FLAGS, "show-capacity": bool("Compute percentages from capacity instead of allocatable.") },
   async run(call) {
     const { args, flags } = call;
     check(call, "node [NAME | -l label]");

@@ -17,10 +17,10 @@ const SKEW_MAX = 1;
 
 export const version = command({
   name: "version",
-  summary: "Print the versions of this program and of the server",
+  summary: "Print the client and server versions",
   usage: "",
   flags: {
-    client: bool("Don't ask the server."),
+    client: bool("Only print the client version."),
     output: text("json or yaml.", "o"),
   },
   async run({ args, flags, server, print, complain }) {

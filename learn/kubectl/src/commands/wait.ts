@@ -23,7 +23,7 @@ const FLAGS = {
   "field-selector": text("Only objects with these fields."),
   for: repeated("What to wait for: create, delete, condition=NAME[=VALUE] or jsonpath='{PATH}'[=VALUE]."),
   selector: text("Only objects with these labels.", "l"),
-  timeout: duration("How long to wait. 0 only looks once, and a negative time means a week.", 30_000),
+  timeout: duration("How long to wait. 0 checks once, and a negative value means a week.", 30_000),
 };
 type WaitCall = Call<typeof FLAGS>;
 

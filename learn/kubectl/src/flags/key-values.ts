@@ -5,7 +5,7 @@ import { CommandError } from "../errors.ts";
 import { list, repeated } from "./flag.ts";
 
 export const SOURCE_FLAGS = {
-  "from-file": list("A file, a folder, or KEY=FILE."),
+  "from-file": list("A file, a directory, or KEY=FILE."),
   "from-literal": repeated("A key and its value, such as color=blue. May be repeated."),
   "from-env-file": list("A file with lines such as color=blue."),
 };

@@ -97,7 +97,7 @@ test("unsupported features are rejected, and deprecated fields only cause warnin
   const refused = async (text: string, why: RegExp) =>
     assert.rejects(built({ ...BASE, "over/kustomization.yaml": text }), ({ message }: Error) => why.test(message), text);
   await refused("helmCharts: [{name: a}]", /can't use the field "helmCharts"/);
-  await refused("resources: [https://example.com/x]", /only reads files and folders/);
+  await refused("resources: [https://example.com/x]", /only reads files and directories/);
   await refused("foo: 1", /unknown field "foo"/);
   await refused("resources: [../base/web.yaml]", /security; file 'base\/web.yaml' is not in or below 'over'/);
   await refused("resources: [../over]", /cycle detected/);

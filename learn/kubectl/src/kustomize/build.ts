@@ -150,9 +150,7 @@ class Target {
   /** Loads a manifest file or a kustomization directory. */
   private async load(path: string): Promise<Resource[]> {
     if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path))
-      throw new CommandError(
-        `accumulating resources from '${path}': this kubectl only reads files and folders, and nothing from other computers`,
-      );
+      throw new CommandError(`accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`);
     const { env, folder } = this;
     const whole = normalized(path.startsWith("/") ? path : `${folder}/${path}`);
     if (await env.files.list(whole)) {

@@ -10,7 +10,7 @@ export const cascade: Flag<string> = {
   initial: "Background",
   shown: "'background'",
   bare: "background",
-  help: "What happens to the objects that belong to this one: background deletes them later, foreground first, and orphan keeps them.",
+  help: "The cascading strategy for dependents: background deletes them later, foreground first, and orphan keeps them.",
   parse(value) {
     const policy = CASCADES[value as keyof typeof CASCADES];
     if (policy) return policy;

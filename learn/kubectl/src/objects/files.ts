@@ -10,9 +10,9 @@ import { documentsOf, parse } from "./documents.ts";
 import { type Found, inNamespace } from "./found.ts";
 
 export const FILE_FLAGS = {
-  filename: list("A file or folder with the objects. - stands for the standard input.", "f"),
-  kustomize: text("A folder with a kustomization.yaml, whose objects are made first.", "k"),
-  recursive: bool("Also read the folders inside of the folder.", "R"),
+  filename: list("A file or directory with manifests, or - for stdin.", "f"),
+  kustomize: text("A kustomization directory to build.", "k"),
+  recursive: bool("Process the directory recursively.", "R"),
 };
 
 export interface FileOptions {

@@ -17,7 +17,7 @@ export const metadataFlags = (manager: string) => ({
   "all-namespaces": bool("The objects of all namespaces.", "A"),
   "field-selector": text("Only objects with these fields."),
   list: bool("Show what the objects have."),
-  overwrite: bool("Also change what has another value already."),
+  overwrite: bool("Overwrite existing values."),
   "resource-version": text("Only change the object if this is still its version."),
   selector: text("Only objects with these labels.", "l"),
 });

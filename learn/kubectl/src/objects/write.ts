@@ -14,7 +14,7 @@ const dryRun: Flag<DryRun> = {
   initial: "none",
   shown: "'none'",
   bare: "client",
-  help: "client only prints what would be sent. server lets the server check it, but keep nothing.",
+  help: "client only prints what would be sent. server submits the request without persisting it.",
   parse(value) {
     if (value === "none" || value === "client" || value === "server") return value;
     throw new CommandError(`Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
@@ -27,7 +27,7 @@ const validate: Flag<Validation> = {
   initial: "Strict",
   shown: "'strict'",
   bare: "strict",
-  help: "What happens with unknown fields: strict refuses them, warn only tells about them, and ignore drops them.",
+  help: "How to handle unknown fields: strict rejects them, warn prints a warning, and ignore drops them.",
   parse(value) {
     if (/^(strict|1|t|true)$/i.test(value)) return "Strict";
     if (/^(ignore|0|f|false)$/i.test(value)) return "Ignore";
@@ -42,14 +42,14 @@ export const VALIDATE = { validate };
 export const writeFlags = (fieldManager: string) => ({
   ...OUTPUT_FLAGS,
   "dry-run": dryRun,
-  "field-manager": text("The name under which the server remembers who owns the fields.", undefined, fieldManager),
+  "field-manager": text("The name of the manager used to track field ownership.", undefined, fieldManager),
 });
 
 /** For commands that create objects. */
 export const createFlags = (fieldManager: string) => ({
   ...writeFlags(fieldManager),
   ...VALIDATE,
-  "save-config": bool("Remember the configuration in an annotation, as kubectl apply does."),
+  "save-config": bool("Save the configuration in an annotation, as kubectl apply does."),
 });
 
 interface WriteFlags extends OutputFlags {

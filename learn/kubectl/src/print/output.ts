@@ -24,8 +24,8 @@ export const OUTPUT_FLAGS = {
     "o",
   ),
   template: text("The template for -o go-template or -o jsonpath, or the file that contains it."),
-  "allow-missing-template-keys": bool("Print nothing for paths that lead nowhere, instead of ending with an error.", undefined, true),
-  "show-managed-fields": bool("Also print who owns which field."),
+  "allow-missing-template-keys": bool("Ignore missing fields in templates instead of failing.", undefined, true),
+  "show-managed-fields": bool("Keep managedFields in the output."),
 };
 
 export interface OutputFlags extends TemplateFlags {

@@ -136,5 +136,5 @@ function failure(code: number, text: string, method: string, path: string): ApiE
     const what = [resource + (group ? `.${group}` : ""), name].filter(Boolean).join(" ");
     return apiError("NotFound", `the server could not find the requested resource${resource ? ` (${VERBS[method]} ${what})` : ""}`);
   }
-  return apiError(reason, text.trim() || `the server answered ${code}`);
+  return apiError(reason, text.trim() || `the server responded with status ${code}`);
 }

@@ -23,7 +23,7 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
     request: (request) =>
       new Promise((resolve, reject) => {
         const one = server();
-        if (!one) return reject(new Error("no API server runs"));
+        if (!one) return reject(new Error("no API server is running"));
         const incoming = new PretendedRequest(request);
         const response = new PretendedResponse(resolve);
         request.signal?.addEventListener("abort", () => {
@@ -39,7 +39,7 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
     upgrade: (path, headers, protocols) =>
       new Promise<Channel>((resolve, reject) => {
         const one = server();
-        if (!one) return reject(new Error("no API server runs"));
+        if (!one) return reject(new Error("no API server is running"));
         const asking = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
         const incoming = new PretendedRequest({ path, method: "GET", headers: { ...headers, ...asking } });
         const socket = new PretendedSocket(protocols, resolve, reject);

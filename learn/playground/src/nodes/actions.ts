@@ -81,7 +81,7 @@ async function actOnPod({ cluster, live, uidOf }: HandPorts, action: ActRequest_
   if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
   if (action === ActRequest_Action.PAUSE || action === ActRequest_Action.RESUME) throw onlyAtHome("Pausing a pod");
   const killed = runtime.killPod(uid);
-  if (killed.length === 0) throw new UsageError(`no container of ${name} runs just now`);
+  if (killed.length === 0) throw new UsageError(`no container of ${name} is running`);
   return `killed ${killed.join(", ")} of ${name}`;
 }
 

@@ -47,7 +47,7 @@ const NO_EDITOR = `a web page has no editor. Write the object into a file, chang
   kubectl get TYPE NAME -o yaml > object.yaml
   sed -i 's/replicas: 1/replicas: 3/' object.yaml
   kubectl apply -f object.yaml
-The page's own editor for objects is under "Objects".`;
+The dashboard's object editor is under "Objects".`;
 
 /** Edits text with the command in KUBE_EDITOR or EDITOR, such as "sed -i s/a/b/". @throws Error if it fails */
 async function edited(process: Process, text: string): Promise<string> {

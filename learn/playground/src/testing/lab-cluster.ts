@@ -40,6 +40,6 @@ export class LabCluster {
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));
     const result = await this.started.until(played, LIMIT_MS);
-    return result ? result.problem : `it isn't over after ${LIMIT_MS / 1000} s`;
+    return result ? result.problem : `timed out after ${LIMIT_MS / 1000} s`;
   }
 }

@@ -17,7 +17,7 @@ export const tar: Program = {
       throw new UsageError(`can't change directory to '${given.get("C")}': No such file or directory`);
     const name = given.get("f") ?? "-";
     if (given.has("c")) return pack(process, folder, rest, name);
-    if (!given.has("x") && !given.has("t")) throw new UsageError("usage: tar c|x|t [-mpv] [-f FILE] [-C FOLDER] [FILE]...");
+    if (!given.has("x") && !given.has("t")) throw new UsageError("usage: tar c|x|t [-mpv] [-f FILE] [-C DIR] [FILE]...");
     const archive = name === "-" ? await process.unlessEnded(process.input.all()) : process.read(name);
     for (const entry of await readTar(Buffer.from(archive))) {
       if (given.has("t") || given.has("v")) process.output.write(`${entry.name}\n`);

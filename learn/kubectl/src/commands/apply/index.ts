@@ -16,15 +16,15 @@ const FLAGS = {
   ...VALIDATE,
   ...FILE_FLAGS,
   ...PRUNE_FLAGS,
-  "force-conflicts": bool("With --server-side, also take over fields that others own."),
+  "force-conflicts": bool("With --server-side, take ownership of conflicting fields."),
   selector: text("Only the objects of the file with these labels.", "l"),
-  "server-side": bool("Let the server merge the objects. It remembers who owns which field."),
+  "server-side": bool("Use server-side apply, which tracks the manager of each field."),
 };
 type ApplyCall = Call<typeof FLAGS>;
 
 export const apply = command({
   name: "apply",
-  summary: "Create or change objects so that they are as in a file",
+  summary: "Apply a configuration to a resource by file name or stdin",
   usage: "-f FILE",
   examples: [
     ["kubectl apply -f web.yaml", "The objects in a file"],

@@ -10,7 +10,7 @@ import { yamlText } from "../../print/yaml.ts";
 
 export const viewLastApplied = command({
   name: "view-last-applied",
-  summary: "Show what was applied last time",
+  summary: "View the last-applied configuration of a resource",
   usage: "(TYPE [NAME | -l label] | TYPE/NAME | -f FILE)",
   examples: [["kubectl apply view-last-applied deployment/web", "As YAML"]],
   flags: {

@@ -14,15 +14,15 @@ const NO_KINDS = ["users", "groups"];
 const FLAGS = {
   "all-namespaces": bool("In all namespaces.", "A"),
   list: bool("Show everything that is allowed in the namespace."),
-  "no-headers": bool("Leave out the first line of the list."),
-  quiet: bool("Print nothing: only the exit code tells the answer.", "q"),
-  subresource: text("A part of the resource, such as log or scale."),
+  "no-headers": bool("Don't print headers."),
+  quiet: bool("Suppress output and only set the exit code.", "q"),
+  subresource: text("A subresource, such as log or scale."),
 };
 type CanICall = Call<typeof FLAGS>;
 
 export const canI = command({
   name: "can-i",
-  summary: "Ask whether you may do something",
+  summary: "Check whether an action is allowed",
   usage: "VERB [TYPE | TYPE/NAME | NONRESOURCEURL]",
   examples: [
     ["kubectl auth can-i create pods", "May I create pods in this namespace?"],

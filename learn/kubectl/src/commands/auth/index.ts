@@ -14,7 +14,7 @@ interface UserInfo {
 
 const whoAmI = command({
   name: "whoami",
-  summary: "Show who you are for the server",
+  summary: "Show your user name and groups",
   usage: "",
   flags: OUTPUT_FLAGS,
   async run({ server, flags, env, print }) {
@@ -36,7 +36,7 @@ const whoAmI = command({
 
 export const auth = command({
   name: "auth",
-  summary: "Ask who you are and what you may do",
+  summary: "Inspect authorization",
   usage: "SUBCOMMAND",
   flags: {},
   subcommands: [canI, whoAmI],

@@ -6,7 +6,7 @@ import { checkCount, pathOf, readConfig, writeConfig } from "./file.ts";
 
 export const currentContext = command({
   name: "current-context",
-  summary: "Show the context that is used",
+  summary: "Display the current context",
   usage: "",
   flags: {},
   async run(call) {
@@ -24,7 +24,7 @@ export const getContexts = command({
     ["kubectl config get-contexts", "All contexts"],
     ["kubectl config get-contexts my-context", "One of them"],
   ],
-  flags: { "no-headers": bool("Leave out the first line."), output: text("name shows only the names.", "o") },
+  flags: { "no-headers": bool("Don't print headers."), output: text("name shows only the names.", "o") },
   async run(call) {
     const { args, flags, print } = call;
     if (!["", "name"].includes(flags.output))
@@ -54,7 +54,7 @@ export const getContexts = command({
 export const useContext = command({
   name: "use-context",
   aliases: ["use"],
-  summary: "Choose the context that is used from now on",
+  summary: "Set the current context",
   usage: "CONTEXT_NAME",
   flags: {},
   async run(call) {
@@ -75,7 +75,7 @@ export const setContext = command({
   examples: [["kubectl config set-context --current --namespace=shop", "Work in the namespace shop from now on"]],
   flags: {
     cluster: text("The cluster of the context."),
-    current: bool("Change the context that is used."),
+    current: bool("Modify the current context."),
     namespace: text("The namespace of the context.", "n"),
     user: text("The user of the context."),
   },
@@ -100,7 +100,7 @@ export const setContext = command({
 
 export const renameContext = command({
   name: "rename-context",
-  summary: "Give a context another name",
+  summary: "Rename a context",
   usage: "CONTEXT_NAME NEW_NAME",
   flags: {},
   async run(call) {

@@ -13,12 +13,12 @@ export const view = command({
   summary: "Show the kubeconfig",
   usage: "[flags]",
   examples: [
-    ["kubectl config view --minify", "Only what belongs to the present context"],
+    ["kubectl config view --minify", "Only what belongs to the current context"],
     ["kubectl config view --raw", "With tokens and certificates"],
   ],
   flags: {
     ...OUTPUT_FLAGS,
-    minify: bool("Only what belongs to the present context."),
+    minify: bool("Only what belongs to the current context."),
     raw: bool("Also show tokens and certificates."),
   },
   async run(call) {

@@ -8,7 +8,7 @@ import { generator } from "./generator.ts";
 export const configMap = generator({
   name: "configmap",
   aliases: ["cm"],
-  summary: "Create a config map from files, folders or values",
+  summary: "Create a config map from files, directories or literal values",
   usage: "NAME [--from-file=[KEY=]FILE] [--from-literal=KEY=VALUE] [--dry-run=server|client|none]",
   examples: [
     ["kubectl create configmap settings --from-literal=color=blue", "With a value"],

@@ -10,7 +10,7 @@ export const cronJob = generator({
   flags: {
     image: text("The image."),
     schedule: text("When the job runs, in the format of cron."),
-    restart: text("Whether containers start again: OnFailure or Never."),
+    restart: text("The restart policy: OnFailure or Never."),
   },
   required: ["image", "schedule"],
   failure: "cronjob: ",

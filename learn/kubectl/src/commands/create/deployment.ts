@@ -15,7 +15,7 @@ export const deployment = generator({
   flags: {
     image: list("The image. With several images, each pod has a container for each."),
     port: int("The port on which the container listens.", -1),
-    replicas: { ...int("How many pods there shall be.", 1), short: "r" },
+    replicas: { ...int("The number of replicas.", 1), short: "r" },
   },
   required: ["image"],
   failure: "deployment: ",

@@ -9,7 +9,7 @@ const numberOrPercent = (value: string): number | string => (value.endsWith("%")
 export const disruptionBudget = generator({
   name: "poddisruptionbudget",
   aliases: ["pdb"],
-  summary: "Create a budget that protects pods from being evicted all at once",
+  summary: "Create a pod disruption budget",
   usage: "NAME --selector=SELECTOR --min-available=N [--dry-run=server|client|none]",
   examples: [["kubectl create pdb web --selector=app=web --min-available=50%", "Half of the pods always stay"]],
   flags: {

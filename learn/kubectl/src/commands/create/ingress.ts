@@ -16,7 +16,7 @@ interface Rule {
 export const ingress = generator({
   name: "ingress",
   aliases: ["ing"],
-  summary: "Create an ingress, which leads HTTP requests to services",
+  summary: "Create an ingress, which routes HTTP requests to services",
   usage: "NAME --rule=HOST/PATH=SERVICE:PORT[,tls[=SECRET]]",
   examples: [
     ["kubectl create ingress site --rule='example.com/*=web:80'", "All requests for a host"],
@@ -24,9 +24,7 @@ export const ingress = generator({
   ],
   flags: {
     class: text("The ingress class."),
-    rule: repeated(
-      "A host and a path with the service that answers. A path that ends with * also means all paths below it. May be repeated.",
-    ),
+    rule: repeated("A host and a path with its backend service. A path that ends with * is a prefix match. May be repeated."),
     "default-backend": text("The service for all other requests, such as web:80."),
     annotation: repeated("An annotation, as key=value. May be repeated."),
   },

@@ -8,7 +8,7 @@ export const quota = generator({
   aliases: ["resourcequota"],
   summary: "Create a quota for the namespace",
   usage: "NAME [--hard=KEY1=VALUE1,KEY2=VALUE2] [--scopes=Scope1,Scope2] [--dry-run=server|client|none]",
-  examples: [["kubectl create quota limits --hard=pods=10,requests.cpu=4", "Ten pods and four processors"]],
+  examples: [["kubectl create quota limits --hard=pods=10,requests.cpu=4", "Ten pods and four CPUs"]],
   flags: {
     hard: text("The limits, such as cpu=1,memory=1Gi,pods=10."),
     scopes: text("Which pods count: BestEffort, NotBestEffort, Terminating, NotTerminating …"),

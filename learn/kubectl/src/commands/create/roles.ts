@@ -100,7 +100,7 @@ export const clusterRole = generator({
   flags: {
     ...RULE_FLAGS,
     "non-resource-url": list("A path of the API server, such as /metrics."),
-    "aggregation-rule": list("Labels of cluster roles whose rules this one has, too."),
+    "aggregation-rule": list("A label selector for the cluster roles to aggregate."),
   },
   global: true,
   async make(call, name) {

@@ -27,7 +27,7 @@ const checkKey: CheckKey = (key, taken) => {
 
 const generic = generator({
   name: "generic",
-  summary: "Create a secret from files, folders or values",
+  summary: "Create a secret from files, directories or literal values",
   usage: "NAME [--type=string] [--from-file=[KEY=]FILE] [--from-literal=KEY=VALUE] [--dry-run=server|client|none]",
   examples: [["kubectl create secret generic password --from-literal=admin=s3cret", "With a value"]],
   flags: { ...SOURCE_FLAGS, type: text("The type of the secret.") },
@@ -43,7 +43,7 @@ const registry = generator({
   flags: {
     "docker-username": text("The user of the registry."),
     "docker-password": text("The user's password."),
-    "docker-email": text("The user's address."),
+    "docker-email": text("The user's email address."),
     "docker-server": text("The address of the registry.", undefined, "https://index.docker.io/v1/"),
   },
   failure: FAILURE,

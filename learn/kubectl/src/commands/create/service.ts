@@ -52,8 +52,8 @@ const subcommand = { usage: "NAME [--tcp=PORT:TARGET] [--dry-run=server|client|n
 const clusterIP = generator({
   ...subcommand,
   name: "clusterip",
-  summary: "Create a service with an address in the cluster",
-  flags: { ...TCP, clusterip: text("The address. None makes a service without one.") },
+  summary: "Create a ClusterIP service",
+  flags: { ...TCP, clusterip: text("The cluster IP, or None for a headless service.") },
   failure: "ClusterIP service: ",
   make: ({ flags }, name) => serviceOf(name, "ClusterIP", { tcp: flags.tcp, clusterIP: flags.clusterip }),
 });
@@ -61,7 +61,7 @@ const clusterIP = generator({
 const nodePort = generator({
   ...subcommand,
   name: "nodeport",
-  summary: "Create a service with a port on each node",
+  summary: "Create a NodePort service",
   flags: { ...TCP, "node-port": int("The port on the nodes. 0 lets the server choose one.") },
   failure: "NodePort service: ",
   make: ({ flags }, name) => serviceOf(name, "NodePort", { tcp: flags.tcp, nodePort: flags["node-port"] }),
@@ -70,7 +70,7 @@ const nodePort = generator({
 const loadBalancer = generator({
   ...subcommand,
   name: "loadbalancer",
-  summary: "Create a service with an address in front of the cluster",
+  summary: "Create a LoadBalancer service",
   flags: TCP,
   failure: "LoadBalancer service: ",
   make: ({ flags }, name) => serviceOf(name, "LoadBalancer", { tcp: flags.tcp }),
@@ -78,7 +78,7 @@ const loadBalancer = generator({
 
 const externalName = generator({
   name: "externalname",
-  summary: "Create a service that stands for another host name",
+  summary: "Create an ExternalName service",
   usage: "NAME --external-name=HOST [--dry-run=server|client|none]",
   flags: { ...TCP, "external-name": text("The other host name.") },
   required: ["external-name"],

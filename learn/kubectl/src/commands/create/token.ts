@@ -12,9 +12,9 @@ export const token = command({
   examples: [["kubectl create token builder --duration=10m", "A token for ten minutes"]],
   flags: {
     ...OUTPUT_FLAGS,
-    audience: repeated("For whom the token is. By default this is the API server. May be repeated."),
+    audience: repeated("The token's audience. Defaults to the API server. May be repeated."),
     duration: duration("How long the token is valid. 0 leaves this to the server."),
-    "bound-object-kind": text("Pod, Secret or Node: the token ends with this object."),
+    "bound-object-kind": text("Pod, Secret or Node: the token is only valid while this object exists."),
     "bound-object-name": text("The name of that object."),
     "bound-object-uid": text("The UID of that object."),
   },

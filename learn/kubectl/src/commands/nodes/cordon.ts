@@ -60,5 +60,5 @@ const cordonCommand = (name: string, summary: string, cordoned: boolean): Comman
     run: async (call) => setCordon(call, await nodesOf(call, `${name} NODE`), cordoned),
   });
 
-export const cordon = cordonCommand("cordon", "Keep new pods away from nodes", true);
-export const uncordon = cordonCommand("uncordon", "Let new pods onto nodes again", false);
+export const cordon = cordonCommand("cordon", "Mark nodes as unschedulable", true);
+export const uncordon = cordonCommand("uncordon", "Mark nodes as schedulable", false);

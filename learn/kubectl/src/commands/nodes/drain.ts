@@ -14,18 +14,18 @@ const POLL_MS = 1000;
 const FLAGS = {
   ...NODE_FLAGS,
   "delete-emptydir-data": bool("Also remove pods with emptyDir volumes, whose content is lost."),
-  "disable-eviction": bool("Delete pods instead of evicting them, whatever disruption budgets say."),
-  force: bool("Also remove pods that nothing replaces."),
-  "grace-period": int("How many seconds pods have to end. -1 leaves this to the pod.", -1),
+  "disable-eviction": bool("Delete pods instead of evicting them, bypassing PodDisruptionBudgets."),
+  force: bool("Also remove pods that have no controller."),
+  "grace-period": int("The termination grace period in seconds. -1 uses the pod's own.", -1),
   "ignore-daemonsets": bool("Leave the pods of daemon sets where they are."),
   "pod-selector": text("Only remove pods with these labels."),
-  timeout: duration("How long to try. 0 means as long as it takes."),
+  timeout: duration("How long to try. 0 means no timeout."),
 };
 export type DrainCall = Call<typeof FLAGS>;
 
 export const drain = command({
   name: "drain",
-  summary: "Remove the pods of nodes, such as before maintenance",
+  summary: "Drain nodes in preparation for maintenance",
   usage: "NODE",
   examples: [["kubectl drain worker1 --ignore-daemonsets", "All pods except for those of daemon sets"]],
   flags: FLAGS,

@@ -23,7 +23,7 @@ const isTaint = (arg: string): boolean => /[=:]|-$/.test(arg);
 
 export const taint = command({
   name: "taint",
-  summary: "Add taints to nodes, which keep pods away, or remove them",
+  summary: "Update the taints on nodes",
   usage: "NODE NAME KEY_1=VAL_1:TAINT_EFFECT_1 ... KEY_N=VAL_N:TAINT_EFFECT_N",
   examples: [
     ["kubectl taint nodes worker1 owner=me:NoSchedule", "Only pods that tolerate the taint may start there"],

@@ -27,7 +27,7 @@ const pause = changeCommand({
 
 const resume = changeCommand({
   name: "resume",
-  summary: "Let a paused deployment go on",
+  summary: "Resume a paused deployment",
   examples: [["kubectl rollout resume deployment/web", "Roll out what has changed meanwhile"]],
   done: "resumed",
   patch(object) {
@@ -53,7 +53,7 @@ const restart = changeCommand({
 
 export const rollout = command({
   name: "rollout",
-  summary: "Follow, undo, pause or repeat the rollout of a workload",
+  summary: "Manage the rollout of a workload",
   usage: "SUBCOMMAND",
   examples: [
     ["kubectl rollout status deployment/web", "Wait until all pods are new"],

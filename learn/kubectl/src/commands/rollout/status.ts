@@ -9,14 +9,14 @@ import { until } from "../../wait/until.ts";
 
 export const status = command({
   name: "status",
-  summary: "Show how far a rollout is, until it is complete",
+  summary: "Show the status of a rollout",
   usage: "(TYPE NAME | TYPE/NAME) [flags]",
   examples: [["kubectl rollout status deployment/web --timeout=1m", "Wait for a minute at most"]],
   flags: {
     ...FILE_FLAGS,
-    revision: int("End with an error if another revision than this is rolled out."),
+    revision: int("Fail if a different revision is being rolled out."),
     selector: text("Only objects with these labels.", "l"),
-    timeout: duration("How long to wait. 0 means as long as it takes."),
+    timeout: duration("How long to wait. 0 means no timeout."),
     watch: bool("Wait until the rollout is complete.", "w", true),
   },
   async run(call) {

@@ -16,13 +16,13 @@ const FLAGS = {
   ...WRITE_FLAGS,
   ...FILE_FLAGS,
   selector: text("Only objects with these labels.", "l"),
-  "to-revision": int("The revision to return to. 0 is the one before the present one."),
+  "to-revision": int("The revision to roll back to. 0 means the previous one."),
 };
 type UndoCall = Call<typeof FLAGS>;
 
 export const undo = command({
   name: "undo",
-  summary: "Return to an earlier revision",
+  summary: "Roll back to a previous revision",
   usage: "(TYPE NAME | TYPE/NAME) [flags]",
   examples: [
     ["kubectl rollout undo deployment/web", "The revision before"],

@@ -13,7 +13,7 @@ export const SET_FLAGS = {
   ...writeFlags("kubectl-set"),
   ...FILE_FLAGS,
   all: bool("All objects of these types in the namespace."),
-  local: bool("Only change the objects in the files, without asking the server."),
+  local: bool("Only change the objects in the files, without contacting the server."),
   selector: text("Only objects with these labels.", "l"),
 };
 type SetCall = Pick<Call, "env" | "server" | "kinds" | "namespace" | "context" | "print"> & { readonly flags: Values<typeof SET_FLAGS> };

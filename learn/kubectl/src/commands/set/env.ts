@@ -9,12 +9,12 @@ import { changeAll, checkLocal, matching, ONE_RESOURCE, podSpecOf, SET_FLAGS, ta
 
 const FLAGS = {
   ...SET_FLAGS,
-  containers: text("Only containers whose names match. * stands for anything.", "c", "*"),
+  containers: text("Only containers whose names match. * is a wildcard.", "c", "*"),
   env: repeated("A variable as NAME=value. May be repeated.", "e"),
   from: text("A config map or secret, whose values become variables."),
   keys: list("Only these keys of --from."),
   list: bool("Show the variables."),
-  overwrite: bool("Also change what has another value already.", undefined, true),
+  overwrite: bool("Overwrite existing values.", undefined, true),
   prefix: text("What the names of the new variables begin with."),
 };
 type EnvCall = Call<typeof FLAGS>;

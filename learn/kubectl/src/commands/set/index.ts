@@ -8,7 +8,7 @@ import { subject } from "./subject.ts";
 
 export const set = command({
   name: "set",
-  summary: "Change certain fields of objects",
+  summary: "Set specific fields on objects",
   usage: "SUBCOMMAND",
   flags: {},
   subcommands: [env, image, resources, selector, serviceAccount, subject],

@@ -6,14 +6,14 @@ import { changeAll, checkLocal, matching, podSpecOf, SET_FLAGS, targetsOf } from
 
 export const resources = command({
   name: "resources",
-  summary: "Change how much processor time and memory containers get",
+  summary: "Update the resource requests and limits of containers",
   usage: "(-f FILENAME | TYPE NAME) ([--limits=LIMITS & --requests=REQUESTS]",
-  examples: [["kubectl set resources deployment web --limits=cpu=200m,memory=64Mi", "At most a fifth of a processor"]],
+  examples: [["kubectl set resources deployment web --limits=cpu=200m,memory=64Mi", "Limit the containers to 0.2 CPUs and 64 MiB"]],
   flags: {
     ...SET_FLAGS,
-    containers: text("Only containers whose names match. * stands for anything.", "c", "*"),
-    limits: text("The most that a container gets, such as cpu=100m,memory=256Mi."),
-    requests: text("What a container gets in any case."),
+    containers: text("Only containers whose names match. * is a wildcard.", "c", "*"),
+    limits: text("The resource limits, such as cpu=100m,memory=256Mi."),
+    requests: text("The resource requests."),
   },
   async run(call) {
     const { args, flags } = call;

@@ -8,7 +8,7 @@ const { selector: _, ...FLAGS } = SET_FLAGS;
 
 export const selector = command({
   name: "selector",
-  summary: "Change which pods a service chooses",
+  summary: "Set the selector of a service",
   usage: "(-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]",
   examples: [["kubectl set selector service web app=web,tier=front", "Pods with both labels"]],
   flags: { ...FLAGS, "resource-version": text("Only change the service if this is still its version.") },

@@ -42,7 +42,7 @@ const server: ContainerProgram = {
     const flags = flagsOf(process);
     const { hostname, files, clock } = process.system;
     if ((flags["initial-cluster"] ?? "").includes(",")) {
-      process.errors.write("a store in a pod of this page has one member. On your own computer, `npm start` brings up real machines\n");
+      process.errors.write("etcd in a playground pod supports only one member. On your own computer, `npm start` starts real nodes\n");
       return 1;
     }
     const name = `${hostname}-${address}`;
@@ -54,7 +54,7 @@ const server: ContainerProgram = {
     const folder = process.path(flags["data-dir"] ?? "default.etcd");
     member.disk.load(dataIn(files.folder(folder), `/${name}`));
     process.whenOver(() => {
-      member.stop("its container ends", false);
+      member.stop("its container exited", false);
       for (const [path, text] of Object.entries(member.disk.save())) {
         const target = `${folder}${path.slice(name.length + 1)}`;
         files.folder(target.slice(0, target.lastIndexOf("/")));

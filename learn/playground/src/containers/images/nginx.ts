@@ -53,7 +53,7 @@ export const NGINX: Image = {
   size_mb: 60,
   args: ["nginx", "-g", "daemon off;"],
   files: {
-    "/usr/share/nginx/html/index.html": page("Welcome to nginx!", "<p>This web server runs in a pretended container, in your browser.</p>"),
+    "/usr/share/nginx/html/index.html": page("Welcome to nginx!", "<p>This web server runs in a simulated container, in your browser.</p>"),
   },
   programs: [nginx],
 };

@@ -71,10 +71,10 @@ async function statusOfCluster(site: Site): Promise<StatusReply> {
   const leaders = await Promise.all(LED.map(async (component) => `${component}-${(await leaderOf(site, component))?.split("_")[0]}`));
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
-    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "pretended" }),
+    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated" }),
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
-    machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "pretended" })),
+    machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
     components: partsOf(cluster)
       .map(statusOf)
       .map((part) => ({ ...part, leader: isLeader(part) })),
