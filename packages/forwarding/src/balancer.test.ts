@@ -41,17 +41,17 @@ test("a pod doesn't fall back to itself when a policy denies the chosen endpoint
   const gate: Gate = {
     active: true,
     allows: (_protocol, client, backend) => backend.startsWith(client),
-    opened: () => ({ cut() {}, ended() {} }),
+    opened: () => ({ abort() {}, onClosed() {} }),
   };
   const sourceAddresses: SourceAddresses = { of: (_client, done) => done(undefined) };
   const b = new Balancer(new FakeClock(), "TCP", { gate, sourceAddresses });
-  b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinity_ms: undefined, visible: ["10.0.0.0/8"] });
+  b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinity_ms: undefined, preserveSource: ["10.0.0.0/8"] });
   assert.deepEqual([b.candidates("10.0.0.1"), b.candidates("10.0.0.1")], [["10.0.0.1:80"], []]);
 });
 
 test("in-cluster clients get a separate set of endpoints", () => {
   const { b, first } = balancer(["a"]);
-  b.update({ backends: [], inside: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinity_ms: 60_000 });
+  b.update({ backends: [], internal: { clients: ["10.244.0.0/16"], backends: ["b", "c"] }, affinity_ms: 60_000 });
   assert.deepEqual([first("10.244.1.5"), first("172.30.0.254")], ["b", undefined]);
   b.succeeded("10.244.1.5", "c");
   assert.deepEqual([first("10.244.1.5"), b.has("c"), b.needsClient], ["c", true, true]);

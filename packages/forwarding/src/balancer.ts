@@ -23,10 +23,10 @@ export class Balancer {
   private backends: readonly string[] = [];
   private all: readonly string[] = [];
   private serving: readonly string[] | undefined;
-  private inside: { clients: BlockList; backends: readonly string[] } | undefined;
+  private internal: { clients: BlockList; backends: readonly string[] } | undefined;
   private affinity_ms: number | undefined;
   private allowed: BlockList | undefined;
-  private visible: BlockList | undefined;
+  private preserveSource: BlockList | undefined;
   private cursor = 0;
   // Most services never need these maps, and a node may have thousands of services.
   private suspects: Map<string, number> | undefined;
@@ -44,14 +44,14 @@ export class Balancer {
   }
 
   update(rule: Pick<Rule, "backends" | "serving" | "inside" | "affinity_ms" | "sources" | "visible">): void {
-    const { backends, inside, affinity_ms, sources, visible } = rule;
+    const { backends, internal, affinity_ms, sources, preserveSource } = rule;
     this.backends = backends;
     this.all = allBackends(rule);
     this.serving = rule.serving;
-    this.inside = inside && { clients: rangesOf(inside.clients), backends: inside.backends };
+    this.internal = internal && { clients: rangesOf(internal.clients), backends: internal.backends };
     this.affinity_ms = affinity_ms;
     this.allowed = sources && rangesOf(sources);
-    this.visible = this.addresses && visible && rangesOf(visible);
+    this.preserveSource = this.addresses && preserveSource && rangesOf(preserveSource);
     for (const backend of this.suspects?.keys() ?? []) if (!this.has(backend)) this.suspects?.delete(backend);
     if (affinity_ms === undefined) this.sticky = undefined;
     for (const [client, { backend }] of this.sticky ?? []) if (!this.has(backend)) this.sticky?.delete(client);
@@ -59,7 +59,9 @@ export class Balancer {
 
   /** Whether the choice depends on the client's address. */
   get needsClient(): boolean {
-    return this.affinity_ms !== undefined || (this.allowed ?? this.visible ?? this.inside) !== undefined || this.gate?.active === true;
+    return (
+      this.affinity_ms !== undefined || (this.allowed ?? this.preserveSource ?? this.internal) !== undefined || this.gate?.active === true
+    );
   }
 
   has(backend: string): boolean {
@@ -81,7 +83,7 @@ export class Balancer {
     if (!gate?.active) return order;
     // A pod may always connect to itself. If it fell back to itself when another endpoint is denied, a blocked Service would appear
     // reachable.
-    const isPod = this.visible !== undefined && includes(this.visible, clientIp);
+    const isPod = this.preserveSource !== undefined && includes(this.preserveSource, clientIp);
     const isSelfFallback = (backend: string) => isPod && backend !== order[0] && splitHostPort(backend).host === clientIp;
     return order.filter((backend) => gate.allows(this.protocol, clientIp, backend) && !isSelfFallback(backend));
   }
@@ -89,18 +91,19 @@ export class Balancer {
   /** Calls `done` with the local address from which to connect to an endpoint, or with undefined if any will do. */
   source(clientIp: string, backend: string, done: (address: string | undefined) => void): void {
     // Hairpin: an endpoint's responses to its own address would never leave the pod.
-    if (!this.addresses || !this.visible || !includes(this.visible, clientIp) || splitHostPort(backend).host === clientIp) done(undefined);
+    if (!this.addresses || !this.preserveSource || !includes(this.preserveSource, clientIp) || splitHostPort(backend).host === clientIp)
+      done(undefined);
     else this.addresses.of(clientIp, done);
   }
 
   /** Tracks a new connection between a client and an endpoint. */
   opened(client: () => string, backend: string): TrackedConnection {
-    return this.gate?.opened(this.protocol, client, backend) ?? { cut() {}, ended() {} };
+    return this.gate?.opened(this.protocol, client, backend) ?? { abort() {}, onClosed() {} };
   }
 
   private order(clientIp: string): readonly string[] {
     if (this.allowed && !includes(this.allowed, clientIp)) return [];
-    const backends = this.inside && includes(this.inside.clients, clientIp) ? this.inside.backends : this.backends;
+    const backends = this.internal && includes(this.internal.clients, clientIp) ? this.internal.backends : this.backends;
     const count = backends.length;
     if (count <= 1) return backends;
     const start = this.cursor++ % count;

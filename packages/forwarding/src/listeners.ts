@@ -29,10 +29,10 @@ export class Listeners {
   private readonly sockets: Sockets;
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly ports: { gate?: Gate; sourceAddresses?: SourceAddresses };
+  private readonly deps: { gate?: Gate; sourceAddresses?: SourceAddresses };
 
   constructor(sockets: Sockets, deps: { clock: Clock; random: Random; log: Logger; gate?: Gate; sourceAddresses?: SourceAddresses }) {
-    this.ports = deps;
+    this.deps = deps;
     this.sockets = sockets;
     this.clock = deps.clock;
     this.log = deps.log;
@@ -47,7 +47,7 @@ export class Listeners {
   sync(rules: ReadonlyMap<string, Rule>): void {
     for (const [key, entry] of this.entries) {
       if (rules.has(key)) continue;
-      this.shut(entry);
+      this.close(entry);
       this.entries.delete(key);
       this.backoff.reset(key);
     }
@@ -61,12 +61,12 @@ export class Listeners {
   private syncOne(key: string, rule: Rule): void {
     let entry = this.entries.get(key);
     if (!entry) {
-      entry = { rule, balancer: new Balancer(this.clock, rule.protocol, this.ports), state: { at: "idle" } };
+      entry = { rule, balancer: new Balancer(this.clock, rule.protocol, this.deps), state: { at: "idle" } };
       this.entries.set(key, entry);
     }
     entry.rule = rule;
     entry.balancer.update(rule);
-    if (allBackends(rule).length === 0) this.shut(entry);
+    if (allBackends(rule).length === 0) this.close(entry);
     else if (entry.state.at === "idle") this.open(key, entry);
     if (entry.state.at === "listening") entry.state.socket.changed();
   }
@@ -93,7 +93,7 @@ export class Listeners {
     );
   }
 
-  private shut(entry: Entry): void {
+  private close(entry: Entry): void {
     if (entry.state.at === "listening") entry.state.socket.close();
     if (entry.state.at === "waiting") entry.state.timer.cancel();
     entry.state = { at: "idle" };

@@ -3,11 +3,11 @@ import type { TrackedConnection } from "./types.ts";
 
 /** Relays data between two connections in both directions, propagating half-closes, resets and backpressure. */
 export function relay(client: Socket, backend: Socket, connection: TrackedConnection): void {
-  connection.cut = () => {
+  connection.abort = () => {
     client.resetAndDestroy();
     backend.resetAndDestroy();
   };
-  client.on("close", () => connection.ended());
+  client.on("close", () => connection.onClosed());
   oneWay(client, backend);
   oneWay(backend, client);
   client.resume();

@@ -16,7 +16,7 @@ const pool: Uint8Array[] = [];
  */
 export function relayRaw(raw: Raw, client: Handle, backend: Handle, connection: TrackedConnection): void {
   const pair: Pair = { raw, connection, directions: [], ended: 0, closed: false };
-  connection.cut = () => close(pair, true);
+  connection.abort = () => close(pair, true);
   const forward = new Direction(pair, client, backend);
   pair.directions.push(forward, new Direction(pair, backend, client));
   forward.start();
@@ -39,7 +39,7 @@ class Direction {
   private writing = false;
   private writes = 0;
   /** True while a shutdown of `to` is waiting until the last bytes are sent. */
-  shutting = false;
+  shuttingDown = false;
   private request: object | undefined;
 
   constructor(pair: Pair, from: Handle, to: Handle) {
@@ -93,9 +93,9 @@ class Direction {
     const { pair } = this;
     // close() flushes the kernel's buffers and sends a FIN, which often saves both shutdown() calls.
     if (++pair.ended === 2) return close(pair, false);
-    this.shutting = true;
+    this.shuttingDown = true;
     const request = pair.raw.shutdownRequest(() => {
-      this.shutting = false;
+      this.shuttingDown = false;
     });
     if (this.to.shutdown(request) !== 0) close(pair, true);
     else this.release();
@@ -111,7 +111,7 @@ class Direction {
 function close(pair: Pair, reset: boolean): void {
   if (pair.closed) return;
   pair.closed = true;
-  pair.connection.ended();
+  pair.connection.onClosed();
   const [forward, reverse] = pair.directions as [Direction, Direction];
   finish(forward, reverse, reset);
   finish(reverse, forward, reset);
@@ -123,7 +123,7 @@ function close(pair: Pair, reset: boolean): void {
  */
 function finish(direction: Direction, opposite: Direction, reset: boolean): void {
   direction.from.onread = ignore;
-  if (reset && !opposite.shutting) direction.from.reset();
+  if (reset && !opposite.shuttingDown) direction.from.reset();
   else direction.from.close();
   direction.release();
 }

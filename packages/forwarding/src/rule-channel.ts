@@ -6,7 +6,7 @@ const RETRY_MS = 300;
 
 /** Sends rules to a cluster's load balancer over a unix socket. The full rule set is resent after each change and after each reconnect. */
 export class RuleChannel {
-  private readonly ports: { clock: Clock; log: Logger };
+  private readonly deps: { clock: Clock; log: Logger };
   private readonly path: string;
   private wanted: string | undefined;
   private sent = "";
@@ -18,7 +18,7 @@ export class RuleChannel {
 
   /** @param path of the unix socket */
   constructor(deps: { clock: Clock; log: Logger }, path: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.path = path;
   }
 
@@ -51,12 +51,12 @@ export class RuleChannel {
     });
     this.opened = next;
     next.setEncoding("utf8").on("data", (response) => {
-      if (!String(response).startsWith("OK")) this.ports.log.warn("the relay rejected the load balancer rules", { response });
+      if (!String(response).startsWith("OK")) this.deps.log.warn("the relay rejected the load balancer rules", { response });
     });
     next.on("error", () => {});
     next.on("close", () => {
       this.socket = undefined;
-      if (!this.closed) this.retry = this.ports.clock.setTimeout(() => this.open(), RETRY_MS);
+      if (!this.closed) this.retry = this.deps.clock.setTimeout(() => this.open(), RETRY_MS);
     });
   }
 }

@@ -11,13 +11,13 @@ export interface Rule {
   /** All serving endpoints of a UDP port. They keep their existing flows, even if they get no new ones. */
   serving?: readonly string[];
   /** Overrides the backends for in-cluster clients. */
-  inside?: InternalTraffic;
+  internal?: InternalTraffic;
   /** Session affinity timeout. Only set for `sessionAffinity: ClientIP`. */
   affinity_ms?: number;
   /** Allowed source CIDRs. Undefined allows all clients. */
   sources?: readonly string[];
   /** CIDRs of the clients whose source IP is preserved. For other clients, endpoints see the node's address. */
-  visible?: readonly string[];
+  preserveSource?: readonly string[];
 }
 
 /** The in-cluster clients and their backends. */
@@ -28,5 +28,5 @@ export interface InternalTraffic {
 }
 
 /** Returns a rule's backends for both in-cluster and external clients. */
-export const allBackends = ({ backends, inside }: Pick<Rule, "backends" | "inside">): readonly string[] =>
+export const allBackends = ({ backends, internal: inside }: Pick<Rule, "backends" | "inside">): readonly string[] =>
   inside ? [...new Set([...backends, ...inside.backends])].sort() : backends;

@@ -35,7 +35,9 @@ async function setUp(
   const key = `${protocol} ${HOST}:${port}`;
   const visible = ["127.0.0.0/8"];
   const route = async (...backends: string[]) => {
-    listeners.sync(new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, visible }]]));
+    listeners.sync(
+      new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource: visible }]]),
+    );
     await eventually("the rule holds", () => backends.length > 0 === listeners.listening().includes(key));
   };
   return { port, route, listeners };
@@ -163,7 +165,7 @@ for (const [how, binding] of [
     const open = net.connect({ port, host: HOST });
     await once(open, "data");
     const ended = once(open, "error");
-    for (const connection of connections) connection.cut();
+    for (const connection of connections) connection.abort();
     assert.equal((await ended)[0].code, "ECONNRESET");
     await eventually("every connection that ended is forgotten", () => connections.size === 0);
   });

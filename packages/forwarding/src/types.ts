@@ -19,8 +19,8 @@ export type Bind = (protocol: "TCP" | "UDP", address: string, port: number) => P
 /** An open connection between a client and an endpoint. The relay sets `cut`, and calls `ended` when the connection closes. */
 export interface TrackedConnection {
   /** Aborts the connection. */
-  cut: () => void;
-  ended(): void;
+  abort: () => void;
+  onClosed(): void;
 }
 
 /** Decides which clients may connect to which endpoints ("ip:port"). This is the hook for NetworkPolicy enforcement. */

@@ -33,7 +33,7 @@ interface Flow {
   used_ms: number;
   /** Number of datagrams in both directions. */
   count: number;
-  ended: boolean;
+  closed: boolean;
 }
 
 /** Listens for datagrams. All datagrams from one client address and port form a flow, which goes to one endpoint. */
@@ -56,7 +56,7 @@ export async function listenUdp(
   server.on("error", () => {});
   server.on("message", (data, from) => flows.deliver(data, from));
   return {
-    changed: () => flows.dropGone(),
+    changed: () => flows.dropStale(),
     close() {
       flows.close();
       server.close();
@@ -88,7 +88,7 @@ class UdpFlows {
     let flow = this.flows.get(key);
     if (flow) this.flows.delete(key);
     else flow = this.open(key, from);
-    if (!flow || flow.ended) return;
+    if (!flow || flow.closed) return;
     this.used(flow);
     this.flows.set(key, flow);
     if (!flow.waiting) flow.socket.send(data);
@@ -101,14 +101,14 @@ class UdpFlows {
   }
 
   /** Drops the flows whose endpoint was removed or is no longer serving. The client's next datagram goes to another endpoint. */
-  dropGone(): void {
-    for (const [key, flow] of this.flows) if (!this.balancer.keepsClients(flow.backend)) this.end(key, flow);
+  dropStale(): void {
+    for (const [key, flow] of this.flows) if (!this.balancer.keepsClients(flow.backend)) this.drop(key, flow);
   }
 
   close(): void {
     this.closed = true;
     this.sweeper.cancel();
-    for (const [key, flow] of this.flows) this.end(key, flow);
+    for (const [key, flow] of this.flows) this.drop(key, flow);
   }
 
   private open(key: string, from: dgram.RemoteInfo): Flow | undefined {
@@ -117,8 +117,8 @@ class UdpFlows {
     const { host } = splitHostPort(backend);
     const socket = dgram.createSocket({ type: net.isIPv6(host) ? "udp6" : "udp4", lookup: literal });
     const connection = this.balancer.opened(() => from.address, backend);
-    const flow: Flow = { backend, socket, waiting: [], connection, used_ms: 0, count: 0, ended: false };
-    flow.connection.cut = () => this.end(key, flow);
+    const flow: Flow = { backend, socket, waiting: [], connection, used_ms: 0, count: 0, closed: false };
+    flow.connection.abort = () => this.drop(key, flow);
     socket.on("message", (reply) => {
       if (this.closed) return;
       this.used(flow);
@@ -127,12 +127,12 @@ class UdpFlows {
     socket.on("error", () => {
       // ICMP port unreachable from the endpoint, so the next datagram goes to another one.
       this.balancer.failed(backend);
-      this.end(key, flow);
+      this.drop(key, flow);
     });
     this.balancer.source(from.address, backend, (address) => connect(flow, address));
     this.balancer.succeeded(from.address, backend);
     this.counts.flows++;
-    if (this.flows.size >= FLOW_LIMIT) this.endOldest();
+    if (this.flows.size >= FLOW_LIMIT) this.evictOldest();
     return flow;
   }
 
@@ -140,19 +140,19 @@ class UdpFlows {
     const now_ms = this.clock.monotonic();
     for (const [key, flow] of this.flows) {
       const limit_ms = flow.count < STREAM_DATAGRAMS ? FLOW_IDLE_MS : STREAM_IDLE_MS;
-      if (now_ms - flow.used_ms >= limit_ms) this.end(key, flow);
+      if (now_ms - flow.used_ms >= limit_ms) this.drop(key, flow);
     }
   }
 
-  private endOldest(): void {
+  private evictOldest(): void {
     const [oldest] = this.flows;
-    if (oldest) this.end(...oldest);
+    if (oldest) this.drop(...oldest);
   }
 
-  private end(key: string, flow: Flow): void {
+  private drop(key: string, flow: Flow): void {
     if (this.flows.get(key) === flow) this.flows.delete(key);
-    flow.connection.ended();
-    flow.ended = true;
+    flow.connection.onClosed();
+    flow.closed = true;
     flow.socket.removeAllListeners("error").on("error", () => {});
     flow.socket.close();
   }
@@ -160,10 +160,10 @@ class UdpFlows {
 
 /** Connects a flow's socket to its endpoint, from a local address if one is given, and flushes the queued datagrams. */
 function connect(flow: Flow, address: string | undefined): void {
-  if (flow.ended) return;
+  if (flow.closed) return;
   const { host, port } = splitHostPort(flow.backend);
   if (address) flow.socket.bind(0, address);
-  if (flow.ended) return; // the address could not be bound
+  if (flow.closed) return; // the address could not be bound
   flow.socket.connect(port, host);
   for (const data of flow.waiting ?? []) flow.socket.send(data);
   flow.waiting = undefined;

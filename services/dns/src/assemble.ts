@@ -65,7 +65,7 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
     const readFile = (path: string) => files[basename(path)] ?? deps.readFile(path);
     const context = { readFile, systemServers: config.upstreams };
     const { servers, unsupported } = readCorefile(corefile ?? defaultCorefile(config), context);
-    blocks = servers.map((settings) => new ServerBlock({ ...deps, facts: cluster, serial: () => serial }, settings));
+    blocks = servers.map((settings) => new ServerBlock({ ...deps, cluster, serial: () => serial }, settings));
     return unsupported;
   };
   configure(undefined);

@@ -47,18 +47,18 @@ class Writer {
   }
 
   bytes(data: ArrayLike<number>): void {
-    this.room(data.length);
+    this.ensureCapacity(data.length);
     this.buffer.set(data, this.at);
     this.at += data.length;
   }
 
   u16(value: number): void {
-    this.room(2);
+    this.ensureCapacity(2);
     this.at = this.buffer.writeUInt16BE(value, this.at);
   }
 
   u32(value: number): void {
-    this.room(4);
+    this.ensureCapacity(4);
     this.at = this.buffer.writeUInt32BE(value >>> 0, this.at);
   }
 
@@ -139,7 +139,7 @@ class Writer {
     }
   }
 
-  private room(size: number): void {
+  private ensureCapacity(size: number): void {
     if (this.at + size <= this.buffer.length) return;
     const larger = Buffer.allocUnsafe(Math.max(this.buffer.length * 2, this.at + size));
     this.buffer.copy(larger, 0, 0, this.at);

@@ -38,21 +38,21 @@ export class Forwarder {
   private readonly cache: ReplyCache;
   private readonly suspects = new Map<string, number>();
   private pending = 0;
-  private readonly ports: ForwarderDeps;
+  private readonly deps: ForwarderDeps;
   private readonly options: ForwarderOptions;
-  private turn = 0;
+  private nextIndex = 0;
 
   constructor(deps: ForwarderDeps, options: ForwarderOptions) {
-    this.ports = deps;
+    this.deps = deps;
     this.options = options;
     this.cache = new ReplyCache(deps.clock, CACHE_ENTRIES);
   }
 
   /** Resolves to the upstream's reply, unchanged except for its ID, or to undefined if no upstream responded. */
-  async ask(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
+  async forward(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
     const key = `${transport} ${query.toString("latin1", 2)}`;
     const cached = this.cache.get(key);
-    const { cache } = this.ports.metrics;
+    const { cache } = this.deps.metrics;
     if (cached) {
       cache.hit((cached.readUInt8(3) & 15) === 3);
       return withId(cached, query);
@@ -61,9 +61,9 @@ export class Forwarder {
     if (this.options.servers.length === 0 || this.pending >= this.options.concurrent_max) return undefined;
     this.pending++;
     try {
-      const reply = await this.askServers(query, this.options.forceTcp ? "tcp" : transport);
+      const reply = await this.queryUpstreams(query, this.options.forceTcp ? "tcp" : transport);
       if (reply && query.length + reply.length <= CACHE_ENTRY_BYTES_MAX) {
-        this.cache.put(key, reply, Math.min(this.longest_seconds(reply) * 1000, ttlOf_ms(reply)));
+        this.cache.put(key, reply, Math.min(this.maxTtl_seconds(reply) * 1000, ttlOf_ms(reply)));
       }
       cache.entries.set(this.cache.size);
       return reply && withId(reply, query);
@@ -72,30 +72,30 @@ export class Forwarder {
     }
   }
 
-  private longest_seconds(reply: Buffer): number {
+  private maxTtl_seconds(reply: Buffer): number {
     const { success_seconds, denial_seconds } = this.options.cache;
     const answers = reply.readUInt16BE(6);
     return answers > 0 ? success_seconds : denial_seconds;
   }
 
-  private async askServers(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
-    const deadline_ms = this.ports.clock.monotonic() + QUERY_LIMIT_MS;
+  private async queryUpstreams(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
+    const deadline_ms = this.deps.clock.monotonic() + QUERY_LIMIT_MS;
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
-    sent.writeUInt16BE(randomInt(this.ports.random, 65_536), 0);
+    sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
-        const left_ms = deadline_ms - this.ports.clock.monotonic();
+        const left_ms = deadline_ms - this.deps.clock.monotonic();
         if (left_ms <= 0) return undefined;
-        const start_ms = this.ports.clock.monotonic();
+        const start_ms = this.deps.clock.monotonic();
         try {
-          const reply = await this.ports.exchange(server, sent, transport, left_ms, this.options.tlsName);
-          this.ports.metrics.forwarded(server, rcodeOf(reply), (this.ports.clock.monotonic() - start_ms) / 1000);
+          const reply = await this.deps.exchange(server, sent, transport, left_ms, this.options.tlsName);
+          this.deps.metrics.forwarded(server, rcodeOf(reply), (this.deps.clock.monotonic() - start_ms) / 1000);
           this.suspects.delete(server);
           return reply;
         } catch (error) {
-          this.suspects.set(server, this.ports.clock.monotonic() + SUSPECT_MS);
-          this.ports.log.debug("upstream failed", { server, error });
+          this.suspects.set(server, this.deps.clock.monotonic() + SUSPECT_MS);
+          this.deps.log.debug("upstream failed", { server, error });
         }
       }
     }
@@ -103,11 +103,11 @@ export class Forwarder {
   }
 
   private order(): string[] {
-    const now = this.ports.clock.monotonic();
+    const now = this.deps.clock.monotonic();
     const suspect = (server: string) => Number((this.suspects.get(server) ?? 0) > now);
     const { servers, policy } = this.options;
     const first =
-      policy === "sequential" ? 0 : policy === "random" ? randomInt(this.ports.random, servers.length) : this.turn++ % servers.length;
+      policy === "sequential" ? 0 : policy === "random" ? randomInt(this.deps.random, servers.length) : this.nextIndex++ % servers.length;
     return [...servers.slice(first), ...servers.slice(0, first)].sort((a, b) => suspect(a) - suspect(b));
   }
 }

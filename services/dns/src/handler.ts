@@ -55,13 +55,13 @@ async function answer(
   const question = renamed ? { ...query.question, name } : query.question;
   const local = block.answer(question);
   if (!local) {
-    const reply = await block.forwarder(name)?.ask(renamed ? encodeQuestion(question, query) : message, transport);
+    const reply = await block.forwarder(name)?.forward(renamed ? encodeQuestion(question, query) : message, transport);
     if (!reply) return encodeError(query.id, failureRcode(name), query);
     const restored = renamed ? renameReply(reply, query, normalize(name)) : reply;
     // A reply received over TCP or TLS may exceed the client's UDP payload size.
     return restored.length > replyLimit(query, transport) ? withoutRecords(restored, query) : restored;
   }
-  if (local.follow !== undefined) await resolveCname(deps, question, local, local.follow);
+  if (local.cnameTarget !== undefined) await resolveCname(deps, question, local, local.cnameTarget);
   if (renamed) local.answers = restoreNames(local.answers, normalize(name), original);
   if (block.settings.shuffle) shuffle(local.answers, deps.random);
   return encodeReply(query, local, replyLimit(query, transport));
@@ -79,13 +79,13 @@ async function resolveCname(deps: HandlerDeps, original: Question, into: Answer,
     const question: Question = { ...original, name: next };
     const block = blockFor(deps.blocks(), next);
     const local = block?.answer(question);
-    next = local?.follow;
+    next = local?.cnameTarget;
     into.answers.push(...(local ? local.answers : await queryUpstream(block, question)));
   }
 }
 
 async function queryUpstream(block: ServerBlock | undefined, question: Question): Promise<Record[]> {
-  const reply = await block?.forwarder(question.name)?.ask(encodeQuestion(question), "udp");
+  const reply = await block?.forwarder(question.name)?.forward(encodeQuestion(question), "udp");
   if (!reply) return [];
   const records = packet.decode(reply).answers as Record[] | undefined;
   return (records ?? []).filter((r) => r.type === question.type || r.type === "CNAME");

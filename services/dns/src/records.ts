@@ -30,5 +30,5 @@ export interface Answer {
   authorities: Record[];
   additionals: Record[];
   /** Target of an ExternalName, whose addresses are still to be added. */
-  follow?: string;
+  cnameTarget?: string;
 }

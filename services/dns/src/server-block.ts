@@ -13,14 +13,14 @@ import { answerZone, type ZoneConfig } from "./zone.ts";
 export class ServerBlock {
   readonly settings: ServerSettings;
   readonly zones: string[];
-  private readonly facts: ClusterState;
+  private readonly cluster: ClusterState;
   private readonly zone: ZoneConfig | undefined;
   private readonly forwards: { settings: ForwardSettings; forwarder: Forwarder }[];
 
-  constructor(deps: ForwarderDeps & { facts: ClusterState; serial: () => number }, settings: ServerSettings) {
+  constructor(deps: ForwarderDeps & { cluster: ClusterState; serial: () => number }, settings: ServerSettings) {
     this.settings = settings;
     this.zones = settings.zones;
-    this.facts = deps.facts;
+    this.cluster = deps.cluster;
     this.zone = settings.kubernetes && { ...settings.kubernetes, serial: deps.serial };
     this.forwards = settings.forwards.map((f) => ({ settings: f, forwarder: new Forwarder(deps, f) }));
   }
@@ -33,7 +33,8 @@ export class ServerBlock {
       if (answer) return answer;
     }
     const answer = this.settings.hosts && answerHosts(this.settings.hosts, question);
-    const inCluster = () => this.zone && (answerClusterSet(question, this.facts, this.zone) ?? answerZone(question, this.facts, this.zone));
+    const inCluster = () =>
+      this.zone && (answerClusterSet(question, this.cluster, this.zone) ?? answerZone(question, this.cluster, this.zone));
     const own = answer ?? inCluster();
     return own ?? this.settings.files.map((file) => answerZoneFile(file, question)).find(Boolean);
   }

@@ -164,7 +164,7 @@ function render(question: Question, found: Found, config: ZoneConfig): Answer {
     srv(found.hosts, name, answer, config);
   } else if (found.kind === "alias") {
     answer.answers = [{ type: "CNAME", name, ttl, data: found.target }];
-    if (type === "A" || type === "AAAA") answer.follow = found.target;
+    if (type === "A" || type === "AAAA") answer.cnameTarget = found.target;
   } else if (found.kind === "text" && type === "TXT") {
     answer.answers = [{ type: "TXT", name, ttl, data: found.text }];
   }

@@ -244,7 +244,7 @@ async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remot
   let response: Remote | undefined;
   const others = [...parseInitialCluster(config.initialCluster)].filter(([name]) => name !== config.name).flatMap(([, urls]) => urls);
   for (const url of others) {
-    const connection = (deps.dial ?? hotPathDial)(url, deps.peerTls(), { ended() {} });
+    const connection = (deps.dial ?? hotPathDial)(url, deps.peerTls(), { onShutdown() {} });
     const timer = deps.clock?.setTimeout(
       () => connection.close(new Error(`no response within ${MEMBER_LIST_TIMEOUT_MS} ms`)),
       MEMBER_LIST_TIMEOUT_MS,

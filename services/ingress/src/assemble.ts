@@ -77,7 +77,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
   const http1 = createHttp1(clock);
   const http2 = createHttp2(clock);
   const forwarder = new Forwarder({ clock, random, balancer, transports: { http: http1, https: http1, h2c: http2, h2: http2 } });
-  const handler = createHandler({ ...deps, forwarder, answered: metrics.answered }, config);
+  const handler = createHandler({ ...deps, forwarder, recordRequest: metrics.recordRequest }, config);
   const servers = new PortServers(handler, deps, config.address);
 
   const find = <T>(lister: { get(name: string, namespace?: string): T | undefined }, key: string) => {
@@ -119,7 +119,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
       events.queue.addAfter(TABLE, EVENT_DELAY_MS);
     },
   });
-  const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.tell(problems) });
+  const events = new Reconciler(base, { name: "events", reconcile: async () => reporter.report(problems) });
   const rebuildOn = <T>(source: EventSource<T>) => tables.watch(source, () => TABLE, { debounce_ms: DEBOUNCE_MS });
   rebuildOn(ingresses);
   rebuildOn(classes);
@@ -153,7 +153,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
       running = manager.start();
     },
     ready: () => ready,
-    portOf: (port) => servers.numberOf(port),
+    portOf: (port) => servers.boundPort(port),
     async stop() {
       await Promise.all([running?.stop(), servers.close()]);
       http1.close();

@@ -19,7 +19,7 @@ test("the default backend serves error pages, and gets the error in headers", as
   const annotations = { "custom-http-errors": "404,503", "default-backend": "pages" };
   fixture.ingress("shop", "shop.test", { "/": "web" }, annotations);
   const accept = { accept: "text/html" };
-  const { code, echo } = await fixture.settled(
+  const { code, echo } = await fixture.requestUntil(
     { host: "shop.test", path: "/404?a=b", headers: accept },
     (reply) => reply.echo.pod === "pages",
   );
@@ -34,21 +34,21 @@ test("the default backend serves error pages, and gets the error in headers", as
     "x-service-name": "web",
     "x-service-port": "80",
   });
-  const posted = await fixture.ask({ host: "shop.test", path: "/503", method: "POST", body: "x".repeat(100_000) });
+  const posted = await fixture.request({ host: "shop.test", path: "/503", method: "POST", body: "x".repeat(100_000) });
   assert.deepEqual([posted.echo.headers!["x-code"], posted.echo.body], ["503", ""]);
-  const other = await fixture.ask({ host: "shop.test", path: "/500" });
+  const other = await fixture.request({ host: "shop.test", path: "/500" });
   assert.deepEqual([other.code, other.text], [500, "the pod's own page"]);
 });
 
 test("the default backend gets the whole request if the service has no pods", async () => {
   fixture.ingress("closed", "closed.test", { "/": "empty" }, { "default-backend": "pages" });
   const request = { host: "closed.test", path: "/a?b", method: "POST", body: "hello" };
-  const { echo } = await fixture.settled(request, (reply) => reply.echo.pod === "pages");
+  const { echo } = await fixture.requestUntil(request, (reply) => reply.echo.pod === "pages");
   assert.deepEqual([echo.url, echo.method, echo.body, echo.headers!["x-code"]], ["/a?b", "POST", "hello", "503"]);
 });
 
 test("without a default backend, errors get the page for unknown hosts", async () => {
   fixture.ingress("plain", "plain.test", { "/": "web" }, { "custom-http-errors": "500" });
-  const { text } = await fixture.settled({ host: "plain.test", path: "/500" }, ({ code }) => code === 404);
+  const { text } = await fixture.requestUntil({ host: "plain.test", path: "/500" }, ({ code }) => code === 404);
   assert.equal(text, "default backend - 404\n");
 });

@@ -64,7 +64,7 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
       ],
     },
   });
-  const ask = (url: string, headers = {}) => fixture.ask({ path: url, headers, port: targetPort });
+  const ask = (url: string, headers = {}) => fixture.request({ path: url, headers, port: targetPort });
   const reply = await eventually("an answer", async () => {
     const found = await ask("/changed", { "x-set": "old", "x-add": "a", "x-remove": "c" });
     return found.code === 200 && found;
@@ -113,7 +113,7 @@ test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS
     metadata: { name: "secure", namespace: "default" },
     spec: { parentRefs: [{ name: "secure" }], rules: [{ backendRefs: [{ name: "web", port: 80 }] }] },
   });
-  const reply = await fixture.settled({ host: "a.test", tls: true, port }, ({ code }) => code === 200);
+  const reply = await fixture.requestUntil({ host: "a.test", tls: true, port }, ({ code }) => code === 200);
   assert.deepEqual([reply.echo.headers!["x-forwarded-proto"], reply.echo.headers!["x-forwarded-port"]], ["https", "443"]);
-  assert.equal((await fixture.ask({ host: "a.test", tls: true, port, headers: { host: "b.test" } })).code, 421);
+  assert.equal((await fixture.request({ host: "a.test", tls: true, port, headers: { host: "b.test" } })).code, 421);
 });

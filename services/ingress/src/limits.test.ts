@@ -18,13 +18,13 @@ after(() => fixture.stop());
 
 test("limit-connections rejects a request while the client has too many in flight", async () => {
   fixture.ingress("few", "few.test", { "/": "slow", "/large": "large" }, { "limit-connections": "2" });
-  await fixture.settled({ host: "few.test", path: "/large" }, ({ code }) => code === 200);
-  const two = [1, 2].map(() => fixture.ask({ host: "few.test" }));
+  await fixture.requestUntil({ host: "few.test", path: "/large" }, ({ code }) => code === 200);
+  const two = [1, 2].map(() => fixture.request({ host: "few.test" }));
   await eventually("two open requests", () => waiting.length === 2);
-  assert.equal((await fixture.ask({ host: "few.test" })).code, 503);
+  assert.equal((await fixture.request({ host: "few.test" })).code, 503);
   for (const response of waiting.splice(0)) response.end("done");
   for (const { code } of await Promise.all(two)) assert.equal(code, 200);
-  const next = fixture.ask({ host: "few.test" });
+  const next = fixture.request({ host: "few.test" });
   await eventually("the next request", () => waiting.length === 1);
   waiting[0]!.end();
   assert.equal((await next).code, 200);
@@ -32,9 +32,9 @@ test("limit-connections rejects a request while the client has too many in fligh
 
 test("limit-rate throttles responses after limit-rate-after bytes", async () => {
   fixture.ingress("calm", "calm.test", { "/": "large" }, { "limit-rate": "400", "limit-rate-after": "100" });
-  await fixture.settled({ host: "calm.test" }, ({ code }) => code === 200);
+  await fixture.requestUntil({ host: "calm.test" }, ({ code }) => code === 200);
   const start_ms = performance.now();
-  const { text } = await fixture.ask({ host: "calm.test" });
+  const { text } = await fixture.request({ host: "calm.test" });
   const took_ms = performance.now() - start_ms;
   assert.equal(text.length, 300 * KB);
   assert.ok(took_ms > 400, `200 KB at 400 KB a second took ${took_ms} ms`);

@@ -2,7 +2,7 @@ import { Counter, Histogram, Registry } from "prom-client";
 
 export interface IngressMetrics {
   registry: Registry;
-  answered(owner: string, code: number, took_ms: number): void;
+  recordRequest(owner: string, code: number, took_ms: number): void;
 }
 
 export function createMetrics(): IngressMetrics {
@@ -21,7 +21,7 @@ export function createMetrics(): IngressMetrics {
   });
   return {
     registry,
-    answered(owner, status, took_ms) {
+    recordRequest(owner, status, took_ms) {
       requests.inc({ owner, status });
       duration.observe(took_ms / 1000);
     },

@@ -3,20 +3,20 @@ import type { EventRecorder } from "@flotilla/client";
 
 /** Records problems with objects as Warning events. Each problem is recorded once, and again only if it recurs after being fixed. */
 export class ProblemReporter {
-  private told = new Map<string, ReadonlySet<string>>();
+  private reported = new Map<string, ReadonlySet<string>>();
   private readonly recorder: EventRecorder;
 
   constructor(recorder: EventRecorder) {
     this.recorder = recorder;
   }
 
-  tell(problems: ReadonlyMap<KubeObject, readonly string[]>): void {
+  report(problems: ReadonlyMap<KubeObject, readonly string[]>): void {
     const next = new Map<string, ReadonlySet<string>>();
     for (const [object, messages] of problems) {
-      const before = this.told.get(object.metadata.uid ?? "");
+      const before = this.reported.get(object.metadata.uid ?? "");
       for (const message of new Set(messages)) if (!before?.has(message)) this.recorder.event(object, "Warning", "Rejected", message);
       next.set(object.metadata.uid ?? "", new Set(messages));
     }
-    this.told = next;
+    this.reported = next;
   }
 }

@@ -39,9 +39,9 @@ test("each host has its own certificate, which can change while the proxy runs",
   fixture.secret("tls", certificate("first"));
   fixture.ingress("tls", "tls.test", { "/": "web" }, {}, { tls: [{ hosts: ["tls.test"], secretName: "tls" }] });
   await until(async () => (await shownName("tls.test")) === "first");
-  const { code, echo } = await fixture.ask({ host: "tls.test", tls: true });
+  const { code, echo } = await fixture.request({ host: "tls.test", tls: true });
   assert.deepEqual([code, echo.headers!["x-forwarded-proto"]], [200, "https"]);
-  assert.equal((await fixture.ask({ host: "tls.test", path: "/a" })).headers.location, "https://tls.test/a");
+  assert.equal((await fixture.request({ host: "tls.test", path: "/a" })).headers.location, "https://tls.test/a");
   assert.match(await shownName("other.test"), /Fake Certificate/);
   const next = Object.entries(certificate("second")).map(([name, text]) => [name, Buffer.from(text).toString("base64")]);
   await fixture.api.patch(Secrets, "tls", { type: "merge", body: { data: Object.fromEntries(next) } }, { namespace: "default" });
@@ -53,7 +53,7 @@ test("WebSockets", async () => {
   new WebSocketServer({ server }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
   await fixture.serve("chat", [server]);
   fixture.ingress("chat", "chat.test", { "/": "chat" });
-  await fixture.settled({ host: "chat.test" }, ({ code }) => code === 426);
+  await fixture.requestUntil({ host: "chat.test" }, ({ code }) => code === 426);
   for (const origin of [`ws://127.0.0.1:${fixture.port()}`, `wss://127.0.0.1:${fixture.port(true)}`]) {
     const socket = new WebSocket(`${origin}/room`, { headers: { host: "chat.test" }, rejectUnauthorized: false });
     const answer = new Promise((resolve, reject) => {
@@ -123,7 +123,7 @@ test("responses are streamed, and an upstream failure aborts them", async () => 
   });
   await fixture.serve("slow", [server]);
   fixture.ingress("slow", "slow.test", { "/": "slow" });
-  await fixture.settled({ host: "slow.test" }, ({ code }) => code === 200);
+  await fixture.requestUntil({ host: "slow.test" }, ({ code }) => code === 200);
   // The pod only finishes its response after the request body, so this would hang if the proxy buffered either.
   const options = { host: "127.0.0.1", port: fixture.port(), method: "POST", headers: { host: "slow.test" } };
   const text = await new Promise((resolve, reject) => {
@@ -139,7 +139,7 @@ test("responses are streamed, and an upstream failure aborts them", async () => 
     request.write("a part");
   });
   assert.equal(text, "firstlast");
-  await assert.rejects(fixture.ask({ host: "slow.test", path: "/broken" }), /aborted|hang up|ECONNRESET/);
+  await assert.rejects(fixture.request({ host: "slow.test", path: "/broken" }), /aborted|hang up|ECONNRESET/);
 });
 
 test("an in-flight request completes during shutdown", async () => {
@@ -150,8 +150,8 @@ test("an in-flight request completes during shutdown", async () => {
     http.createServer((request, response) => (request.url === "/last" ? asked.resolve(response) : response.end())),
   ]);
   other.ingress("last", "last.test", { "/": "last" });
-  await other.settled({ host: "last.test" }, ({ code }) => code === 200);
-  const reply = other.ask({ host: "last.test", path: "/last" });
+  await other.requestUntil({ host: "last.test" }, ({ code }) => code === 200);
+  const reply = other.request({ host: "last.test", path: "/last" });
   const response = await asked.promise;
   const stopped = other.stop();
   response.end("done");

@@ -8,17 +8,17 @@ import type { Bridge } from "./pod-bridges.ts";
 /** Preserves the client's source IP for Service endpoints. */
 export class ClientAddresses {
   readonly aliases: ClientAliases;
-  private readonly detours: BridgeRedirects;
+  private readonly redirects: BridgeRedirects;
 
   constructor(deps: { clock: Clock; log: Logger }, podRanges: readonly string[]) {
-    this.detours = new BridgeRedirects(deps.log);
-    const exceptions = () => exceptionsOf(podRanges, this.detours.missing);
+    this.redirects = new BridgeRedirects(deps.log);
+    const exceptions = () => exceptionsOf(podRanges, this.redirects.missing);
     this.aliases = new ClientAliases({ ...deps, nft: runNft, makeLocal }, { ranges: podRanges, exceptions });
   }
 
   /** Must be called periodically, because a node has no bridge before its first pod. */
   async sync(node: Node | undefined): Promise<void> {
-    if (await this.detours.sync(node)) await this.aliases.write();
+    if (await this.redirects.sync(node)) await this.aliases.write();
   }
 }
 

@@ -58,12 +58,12 @@ interface HealthCheckDeps {
 
 /** Owns one small HTTP server for each health check and address of this node. */
 export class HealthCheckServers {
-  private readonly ports: HealthCheckDeps;
+  private readonly deps: HealthCheckDeps;
   private readonly servers = new Map<string, Promise<{ close(): void } | undefined>>();
   private checks: ReadonlyMap<number, HealthCheck> = new Map();
 
   constructor(deps: HealthCheckDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   sync(checks: ReadonlyMap<number, HealthCheck>, addresses: readonly string[]): void {
@@ -80,9 +80,9 @@ export class HealthCheckServers {
   private open(address: string, port: number): void {
     // If the service is deleted between two syncs, the check reports no endpoints.
     const respond = async () =>
-      healthCheckPage(this.checks.get(port) ?? { port, namespace: "", name: "", localEndpoints: 0 }, this.ports.healthy());
-    const opening = this.ports.serve(address, respond).catch((error) => {
-      this.ports.log.warn("could not serve a health check, will retry", { address, code: error.code });
+      healthCheckPage(this.checks.get(port) ?? { port, namespace: "", name: "", localEndpoints: 0 }, this.deps.healthy());
+    const opening = this.deps.serve(address, respond).catch((error) => {
+      this.deps.log.warn("could not serve a health check, will retry", { address, code: error.code });
       // The entry is removed so that the next sync retries.
       if (this.servers.get(address) === opening) this.servers.delete(address);
       return undefined;

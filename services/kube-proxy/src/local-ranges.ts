@@ -11,20 +11,20 @@ interface LocalRangesDeps {
 
 /** Routes the CIDRs of all ServiceCIDRs to this proxy, so that it receives Service traffic without iptables. */
 export class LocalRanges {
-  private readonly ports: LocalRangesDeps;
+  private readonly deps: LocalRangesDeps;
   /** These CIDRs are routed at startup, even if the API server is unavailable. */
   private readonly first: readonly string[];
   private readonly local = new Set<string>();
   private readonly mutex = new Mutex();
 
   constructor(deps: LocalRangesDeps, first: readonly string[]) {
-    this.ports = deps;
+    this.deps = deps;
     this.first = first;
   }
 
   async start(): Promise<void> {
     await this.sync(this.first);
-    const { ranges, log } = this.ports;
+    const { ranges, log } = this.deps;
     const resync = () => {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
       // In a single-stack cluster, this node has no addresses of the other family.
@@ -46,12 +46,12 @@ export class LocalRanges {
   private async sync(wanted: readonly string[]): Promise<void> {
     for (const range of wanted) {
       if (this.local.has(range)) continue;
-      await this.ports.add(range);
+      await this.deps.add(range);
       this.local.add(range);
     }
     for (const range of this.local) {
       if (wanted.includes(range)) continue;
-      await this.ports.remove(range);
+      await this.deps.remove(range);
       this.local.delete(range);
     }
   }

@@ -82,7 +82,7 @@ test("traffic policies keep traffic on the node", () => {
 test("with externalTrafficPolicy Local, pods and the node itself get the endpoints of all nodes", () => {
   const spec: Service["spec"] = { type: "NodePort", ports: [{ port: 80, nodePort: 30001 }], externalTrafficPolicy: "Local" };
   const insideOf = (...endpoints: string[]) =>
-    planRules([service("a", spec)], [slice("a", { port: 1 }, ...endpoints)], nodeInfo).get("TCP 172.30.0.21:30001")!.inside;
+    planRules([service("a", spec)], [slice("a", { port: 1 }, ...endpoints)], nodeInfo).get("TCP 172.30.0.21:30001")!.internal;
   const clients = ["10.244.0.0/16", "127.0.0.1/32", "172.30.0.21/32", "fd00::21/128"];
   assert.deepEqual(insideOf("10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.2:1"] });
   assert.deepEqual(insideOf("10.1.0.1@w1 ready", "10.1.0.2@w2 ready"), { clients, backends: ["10.1.0.1:1", "10.1.0.2:1"] });
@@ -92,7 +92,7 @@ test("with externalTrafficPolicy Local, pods and the node itself get the endpoin
 test("the source IP is preserved for pods, and with externalTrafficPolicy Local for all clients", () => {
   const spec: Service["spec"] = { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] };
   const visible = (externalTrafficPolicy: string) =>
-    [...planRules([service("a", { ...spec, externalTrafficPolicy })], [], nodeInfo)].map(([, rule]) => rule.visible);
+    [...planRules([service("a", { ...spec, externalTrafficPolicy })], [], nodeInfo)].map(([, rule]) => rule.preserveSource);
   const pods = ["10.244.0.0/16"];
   const all = ["0.0.0.0/0", "::/0"];
   assert.deepEqual(

@@ -32,11 +32,11 @@ const HEADLESS_LABEL = "service.kubernetes.io/headless";
 export function planRules(services: readonly Service[], slices: readonly EndpointSlice[], node: NodeInfo): Map<string, Rule> {
   const slicesOf = groupByService(slices);
   const rules = new Map<string, Rule>();
-  const inside = internalCidrs(node);
+  const internalClients = internalCidrs(node);
   for (const service of sortByAge(services)) {
     if (!proxied(service)) continue;
     const serviceSlices = slicesOf.get(`${service.metadata.namespace}/${service.metadata.name}`) ?? [];
-    for (const rule of rulesOf(service, serviceSlices, node, inside)) if (!rules.has(rule.key)) rules.set(rule.key, rule);
+    for (const rule of rulesOf(service, serviceSlices, node, internalClients)) if (!rules.has(rule.key)) rules.set(rule.key, rule);
   }
   return rules;
 }
@@ -50,7 +50,7 @@ function proxied(service: Service): boolean {
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }
 
-function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: NodeInfo, inside: readonly string[]): Generator<Rule> {
+function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: NodeInfo, internalClients: readonly string[]): Generator<Rule> {
   const spec = service.spec;
   const affinity =
     spec.sessionAffinity === "ClientIP"
@@ -65,7 +65,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: Node
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
     const endpoints = endpointsOf(slices, port.name ?? "", protocol, node.nodeName);
     const shared = (address: string) => node.sharesPorts || node.nodePortAddresses.includes(address);
-    const rule = (address: string, number: number, local: boolean, visible: readonly string[]): Rule => ({
+    const rule = (address: string, number: number, local: boolean, preserveSource: readonly string[]): Rule => ({
       key: `${protocol} ${joinHostPort(address, number)}`,
       protocol,
       address,
@@ -74,7 +74,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: Node
       backends: shared(address) && reservedForHostPod(endpoints, number, node) ? [] : backendsFor(endpoints, address, local, node),
       ...affinity,
       ...(protocol === "UDP" ? { serving: servingFor(endpoints, address) } : {}),
-      ...(visible.length > 0 ? { visible } : {}),
+      ...(preserveSource.length > 0 ? { preserveSource } : {}),
     });
     for (const ip of clusterIPs(service)) yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
     const externalLocal = spec.externalTrafficPolicy === "Local";
@@ -84,7 +84,7 @@ function* rulesOf(service: Service, slices: readonly EndpointSlice[], node: Node
       const local = rule(ip, number, true, ALL_CIDRS);
       // The policy only applies to external clients. As in upstream, in-cluster clients get all endpoints.
       const { backends } = rule(ip, number, false, []);
-      return backends.join() === local.backends.join() ? local : { ...local, inside: { clients: inside, backends } };
+      return backends.join() === local.backends.join() ? local : { ...local, internal: { clients: internalClients, backends } };
     };
     for (const ip of usable(spec.externalIPs ?? [])) yield external(ip, port.port);
     const sources = spec.loadBalancerSourceRanges?.length ? { sources: spec.loadBalancerSourceRanges } : {};

@@ -27,7 +27,7 @@ export async function userspaceMode(deps: ModeDeps, { podRanges, routes }: ModeC
     sharesPorts: !namespace,
     prepare: () => void clients?.aliases.write(),
     applied(rules, node) {
-      policies.serve([...rules.values()]);
+      policies.setServices([...rules.values()]);
       void clients?.sync(node);
     },
   };

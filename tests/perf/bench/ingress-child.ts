@@ -9,14 +9,14 @@ const [one, two] = [createHttp1(systemClock), createHttp2(systemClock)];
 const addresses = [backend];
 const balancer = new Balancer(() => addresses, systemClock);
 const forwarder = new Forwarder({ ...ports, balancer, transports: { http: one, https: one, h2c: two, h2: two } });
-const handler = createHandler({ ...ports, forwarder, accessLog: () => {}, answered: () => {} }, { useForwardedHeaders: false });
+const handler = createHandler({ ...ports, forwarder, accessLog: () => {}, recordRequest: () => {} }, { useForwardedHeaders: false });
 const route: Route = {
   match: { path: { kind: "prefix", value: "/" } },
   rule: {
     owner: "bench",
     logged: false,
     backends: [{ weight: 1, target: { service: "bench/web", portName: "", port: 80, protocol: "http" } }],
-    brokenCode: 503,
+    noTargetCode: 503,
     limits: { body_bytes: 1 << 20, connect_ms: 5_000, read_ms: 60_000 },
   },
 };
@@ -25,5 +25,5 @@ routes.at("", () => [route]);
 const listeners = new HostTable<{ routes: typeof routes }>("one");
 listeners.at("", () => ({ routes }));
 await new PortServers(handler, ports, "127.0.0.1").update({
-  entries: [{ port: Number(port), publicPort: 80, certificates: undefined, listeners, missing: { code: 404, body: "" } }],
+  entries: [{ port: Number(port), publicPort: 80, certificates: undefined, listeners, notFound: { code: 404, body: "" } }],
 });

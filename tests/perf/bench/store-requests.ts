@@ -63,8 +63,8 @@ export async function watchPrefix(client: EtcdClient, prefix: string, onEvents: 
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
     {
-      message: onMessage,
-      ended() {},
+      onMessage,
+      onClose() {},
     },
   );
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);

@@ -22,7 +22,7 @@ export class MemberClient {
 
   /** The open connection. A new one is made if there is none. */
   get connection(): Connection {
-    if (!this.open?.usable) this.open = hotPathDial(this.url, this.tls, { ended() {} });
+    if (!this.open?.usable) this.open = hotPathDial(this.url, this.tls, { onShutdown() {} });
     return this.open;
   }
 

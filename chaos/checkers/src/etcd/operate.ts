@@ -116,8 +116,8 @@ export async function watch(
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
     {
-      message: onMessage,
-      ended: () => resolve(),
+      onMessage,
+      onClose: () => resolve(),
     },
   );
   const create = rpc.WatchCreateRequest.create({ key: bytes(key), rangeEnd: bytes(end), startRevision: start, prevKv: true });

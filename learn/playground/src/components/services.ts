@@ -60,7 +60,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const answering = this.nodes.find((each) => each.address === address)?.name ?? node;
     const rule = this.rulesOf(answering).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
-    const backends = rule.inside?.backends ?? rule.backends;
+    const backends = rule.internal?.backends ?? rule.backends;
     const turn = this.turns.get(rule.key) ?? 0;
     this.turns.set(rule.key, turn + 1);
     return backends[turn % backends.length] ?? "none";

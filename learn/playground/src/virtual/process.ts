@@ -51,11 +51,11 @@ export class SimProcess {
   /** Opens connections of this process. */
   readonly dial: Dial = (target, _tls, events) => {
     const { network, url } = this.ports;
-    const ended: typeof events.ended = (cause) => {
+    const ended: typeof events.onShutdown = (cause) => {
       this.connections.delete(connection);
-      events.ended(cause);
+      events.onShutdown(cause);
     };
-    const connection = network.dial(url, target, { ...events, ended }, this.enter);
+    const connection = network.dial(url, target, { ...events, onShutdown: ended }, this.enter);
     // A promise chain that was in flight when the process was killed may still get here. Its connection would leak.
     if (this.kind === "ended") connection.close();
     else this.connections.add(connection);

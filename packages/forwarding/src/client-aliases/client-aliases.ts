@@ -35,7 +35,7 @@ const REFRESH_MS = 60_000;
  *  `aliases` only while the kernel has a rule for its alias.
  */
 export class ClientAliases implements SourceAddresses {
-  private readonly ports: ClientAliasesDeps;
+  private readonly deps: ClientAliasesDeps;
   private readonly config: Config;
   private readonly ranges: readonly IpRange[];
   /** Aliases by client IP. Undefined for clients without one, whose connections use the node's address. */
@@ -44,17 +44,17 @@ export class ClientAliases implements SourceAddresses {
   private state: "new" | "works" | "fails" = "new";
   private writing = false;
   /** Whether something changed during the current write, so that another one is needed. */
-  private again = false;
+  private dirty = false;
   private written_ms = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ClientAliasesDeps, config: Config = {}) {
-    this.ports = deps;
+    this.deps = deps;
     this.config = config;
     this.ranges = (config.ranges ?? []).map((range) => mustParseCidr(range));
   }
 
   of(client: string, done: Done): void {
-    if (this.ports.clock.monotonic() - this.written_ms >= REFRESH_MS) void this.write();
+    if (this.deps.clock.monotonic() - this.written_ms >= REFRESH_MS) void this.write();
     if (this.state === "fails") return done(undefined);
     if (this.aliases.has(client)) return done(this.aliases.get(client));
     const alias = aliasOf(client);
@@ -68,11 +68,11 @@ export class ClientAliases implements SourceAddresses {
 
   /** Rewrites the nftables rules, adding the waiting clients. */
   async write(): Promise<void> {
-    this.again = true;
+    this.dirty = true;
     if (this.writing) return;
     this.writing = true;
-    while (this.again) {
-      this.again = false;
+    while (this.dirty) {
+      this.dirty = false;
       const waiting = this.waiting.splice(0);
       if (this.aliases.size >= CLIENTS_MAX) this.aliases.clear();
       const next = new Map(this.aliases);
@@ -81,7 +81,7 @@ export class ClientAliases implements SourceAddresses {
       if (this.state === "works") for (const [client, alias] of next) this.aliases.set(client, alias);
       else {
         waiting.push(...this.waiting.splice(0));
-        this.again = false; // a retry would fail, too
+        this.dirty = false; // a retry would fail, too
       }
       for (const { client, done } of waiting) done(this.aliases.get(client));
     }
@@ -89,7 +89,7 @@ export class ClientAliases implements SourceAddresses {
   }
 
   private async apply(aliases: ReadonlyMap<string, string | undefined>): Promise<void> {
-    const { clock, log, nft, makeLocal } = this.ports;
+    const { clock, log, nft, makeLocal } = this.deps;
     this.written_ms = clock.monotonic();
     const clients = [...aliases].flatMap(([client, alias]) => (alias && !this.inRanges(client) ? [[alias, client] as const] : []));
     const families = new Set([...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(familyOf));

@@ -24,9 +24,9 @@ export interface Http2Requests {
 }
 
 export interface CallEvents {
-  message(message: Buffer): void;
+  onMessage(message: Buffer): void;
   /** Called once when the call completes. No error means status OK. */
-  ended(error: RpcError | undefined): void;
+  onClose(error: RpcError | undefined): void;
 }
 
 /** Implements `Connection.call` (gRPC over HTTP/2, grpc/doc/PROTOCOL-HTTP2.md). */
@@ -54,10 +54,10 @@ export function callOnce(connection: Connection, path: string, request: Uint8Arr
   return new Promise((resolve, reject) => {
     let response: Buffer | undefined;
     const events: CallEvents = {
-      message: (message) => {
+      onMessage: (message) => {
         response = message;
       },
-      ended: (error) => (response && !error ? resolve(response) : reject(error ?? noResponseError())),
+      onClose: (error) => (response && !error ? resolve(response) : reject(error ?? noResponseError())),
     };
     connection.call({ path, metadata }, events).write(frame(request), true);
   });
@@ -97,7 +97,7 @@ class ResponseReader implements StreamHandler {
   data(chunk: Buffer): void {
     if (this.broken) return;
     try {
-      this.deframer.push(chunk, this.events.message);
+      this.deframer.push(chunk, this.events.onMessage);
     } catch (error) {
       this.broken = malformedResponse(error);
       this.cancel();
@@ -105,7 +105,7 @@ class ResponseReader implements StreamHandler {
   }
 
   closed(error?: Error): void {
-    this.events.ended(this.broken ?? this.outcome(error));
+    this.events.onClose(this.broken ?? this.outcome(error));
   }
 
   private outcome(error: Error | undefined): RpcError | undefined {

@@ -39,7 +39,7 @@ export interface RequestStream<Q> {
 interface Dialed {
   readonly connection: Connection;
   /** Resolves when the connection is established, and rejects if it cannot be made. */
-  readonly up: Deferred<void>;
+  readonly ready: Deferred<void>;
 }
 
 const HEADS_MAX = 256;
@@ -71,10 +71,10 @@ export class Channel {
     return new Promise((resolve, reject) => {
       let result: { response: R } | undefined;
       const events: CallEvents = {
-        message: (bytes) => {
+        onMessage: (bytes) => {
           result = { response: method.responseDeserialize(bytes) };
         },
-        ended: (error) => (result && !error ? resolve(result.response) : reject(error ?? noResponseError())),
+        onClose: (error) => (result && !error ? resolve(result.response) : reject(error ?? noResponseError())),
       };
       this.start(method, options, events).write(frame(method.requestSerialize(request)), true);
     });
@@ -87,8 +87,8 @@ export class Channel {
   replies<Q, R>(method: ServerStreamMethod<Q, R>, request: Q, options: CallOptions = {}): AsyncGenerator<R, void> {
     return queued((events) => {
       const stream = this.start(method, options, {
-        message: (bytes) => events.message(method.responseDeserialize(bytes)),
-        ended: events.ended,
+        onMessage: (bytes) => events.onMessage(method.responseDeserialize(bytes)),
+        onClose: events.onClose,
       });
       stream.write(frame(method.requestSerialize(request)), true);
       return stream;
@@ -102,8 +102,8 @@ export class Channel {
       method,
       {},
       {
-        message: (bytes) => void (cancelled || message(method.responseDeserialize(bytes))),
-        ended: (error) => void (cancelled || ended(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))),
+        onMessage: (bytes) => void (cancelled || message(method.responseDeserialize(bytes))),
+        onClose: (error) => void (cancelled || ended(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))),
       },
     );
     return {
@@ -120,10 +120,10 @@ export class Channel {
    * @throws RpcError after at most `timeout_ms`. `isUnsent` is true for it
    */
   async ready(timeout_ms: number): Promise<void> {
-    const { connection, up } = this.connected();
+    const { connection, ready } = this.connected();
     if (connection.established) return;
     const timer = this.options.clock.setTimeout(() => connection.close(new Error(`no response within ${timeout_ms} ms`)), timeout_ms);
-    await up.promise.finally(() => timer.cancel());
+    await ready.promise.finally(() => timer.cancel());
   }
 
   close(): void {
@@ -136,14 +136,14 @@ export class Channel {
     const { timeout_ms, signal } = options;
     const head = this.headOf(method.path, options);
     if (timeout_ms === undefined && !signal) return connection.call(head, events);
-    const heard = connection.heard;
+    const activityCount = connection.activityCount;
     let deadlineError: RpcError | undefined;
     const stream = connection.call(head, {
-      message: events.message,
-      ended: (error) => {
+      onMessage: events.onMessage,
+      onClose: (error) => {
         timer?.cancel();
         signal?.removeEventListener("abort", abort);
-        events.ended(deadlineError ?? error);
+        events.onClose(deadlineError ?? error);
       },
     });
     const abort = () => stream.cancel();
@@ -151,7 +151,7 @@ export class Channel {
       deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeout_ms} ms`);
       stream.cancel();
       // If the connection has received nothing since the call started, the peer may be dead, so later calls get a new connection.
-      if (connection.heard === heard && !this.target.startsWith("unix:")) connection.close(deadlineError);
+      if (connection.activityCount === activityCount && !this.target.startsWith("unix:")) connection.close(deadlineError);
     };
     const timer = timeout_ms === undefined ? undefined : this.options.clock.setTimeout(expire, timeout_ms);
     signal?.addEventListener("abort", abort, { once: true });
@@ -180,21 +180,21 @@ export class Channel {
   private connected(): Dialed {
     if (this.dialed?.connection.usable) return this.dialed;
     const { clock, tls, keepalive, dial = grpcJsDial() } = this.options;
-    const up = deferred<void>();
+    const ready = deferred<void>();
     // Only `ready` awaits this promise. Calls get the connection's error through their stream.
-    up.promise.catch(() => {});
+    ready.promise.catch(() => {});
     let stopKeepalive = () => {};
     const connection = dial(this.target, tls, {
-      up: () => {
+      onReady: () => {
         if (keepalive) stopKeepalive = keepAlive(connection, clock, keepalive);
-        up.resolve();
+        ready.resolve();
       },
-      ended: (error) => {
+      onShutdown: (error) => {
         stopKeepalive();
-        up.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new UnsentError(error) }));
+        ready.reject(new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: new UnsentError(error) }));
       },
     });
-    this.dialed = { connection, up };
+    this.dialed = { connection, ready };
     return this.dialed;
   }
 }

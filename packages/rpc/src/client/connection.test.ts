@@ -38,7 +38,7 @@ async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promis
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
-  const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { ended() {} });
+  const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { onShutdown() {} });
   const until = (what: () => unknown) => eventually(`${what}`, what);
   try {
     await until(() => socket);

@@ -35,7 +35,7 @@ const STREAMS_PER_WRITE = 16;
 export class Http2Connection implements Connection {
   readonly scheme: "http" | "https";
   readonly authority: string;
-  heard = 0;
+  activityCount = 0;
   established = false;
   private readonly socket: Socket;
   private readonly incoming = new Incoming(INCOMING_LIMITS, {
@@ -45,7 +45,7 @@ export class Http2Connection implements Connection {
     settings: (settings) => this.settings(settings),
     windowUpdate: (id, more) => this.windowUpdate(id, more),
     goaway: (last) => this.goaway(last),
-    confirm: (ack) => this.confirm(ack),
+    sendAck: (ack) => this.sendAck(ack),
     pong: () => this.pings.shift()?.(),
   });
   private readonly events: ConnectionEvents;
@@ -62,12 +62,12 @@ export class Http2Connection implements Connection {
   private out: Buffer[] = [];
   private out_bytes = 0;
   /** Callbacks for when the bytes in `out` have been sent. */
-  private taken: (() => void)[] = [];
+  private onFlushed: (() => void)[] = [];
   private flushing = false;
   /** Number of new streams in `out`. */
-  private begun = 0;
+  private batchedStreams = 0;
   /** The reason why no further streams can be opened, or undefined if they can. */
-  private endedBy: Error | undefined;
+  private shutdownReason: Error | undefined;
   private closed = false;
 
   constructor(target: string, tls: TlsOptions | undefined, events: ConnectionEvents) {
@@ -75,11 +75,11 @@ export class Http2Connection implements Connection {
     this.events = events;
     this.scheme = isSecure(url, tls) ? "https" : "http";
     this.authority = url.host || "localhost";
-    this.socket = watchSocket(url, tls, (chunk) => this.take(chunk));
+    this.socket = watchSocket(url, tls, (chunk) => this.receive(chunk));
     this.socket.setNoDelay(true);
     this.socket.once(this.scheme === "https" ? "secureConnect" : "connect", () => {
       this.established = true;
-      if (!this.closed) this.events.up?.();
+      if (!this.closed) this.events.onReady?.();
     });
     this.socket.on("error", (error) => this.close(error));
     this.socket.on("close", () => this.close(new Error("the connection was lost")));
@@ -87,7 +87,7 @@ export class Http2Connection implements Connection {
   }
 
   get usable(): boolean {
-    return this.endedBy === undefined && this.nextId < STREAM_ID_MAX;
+    return this.shutdownReason === undefined && this.nextId < STREAM_ID_MAX;
   }
 
   call(head: CallHead, events: CallEvents): OpenStream {
@@ -96,10 +96,10 @@ export class Http2Connection implements Connection {
 
   request(headers: Buffer, handler: StreamHandler): OpenStream {
     const stream = new ClientStream(this, headers, handler);
-    const { endedBy } = this;
-    if (endedBy) queueMicrotask(() => stream.close(new UnsentError(endedBy)));
+    const { shutdownReason } = this;
+    if (shutdownReason) queueMicrotask(() => stream.close(new UnsentError(shutdownReason)));
     else if (this.streams.size >= this.streamsMax) this.waiting.push(stream);
-    else this.begin(stream);
+    else this.openStream(stream);
     return stream;
   }
 
@@ -115,11 +115,11 @@ export class Http2Connection implements Connection {
     this.incoming.stop();
     this.socket.destroy();
     const error = this.established ? cause : new UnsentError(cause);
-    this.end(error);
+    this.shutDown(error);
     const streams = [...this.streams.values()];
     this.streams.clear();
     for (const stream of streams) stream.close(error);
-    for (const onFlushed of this.taken.splice(0)) onFlushed();
+    for (const onFlushed of this.onFlushed.splice(0)) onFlushed();
   }
 
   /** The number of bytes that have not been handed to the operating system yet. */
@@ -151,7 +151,7 @@ export class Http2Connection implements Connection {
       if (!fits) next.bytes = next.bytes.subarray(allowed);
       else {
         unsent.shift();
-        if (next.taken) this.taken.push(next.taken);
+        if (next.onFlushed) this.onFlushed.push(next.onFlushed);
       }
     }
   }
@@ -162,18 +162,18 @@ export class Http2Connection implements Connection {
     if (due > 0) this.send(numberFrame(FRAME.windowUpdate, id, due));
   }
 
-  private begin(stream: ClientStream): void {
+  private openStream(stream: ClientStream): void {
     stream.id = this.nextId;
     this.nextId += 2;
     stream.window_bytes = this.streamWindow_bytes;
     this.streams.set(stream.id, stream);
     this.send(frameOf(FRAME.headers, FLAG.endHeaders, stream.id, stream.headers));
     this.pump(stream);
-    if (++this.begun === STREAMS_PER_WRITE) queueMicrotask(() => this.flush());
+    if (++this.batchedStreams === STREAMS_PER_WRITE) queueMicrotask(() => this.flush());
   }
 
   /** Unrefs the socket while the connection is idle, so that the process can exit. */
-  private hold(): void {
+  private updateRef(): void {
     if (this.streams.size > 0) this.socket.ref();
     else this.socket.unref();
   }
@@ -193,21 +193,21 @@ export class Http2Connection implements Connection {
 
   private flush(): void {
     this.flushing = false;
-    this.begun = 0;
-    const { out, out_bytes, taken: onFlushed } = this;
+    this.batchedStreams = 0;
+    const { out, out_bytes, onFlushed } = this;
     if (this.closed || out.length === 0) return;
     this.out = [];
     this.out_bytes = 0;
-    this.hold();
+    this.updateRef();
     if (onFlushed.length === 0) return void writeChunks(this.socket, out, out_bytes);
-    this.taken = [];
+    this.onFlushed = [];
     writeChunks(this.socket, out, out_bytes, () => {
       for (const each of onFlushed) each();
     });
   }
 
-  private take(chunk: Buffer): void {
-    this.heard++;
+  private receive(chunk: Buffer): void {
+    this.activityCount++;
     try {
       this.incoming.read(chunk);
     } catch (error) {
@@ -260,7 +260,7 @@ export class Http2Connection implements Connection {
     for (const stream of this.streams.values()) this.pump(stream);
   }
 
-  private confirm(ack: Buffer): void {
+  private sendAck(ack: Buffer): void {
     if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
     this.send(ack);
   }
@@ -281,25 +281,25 @@ export class Http2Connection implements Connection {
   /** Handles GOAWAY. The server still completes streams up to `last`, and later ones are safe to retry. */
   private goaway(last: number): void {
     const error = new Error("the peer sent GOAWAY");
-    this.end(error);
+    this.shutDown(error);
     for (const stream of [...this.streams.values()]) if (stream.id > last) this.finish(stream, new UnsentError(error));
     if (this.streams.size === 0) this.close(error);
   }
 
   private finish(stream: ClientStream, error?: Error): void {
     this.streams.delete(stream.id);
-    if (this.streams.size === 0) this.hold();
+    if (this.streams.size === 0) this.updateRef();
     stream.close(error);
-    if (this.endedBy) return void (this.streams.size === 0 && this.close(this.endedBy));
+    if (this.shutdownReason) return void (this.streams.size === 0 && this.close(this.shutdownReason));
     const next = this.streams.size < this.streamsMax ? this.waiting.shift() : undefined;
-    if (next) this.begin(next);
+    if (next) this.openStream(next);
   }
 
   /** Prevents further streams from being opened. */
-  private end(error: Error): void {
-    if (this.endedBy) return;
-    this.endedBy = error;
-    this.events.ended(error);
+  private shutDown(error: Error): void {
+    if (this.shutdownReason) return;
+    this.shutdownReason = error;
+    this.events.onShutdown(error);
     for (const stream of this.waiting.splice(0)) stream.close(new UnsentError(error));
   }
 }

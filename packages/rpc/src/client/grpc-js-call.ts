@@ -9,10 +9,10 @@ import type { OpenStream } from "./stream.ts";
 /** What a call reports to its connection. */
 export interface CallOwner {
   /** Called for everything that arrives from the server. */
-  heard(): void;
+  onActivity(): void;
   /** Converts a status other than OK. */
   errorOf(status: grpc.StatusObject): RpcError;
-  ended(): void;
+  onClose(): void;
 }
 
 type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
@@ -28,7 +28,7 @@ export class GrpcJsCall implements OpenStream {
   private readonly owner: CallOwner;
   private stream: Stream | undefined;
   /** Operations queued until grpc-js has loaded. */
-  private readonly early: ((stream: Stream) => void)[] = [];
+  private readonly deferred: ((stream: Stream) => void)[] = [];
   private readonly unwritten = new Set<() => void>();
   private ended = false;
 
@@ -86,19 +86,19 @@ export class GrpcJsCall implements OpenStream {
     this.ended = true;
     this.stream?.cancel();
     for (const written of [...this.unwritten]) written();
-    this.owner.ended();
-    this.events.ended(error);
+    this.owner.onClose();
+    this.events.onClose(error);
   }
 
   private withStream(action: (stream: Stream) => void): void {
     if (this.stream) action(this.stream);
-    else this.early.push(action);
+    else this.deferred.push(action);
   }
 
   private listenTo(stream: Stream): void {
     this.stream = stream;
     let error: RpcError | undefined;
-    stream.on("metadata", () => this.owner.heard());
+    stream.on("metadata", () => this.owner.onActivity());
     stream.on("data", (message: Buffer) => this.receive(message));
     // The status event repeats the error.
     stream.on("error", () => {});
@@ -107,14 +107,14 @@ export class GrpcJsCall implements OpenStream {
     });
     // The status may overtake messages that wait in a paused stream, but this event follows both.
     stream.on("end", () => this.end(error));
-    for (const action of this.early.splice(0)) action(stream);
+    for (const action of this.deferred.splice(0)) action(stream);
   }
 
   private receive(message: Buffer): void {
     if (this.ended) return;
-    this.owner.heard();
+    this.owner.onActivity();
     try {
-      this.events.message(message);
+      this.events.onMessage(message);
     } catch (error) {
       this.end(malformedResponse(error));
     }

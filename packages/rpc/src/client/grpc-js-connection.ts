@@ -34,7 +34,7 @@ const INTERRUPTED = /^(Connection dropped$|Call cancelled$|Received RST_STREAM)/
  * calls fail although the server is back. So the client is closed as soon as its connection fails, and the owner dials again.
  */
 class GrpcJsConnection implements Connection {
-  heard = 0;
+  activityCount = 0;
   established = false;
   private readonly events: ConnectionEvents;
   private readonly calls = new Set<GrpcJsCall>();
@@ -43,7 +43,7 @@ class GrpcJsConnection implements Connection {
   private loaded: { readonly library: GrpcJs; readonly client: grpc.Client } | undefined;
   private socket: Socket | undefined;
   /** The reason why no further calls can be made, or undefined if they can. */
-  private endedBy: Error | undefined;
+  private shutdownReason: Error | undefined;
   private closed = false;
 
   constructor(url: URL, tls: TlsOptions | undefined, events: ConnectionEvents, response_bytes_max: number) {
@@ -64,20 +64,20 @@ class GrpcJsConnection implements Connection {
   }
 
   get usable(): boolean {
-    return this.endedBy === undefined;
+    return this.shutdownReason === undefined;
   }
 
   call(head: CallHead, events: CallEvents): OpenStream {
     const call: GrpcJsCall = new GrpcJsCall(head, events, {
-      heard: () => void this.heard++,
+      onActivity: () => void this.activityCount++,
       errorOf: (status) => this.errorOf(status),
-      ended: () => {
+      onClose: () => {
         this.calls.delete(call);
-        if (this.endedBy && this.calls.size === 0) this.close(this.endedBy);
+        if (this.shutdownReason && this.calls.size === 0) this.close(this.shutdownReason);
       },
     });
-    const { endedBy, loaded } = this;
-    if (endedBy) queueMicrotask(() => call.end(unavailable(new UnsentError(endedBy))));
+    const { shutdownReason, loaded } = this;
+    if (shutdownReason) queueMicrotask(() => call.end(unavailable(new UnsentError(shutdownReason))));
     else {
       this.calls.add(call);
       if (loaded) call.start(loaded.library, loaded.client);
@@ -89,14 +89,14 @@ class GrpcJsConnection implements Connection {
     const ended = (error: RpcError | undefined) => {
       if (error?.code !== Code.UNAVAILABLE) onAck();
     };
-    this.call(PING, { message() {}, ended }).write(frame(Buffer.alloc(0)), true);
+    this.call(PING, { onMessage() {}, onClose: ended }).write(frame(Buffer.alloc(0)), true);
   }
 
   close(cause = new Error("the connection was closed")): void {
     if (this.closed) return;
     this.closed = true;
     const error = this.established ? cause : new UnsentError(cause);
-    this.end(error);
+    this.shutDown(error);
     for (const call of [...this.calls]) call.end(unavailable(error));
     this.loaded?.client.close();
     // grpc-js would wait for the server to close its side, which a hostile or vanished one never does.
@@ -104,18 +104,18 @@ class GrpcJsConnection implements Connection {
     this.target.release();
   }
 
-  private end(error: Error): void {
-    if (this.endedBy) return;
-    this.endedBy = error;
-    this.events.ended(error);
+  private shutDown(error: Error): void {
+    if (this.shutdownReason) return;
+    this.shutdownReason = error;
+    this.events.onShutdown(error);
   }
 
   /** Wraps the socket that grpc-js has connected in TLS if needed, and returns the socket to use for HTTP/2. */
   private async adopt(socket: Socket, url: URL, tls: TlsOptions | undefined): Promise<Socket> {
     this.socket = socket;
-    if (this.endedBy) {
+    if (this.shutdownReason) {
       socket.destroy();
-      throw this.endedBy;
+      throw this.shutdownReason;
     }
     if (!isSecure(url, tls)) return socket;
     const secure = startTls(socket, url, tls);
@@ -124,12 +124,12 @@ class GrpcJsConnection implements Connection {
   }
 
   private watchState(library: GrpcJs, channel: grpc.ChannelInterface): void {
-    if (this.endedBy) return;
+    if (this.shutdownReason) return;
     const { READY, TRANSIENT_FAILURE } = library.connectivityState;
     const state = channel.getConnectivityState(false);
     if (this.established && state !== READY) {
       // After a GOAWAY, in-flight calls still get their responses.
-      this.end(new Error("the connection was lost"));
+      this.shutDown(new Error("the connection was lost"));
       if (this.calls.size === 0) this.close();
       return;
     }
@@ -138,7 +138,7 @@ class GrpcJsConnection implements Connection {
     channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => this.watchState(library, channel));
     if (state !== READY || this.established) return;
     this.established = true;
-    this.events.up?.();
+    this.events.onReady?.();
   }
 
   private errorOf({ code, details, metadata }: grpc.StatusObject): RpcError {
@@ -149,7 +149,7 @@ class GrpcJsConnection implements Connection {
     }
     if (NOT_PROCESSED.test(details)) return unavailable(new UnsentError(new Error(details)));
     if (INTERRUPTED.test(details)) return unavailable(new Error("the connection was lost", { cause: new Error(details) }));
-    this.heard++;
+    this.activityCount++;
     const { "content-type": _type, date: _date, ...trailers } = fromGrpcJs(metadata);
     return new RpcError(code, details, trailers);
   }

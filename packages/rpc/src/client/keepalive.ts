@@ -10,11 +10,11 @@ export interface KeepaliveOptions {
 
 /** Closes the connection if the peer is dead, for example after a power failure. Returns a function that stops the checks. */
 export function keepAlive(connection: Connection, clock: Clock, { idle_ms, timeout_ms }: KeepaliveOptions): () => void {
-  let heard = connection.heard;
+  let activityCount = connection.activityCount;
   let timeout: Timer | undefined;
   const timer = clock.setInterval(() => {
-    const idle = connection.heard === heard;
-    heard = connection.heard;
+    const idle = connection.activityCount === activityCount;
+    activityCount = connection.activityCount;
     if (!idle || timeout) return;
     timeout = clock.setTimeout(() => connection.close(new Error(`keepalive ping not acknowledged within ${timeout_ms} ms`)), timeout_ms);
     connection.ping(() => {

@@ -5,8 +5,8 @@ import type { OpenStream } from "./stream.ts";
 const WAITING_MAX = 64;
 
 export interface QueueEvents<R> {
-  message(response: R): void;
-  ended(error: RpcError | undefined): void;
+  onMessage(response: R): void;
+  onClose(error: RpcError | undefined): void;
 }
 
 /**
@@ -20,11 +20,11 @@ export async function* queued<R>(
   let outcome: { error: RpcError | undefined } | undefined;
   let wake = () => {};
   const stream = start({
-    message(response) {
+    onMessage(response) {
       if (waiting.push(response) > WAITING_MAX) stream.pause();
       wake();
     },
-    ended(error) {
+    onClose(error) {
       outcome = { error };
       wake();
     },

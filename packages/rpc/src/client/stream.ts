@@ -9,7 +9,7 @@ export interface Connection {
   /** True if further requests can be made. */
   readonly usable: boolean;
   /** Incremented whenever the server sends something. If it stalls, `ping` can check whether the server is alive. */
-  readonly heard: number;
+  readonly activityCount: number;
   /** True once the connection is established. Until then no request has been sent, so calls are safe to retry. */
   readonly established: boolean;
   /** Starts a call. Each write is one message with its frame header (`frame`), or is empty. */
@@ -20,9 +20,9 @@ export interface Connection {
 
 export interface ConnectionEvents {
   /** Called when the connection is established. */
-  up?(): void;
+  onReady?(): void;
   /** Called once, when no further streams can be opened. Streams that are open may continue. */
-  ended(error: Error): void;
+  onShutdown(error: Error): void;
 }
 
 /**
@@ -72,7 +72,7 @@ export class ClientStream implements OpenStream, Receiver {
   window_bytes = 0;
   uncredited_bytes = 0;
   /** Data blocked by flow control. */
-  readonly unsent: { bytes: Buffer; end: boolean; taken: (() => void) | undefined }[] = [];
+  readonly unsent: { bytes: Buffer; end: boolean; onFlushed: (() => void) | undefined }[] = [];
   unsent_bytes = 0;
   private readonly connection: Http2Connection;
   private paused = false;
@@ -90,7 +90,7 @@ export class ClientStream implements OpenStream, Receiver {
 
   write(bytes: Buffer, end: boolean, onFlushed?: () => void): void {
     if (this.closed) return onFlushed?.();
-    this.unsent.push({ bytes, end, taken: onFlushed });
+    this.unsent.push({ bytes, end, onFlushed });
     this.unsent_bytes += bytes.length;
     if (this.id !== 0) this.connection.pump(this);
   }
@@ -118,7 +118,7 @@ export class ClientStream implements OpenStream, Receiver {
   close(error?: Error): void {
     if (this.closed) return;
     this.closed = true;
-    for (const { taken: onFlushed } of this.unsent.splice(0)) onFlushed?.();
+    for (const { onFlushed } of this.unsent.splice(0)) onFlushed?.();
     // V8 often retains a closed stream until a major GC. Dropping the handler lets the caller's request, which the handler references, be
     // collected sooner.
     const { handler } = this;

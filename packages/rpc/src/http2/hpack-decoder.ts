@@ -31,7 +31,7 @@ export class HpackDecoder {
   private table_bytes = 0;
   private table_bytes_max: number;
   /** Cached blocks that didn't change the table, with the newest first. Every change of the table empties the cache. */
-  private known: { readonly block: Buffer; readonly headers: Headers }[] = [];
+  private cache: { readonly block: Buffer; readonly headers: Headers }[] = [];
 
   constructor(limits: DecoderLimits) {
     this.limits = limits;
@@ -43,21 +43,21 @@ export class HpackDecoder {
    * @throws ConnectionError
    */
   decode(block: Buffer): Headers {
-    for (const known of this.known) {
+    for (const known of this.cache) {
       if (known.block.length === block.length && known.block.equals(block)) return known.headers;
     }
     const { headers, pure } = this.read(block);
-    if (!pure) this.known.length = 0;
-    else if (block.length <= CACHED_BLOCK_BYTES_MAX) this.remember(block, headers);
+    if (!pure) this.cache.length = 0;
+    else if (block.length <= CACHED_BLOCK_BYTES_MAX) this.addToCache(block, headers);
     return headers;
   }
 
-  private remember(block: Buffer, headers: Headers): void {
-    if (this.known.length === CACHED_BLOCKS_MAX) this.known.pop();
+  private addToCache(block: Buffer, headers: Headers): void {
+    if (this.cache.length === CACHED_BLOCKS_MAX) this.cache.pop();
     // The copy gets its own memory, because a slice of Node's buffer pool would keep the whole pool chunk alive.
     const copy = Buffer.allocUnsafeSlow(block.length);
     block.copy(copy);
-    this.known.unshift({ block: copy, headers });
+    this.cache.unshift({ block: copy, headers });
   }
 
   /** Decodes a block. `pure` is true if the block didn't change the table. */

@@ -30,7 +30,7 @@ export interface IncomingHandler {
   /** Called for a PING ACK. */
   pong(): void;
   /** Sends an ACK. The handler must bound the queued ACKs, because a peer could request them without reading any. */
-  confirm(ack: Buffer): void;
+  sendAck(ack: Buffer): void;
 }
 
 /**
@@ -83,7 +83,7 @@ export class Incoming {
         return this.settings(flags, readSettings(stream, payload));
       case FRAME.ping:
         checkPing(stream, payload);
-        return flags & FLAG.ack ? this.handler.pong() : this.handler.confirm(ackOf(FRAME.ping, payload));
+        return flags & FLAG.ack ? this.handler.pong() : this.handler.sendAck(ackOf(FRAME.ping, payload));
       case FRAME.windowUpdate:
         return this.handler.windowUpdate(stream, readIncrement(payload));
       case FRAME.goaway:
@@ -102,7 +102,7 @@ export class Incoming {
   private settings(flags: number, settings: readonly Setting[]): void {
     if (flags & FLAG.ack) return;
     this.handler.settings(settings);
-    this.handler.confirm(ackOf(FRAME.settings));
+    this.handler.sendAck(ackOf(FRAME.settings));
   }
 }
 

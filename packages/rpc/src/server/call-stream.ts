@@ -51,7 +51,7 @@ export interface CallStream {
   /** Returns a pooled buffer for the response, if that is faster than allocating. It is reused once the response has been sent. */
   borrow?(size_bytes: number): Buffer | undefined;
   /** Sends a complete successful response with a single message. */
-  answer(data: Buffer): void;
+  respond(data: Buffer): void;
   /** Sends a Trailers-Only response with an error status. */
-  refuse(status: CallStatus): void;
+  reject(status: CallStatus): void;
 }

@@ -162,7 +162,7 @@ test("an idle client is pinged, and disconnected if it doesn't respond", async (
       left = true;
     });
     while (!left) {
-      listener.checkLife();
+      listener.checkKeepalive();
       // This client was just active, so it counts as alive even on a slow host.
       assert.equal(await echo(session, "here"), "here");
     }
@@ -197,7 +197,7 @@ test("garbage closes only the connection that sent it", async () => {
 test("our own client works with our server", async () => {
   await serve(async (_session, router, port) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
-    const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { ended() {} });
+    const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, { onShutdown() {} });
     assert.equal(String(await callOnce(connection, "/t/echo", Buffer.from("hello"))), "hello");
     connection.close();
   });

@@ -52,7 +52,7 @@ export interface ConnectionOptions {
 export class Connection {
   readonly socket: Socket;
   readonly responses = new ResponseHeaders();
-  readonly starved = new Set<Stream>();
+  readonly awaitingDrain = new Set<Stream>();
   window_bytes = DEFAULT_WINDOW_BYTES;
   frame_bytes_max = DEFAULT_FRAME_BYTES_MAX;
   /** The client's initial window for each stream. */
@@ -77,7 +77,7 @@ export class Connection {
     windowUpdate: (id, more) => this.windowUpdate(id, more),
     goaway: () => {}, // in-flight calls still complete
     pong: () => {},
-    confirm: (ack) => this.confirm(ack),
+    sendAck: (ack) => this.sendAck(ack),
   });
   private readonly received: Receiver = { uncredited_bytes: 0 };
   private readonly streams = new Map<number, Stream>();
@@ -88,11 +88,11 @@ export class Connection {
   /** Callbacks for when the current contents of `out` have been written to the kernel. */
   private written: (() => void)[] | undefined;
   private scheduled = false;
-  private leaving = false;
+  private draining = false;
   /** Number of consecutive `checkKeepalive` calls without any received data. */
-  private silent = 0;
-  private choked = false;
-  private over = false;
+  private idleChecks = 0;
+  private socketFull = false;
+  private closed = false;
 
   constructor(socket: Socket, onStream: (stream: Stream) => void, options: ConnectionOptions = {}) {
     this.socket = socket;
@@ -113,12 +113,12 @@ export class Connection {
   }
 
   get destroyed(): boolean {
-    return this.over;
+    return this.closed;
   }
 
   /** True if so much is unsent that nothing more should be added. */
   get full(): boolean {
-    return this.choked || this.out_bytes > UNSENT_BYTES_HIGH;
+    return this.socketFull || this.out_bytes > UNSENT_BYTES_HIGH;
   }
 
   markAuthenticated(): void {
@@ -133,31 +133,31 @@ export class Connection {
 
   /** Sends GOAWAY and closes the connection, aborting in-flight calls. */
   close(code: number = ERROR.none): void {
-    if (this.over) return;
+    if (this.closed) return;
     this.push(numberFrame(FRAME.goaway, 0, this.lastStream, code));
     this.flush();
     this.finish();
   }
 
   /** Stops accepting calls, and closes the connection once in-flight calls have finished. */
-  leave(): void {
-    if (this.over || this.leaving) return;
-    this.leaving = true;
+  drain(): void {
+    if (this.closed || this.draining) return;
+    this.draining = true;
     this.push(numberFrame(FRAME.goaway, 0, this.lastStream, ERROR.none));
     if (this.streams.size === 0) this.close();
   }
 
   /** Must be called periodically. Pings an idle client, and closes the connection if it hasn't responded by the next call. */
-  checkLife(): void {
-    if (this.over) return;
-    this.silent++;
-    if (this.silent === 2) this.push(frameOf(FRAME.ping, 0, 0, Buffer.alloc(8)));
-    if (this.silent > 2) this.socket.destroy();
+  checkKeepalive(): void {
+    if (this.closed) return;
+    this.idleChecks++;
+    if (this.idleChecks === 2) this.push(frameOf(FRAME.ping, 0, 0, Buffer.alloc(8)));
+    if (this.idleChecks > 2) this.socket.destroy();
   }
 
   receive(chunk: Buffer): void {
-    if (this.over) return;
-    this.silent = 0;
+    if (this.closed) return;
+    this.idleChecks = 0;
     try {
       this.incoming.read(this.preface.complete ? chunk : this.preface.strip(chunk));
     } catch (error) {
@@ -170,7 +170,7 @@ export class Connection {
 
   /** Queues bytes. All bytes of one turn are written together. */
   push(bytes: Buffer): void {
-    if (this.over) return;
+    if (this.closed) return;
     this.out.push(bytes);
     this.out_bytes += bytes.length;
     if (this.scheduled) return;
@@ -187,13 +187,13 @@ export class Connection {
   flush(): void {
     this.scheduled = false;
     const { out, out_bytes, written } = this;
-    if (out.length === 0 || this.over) return;
+    if (out.length === 0 || this.closed) return;
     this.out = [];
     this.out_bytes = 0;
     this.written = undefined;
     const taken = writeChunks(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
-    this.choked = !taken;
-    if (taken) this.release();
+    this.socketFull = !taken;
+    if (taken) this.notifyDrain();
   }
 
   /** Called when a stream is blocked by flow control. */
@@ -205,11 +205,11 @@ export class Connection {
     this.push(numberFrame(FRAME.reset, id, code));
   }
 
-  forget(stream: Stream): void {
+  removeStream(stream: Stream): void {
     this.streams.delete(stream.id);
     this.waiting.delete(stream);
-    this.starved.delete(stream);
-    if (this.leaving && this.streams.size === 0) this.close();
+    this.awaitingDrain.delete(stream);
+    if (this.draining && this.streams.size === 0) this.close();
   }
 
   /** Pauses reading until the next event loop turn, or until the client has drained the socket. */
@@ -223,33 +223,33 @@ export class Connection {
   }
 
   private drained(): void {
-    this.choked = false;
+    this.socketFull = false;
     if (this.waitsForDrain) this.reading.resume();
     this.waitsForDrain = false;
-    this.release();
+    this.notifyDrain();
   }
 
   /** Calls `onDrain` on the streams that can write again. */
-  private release(): void {
-    if (this.starved.size === 0) return;
-    for (const stream of [...this.starved]) {
+  private notifyDrain(): void {
+    if (this.awaitingDrain.size === 0) return;
+    for (const stream of [...this.awaitingDrain]) {
       if (this.full) return;
       if (stream.waiting) continue;
-      this.starved.delete(stream);
+      this.awaitingDrain.delete(stream);
       stream.onDrain();
     }
   }
 
   private finish(): void {
-    if (this.over) return;
-    this.over = true;
+    if (this.closed) return;
+    this.closed = true;
     this.incoming.stop();
     this.socket.destroySoon();
     for (const stream of [...this.streams.values()]) stream.close();
   }
 
   private data(id: number, flags: number, body: Buffer, size: number): void {
-    if (id > this.lastStream && !this.leaving) throw new ConnectionError(ERROR.protocol, "DATA on no stream");
+    if (id > this.lastStream && !this.draining) throw new ConnectionError(ERROR.protocol, "DATA on no stream");
     const stream = this.streams.get(id);
     this.credit(0, this.received, size);
     if (!stream || stream.remoteEnded) return;
@@ -272,7 +272,7 @@ export class Connection {
       if (stream && flags & FLAG.endStream) this.remoteEnd(stream);
       return;
     }
-    if (this.leaving) return;
+    if (this.draining) return;
     this.lastStream = id;
     if (this.streams.size >= STREAMS_MAX) return this.reset(id, ERROR.refused);
     const stream = new Stream(id, headers, this);
@@ -288,7 +288,7 @@ export class Connection {
     stream.onEnd();
   }
 
-  private confirm(ack: Buffer): void {
+  private sendAck(ack: Buffer): void {
     if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
     this.push(ack);
   }
@@ -331,7 +331,7 @@ export class Connection {
   private resume(stream: Stream): void {
     if (!this.waiting.delete(stream)) return;
     stream.pump();
-    if (!stream.closed && !stream.full && this.starved.delete(stream)) stream.onDrain();
+    if (!stream.closed && !stream.full && this.awaitingDrain.delete(stream)) stream.onDrain();
   }
 }
 

@@ -55,7 +55,7 @@ export class GrpcJsServerConnection implements Session {
   }
 
   /** Stops accepting calls, and closes the connection once in-flight calls have finished. */
-  leave(): void {
+  drain(): void {
     this.server.tryShutdown(() => {});
   }
 
@@ -132,12 +132,12 @@ class GrpcJsCallStream implements CallStream {
     this.stream.emit("error", { code: Number(status.code), details: decodeMessage(status.message), metadata });
   }
 
-  answer(framed: Buffer): void {
+  respond(framed: Buffer): void {
     this.write(framed);
     this.end();
   }
 
-  refuse(status: CallStatus): void {
+  reject(status: CallStatus): void {
     this.end(status);
   }
 }

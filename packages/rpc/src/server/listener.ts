@@ -88,7 +88,7 @@ export class Listener {
       });
     });
     // grpc-js sends its own pings.
-    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkLife(), keepalive.period_ms);
+    if (!this.grpcJs) this.keepaliveTimer = keepalive?.clock.setInterval(() => this.checkKeepalive(), keepalive.period_ms);
   }
 
   get port(): number {
@@ -105,23 +105,23 @@ export class Listener {
   }
 
   /** Stops accepting connections and calls. Resolves when in-flight calls have finished. */
-  async leave(): Promise<void> {
+  async drain(): Promise<void> {
     this.keepaliveTimer?.cancel();
     const closed = new Promise((resolve) => this.net.close(resolve));
-    for (const connection of this.connections) connection.leave();
+    for (const connection of this.connections) connection.drain();
     await closed;
   }
 
   /** Closes the connections of the built-in transport whose client has been silent for three calls of this method. */
-  checkLife(): void {
-    for (const connection of this.connections) if (connection instanceof Connection) connection.checkLife();
+  checkKeepalive(): void {
+    for (const connection of this.connections) if (connection instanceof Connection) connection.checkKeepalive();
   }
 
   private secure(tls: ServerTls): NetServer {
     const server = createTlsServer({ ...tls.options, ALPNProtocols: this.http ? ["h2", "http/1.1"] : ["h2"] }, (socket) => {
       this.track(socket);
       if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
-      else this.speakH2(socket);
+      else this.serveHttp2(socket);
     });
     // This listener has to run before the server's own one, which begins the handshake.
     return server.prependListener("connection", () => {
@@ -133,7 +133,8 @@ export class Listener {
   private sniff(socket: Socket): void {
     this.track(socket);
     socket.once("data", (first: Buffer) => {
-      if (!this.http || first.toString("latin1", 0, H2_PREFACE.length) === H2_PREFACE.slice(0, first.length)) this.speakH2(socket, first);
+      if (!this.http || first.toString("latin1", 0, H2_PREFACE.length) === H2_PREFACE.slice(0, first.length))
+        this.serveHttp2(socket, first);
       else {
         socket.pause();
         socket.unshift(first);
@@ -143,7 +144,7 @@ export class Listener {
     });
   }
 
-  private speakH2(socket: Socket, first?: Buffer): void {
+  private serveHttp2(socket: Socket, first?: Buffer): void {
     const connection = this.grpcJs ? this.serveWithGrpcJs(this.grpcJs, socket, first) : this.serveWithBuiltin(socket, first);
     this.connections.add(connection);
     socket.on("close", () => this.connections.delete(connection));

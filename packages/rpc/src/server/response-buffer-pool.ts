@@ -10,7 +10,7 @@ export class ResponseBufferPool {
   private readonly free: WeakRef<Buffer>[] = [];
 
   /** Returns an uninitialized buffer of at least this size, or undefined if this size isn't pooled. */
-  take(size_bytes: number): Buffer | undefined {
+  acquire(size_bytes: number): Buffer | undefined {
     if (size_bytes < POOLED_BYTES.min || size_bytes > POOLED_BYTES.max) return undefined;
     const buffer = this.free.pop()?.deref();
     // A power of two also fits subsequent responses, which often have nearly the same size.
@@ -18,7 +18,7 @@ export class ResponseBufferPool {
   }
 
   /** Returns a buffer to the pool. It must not be read afterward. */
-  giveBack(buffer: Buffer): void {
+  release(buffer: Buffer): void {
     if (this.free.length < POOL_SIZE_MAX) this.free.push(new WeakRef(buffer));
   }
 }

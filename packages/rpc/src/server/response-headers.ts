@@ -47,7 +47,7 @@ export class ResponseHeaders {
   }
 
   /** Encodes a Trailers-Only error response. */
-  refusal(status: CallStatus): Buffer {
+  trailersOnly(status: CallStatus): Buffer {
     return this.block(this.opening(), ...outcome(status));
   }
 

@@ -28,7 +28,7 @@ class Call {
   }
 
   /** True if the client has canceled the call or disconnected. */
-  get gone(): boolean {
+  get canceled(): boolean {
     return this.stream.closed;
   }
 }
@@ -58,7 +58,7 @@ export class UnaryCall extends Call {
       this.stats.send(framed);
       this.stats.finish(Code.OK);
     }
-    this.stream.answer(framed);
+    this.stream.respond(framed);
   }
 
   reply(message: Uint8Array): void {
@@ -68,7 +68,7 @@ export class UnaryCall extends Call {
   fail(error: unknown): void {
     if (this.stream.ended) return;
     this.stats.finish(codeOf(error));
-    this.stream.refuse(statusOf(error));
+    this.stream.reject(statusOf(error));
   }
 }
 
@@ -116,7 +116,7 @@ export class StreamCall extends Call {
     const { stream } = this;
     if (!stream.ended) this.stats.finish(codeOf(error));
     if (stream.opened) stream.end(statusOf(error));
-    else stream.refuse(statusOf(error));
+    else stream.reject(statusOf(error));
   }
 }
 

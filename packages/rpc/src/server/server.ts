@@ -74,7 +74,7 @@ export async function startServer({
     async stop(grace_ms = 0) {
       if (grace_ms <= 0) return listener.close();
       AbortSignal.timeout(grace_ms).addEventListener("abort", () => void listener.close(), { once: true });
-      await listener.leave();
+      await listener.drain();
     },
   };
 }

@@ -82,7 +82,7 @@ export class Stream implements CallStream, Receiver {
     this.queue.push(data);
     this.waiting_bytes += data.length;
     this.pump();
-    if (this.full) this.connection.starved.add(this);
+    if (this.full) this.connection.awaitingDrain.add(this);
   }
 
   end(status?: CallStatus): void {
@@ -94,12 +94,12 @@ export class Stream implements CallStream, Receiver {
   }
 
   borrow(size_bytes: number): Buffer | undefined {
-    this.borrowed = pool.take(size_bytes);
+    this.borrowed = pool.acquire(size_bytes);
     return this.borrowed;
   }
 
   /** Sends a complete response. Most responses are small and are sent as a single buffer. */
-  answer(data: Buffer): void {
+  respond(data: Buffer): void {
     const { connection, id } = this;
     const { length } = data;
     if (this.opened || length > SINGLE_BUFFER_BYTES_MAX || length > Math.min(this.window_bytes, connection.window_bytes)) {
@@ -124,12 +124,12 @@ export class Stream implements CallStream, Receiver {
     this.finish();
   }
 
-  refuse(status: CallStatus): void {
+  reject(status: CallStatus): void {
     if (this.closed || this.opened) return;
     this.opened = true;
     this.ended = true;
     const { connection, id } = this;
-    connection.push(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, id, connection.responses.refusal(status)));
+    connection.push(frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, id, connection.responses.trailersOnly(status)));
     this.finish();
   }
 
@@ -164,14 +164,14 @@ export class Stream implements CallStream, Receiver {
     if (this.closed) return;
     this.closed = true;
     this.queue = [];
-    this.connection.forget(this);
+    this.connection.removeStream(this);
     this.onClose();
   }
 
   /** Called when the response has been sent. If the client is still sending, the stream is reset (§8.1). */
   private finish(): void {
     const { borrowed } = this;
-    if (borrowed) this.connection.whenWritten(() => pool.giveBack(borrowed));
+    if (borrowed) this.connection.whenWritten(() => pool.release(borrowed));
     if (!this.remoteEnded) this.connection.reset(this.id, ERROR.none);
     this.close();
   }

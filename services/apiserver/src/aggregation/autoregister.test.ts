@@ -11,7 +11,7 @@ const crd = (...served: string[]) => ({
 });
 
 test("each locally served version gets an APIService, and user-created ones are not modified", async () => {
-  const { store, kernel: ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverRig();
   const theirs = { metadata: { name: "v1.theirs.example.com" }, spec: { service: { name: "s", namespace: "n" } } };
   store.seed("apiservices", theirs);
   store.failWrites(3);

@@ -5,7 +5,7 @@ import { createAuthorizer } from "../authz/modes.ts";
 import { serverRig } from "../registry/testing/rig.ts";
 import { ensureRbac } from "./rbac.ts";
 
-const { kernel: ctx, store } = serverRig();
+const { ctx, store } = serverRig();
 before(() => ensureRbac(ctx));
 for (const name of ["admin", "edit", "view"]) {
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };

@@ -8,7 +8,7 @@ import { cachedEvents, cachedObject } from "../storage/cached.ts";
 import { cacheOf, keyPrefix } from "../storage/keys.ts";
 import { storedBytes } from "../storage/views.ts";
 import { CRDS, crdDefinition, writeStatus } from "./definition.ts";
-import { isTerminating, withCondition } from "./status.ts";
+import { withCondition } from "./status.ts";
 
 const FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 /** Concurrency: CRDs finalized in parallel, and instances deleted in parallel per CRD. */

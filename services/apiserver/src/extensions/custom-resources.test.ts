@@ -25,11 +25,11 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
 const SOMEBODY = { name: "somebody", groups: [] };
 
 function rig() {
-  const { store, kernel: ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverRig();
   startCustomResources(ctx, stop.signal);
   const established = (plural: string) => isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
   const served = (plural: string) => ctx.definitions.find("example.com", "v1", plural);
-  return { store, kernel: ctx, run, stop, established, served };
+  return { store, ctx, run, stop, established, served };
 }
 
 test("a definition becomes established even if the first writes of its status fail", async () => {
@@ -54,7 +54,7 @@ test("if two CRDs claim the same names, one gets them, and the other after the f
 });
 
 test("a deleted CRD remains until its instances are deleted, and is then removed even if some writes fail", async () => {
-  const { store, kernel: ctx, run, stop, served } = rig();
+  const { store, ctx, run, stop, served } = rig();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };

@@ -5,7 +5,7 @@ import { cachedObject } from "../storage/cached.ts";
 import { startFlowControl } from "./controller.ts";
 
 test("a flow schema's condition reports whether its priority level exists, and deleted default objects are recreated", async () => {
-  const { store, kernel: ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverRig();
   startFlowControl(ctx, stop.signal);
   store.failWrites(2);
   store.seed("flowschemas", { metadata: { name: "mine" }, spec: { priorityLevelConfiguration: { name: "level" } } });

@@ -30,7 +30,7 @@ test("a binding for another pod or version binds nothing, and neither does a dry
 });
 
 test("admission doesn't take a request to the resource bindings for a new pod", async () => {
-  const { ask, node, kernel: ctx } = rig();
+  const { ask, node, ctx } = rig();
   const seen: string[] = [];
   ctx.admission.validate = async ({ definition, name }: AdmissionAttributes) => void seen.push(`${definition.resource} ${name}`);
   await ask("POST", `${NS}/bindings`, { metadata: { name: "a" }, target });

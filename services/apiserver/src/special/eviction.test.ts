@@ -9,7 +9,7 @@ import { evictPod } from "./eviction.ts";
 const NAMES = ["a", "b", "c", "d"];
 
 function rig(budget: object, status: object) {
-  const { kernel: ctx, store } = serverRig();
+  const { ctx, store } = serverRig();
   const pod = (name: string) => ({
     apiVersion: "v1",
     kind: "Pod",
@@ -44,7 +44,7 @@ function rig(budget: object, status: object) {
   };
   const left = () =>
     [...store.cache("pods").scan(resourcePrefix("pods"))].filter(({ object }) => !object.metadata.deletionTimestamp).length;
-  return { evict, left, kernel: ctx };
+  return { evict, left, ctx };
 }
 
 test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
@@ -64,7 +64,7 @@ test("a dry run consumes no disruption, and reports whether the budget allows th
 });
 
 test("admission sees the eviction, not the deletion", async () => {
-  const { evict, kernel: ctx } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const { evict, ctx } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   const seen: string[] = [];
   ctx.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
   assert.equal(await evict("a"), "evicted");

@@ -6,7 +6,7 @@ import { serverRig } from "../registry/testing/rig.ts";
 import type { Call, User } from "../request/call.ts";
 import { reviews } from "./reviews.ts";
 
-const { kernel: ctx, store } = serverRig();
+const { ctx, store } = serverRig();
 const rule = { verbs: ["list"], apiGroups: [""], resources: ["pods"], resourceNames: ["a"] };
 store.seed("roles", { metadata: { name: "one", namespace: "ns" }, rules: [rule] });
 const binding = (name: string, role: string, subject: object) => ({

@@ -18,7 +18,7 @@ const YEAR = 31_536_000;
 
 /** Requests a token. Returns how long it lasts, when it is old, when it should be renewed, and warnings; or the error. */
 async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadata: object = {}) {
-  const { kernel: ctx, store, clock } = serverRig();
+  const { ctx, store, clock } = serverRig();
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" } });
   store.seed("pods", { metadata: { name: "web", namespace: "ns", uid: "p1" }, spec: { serviceAccountName: "default", nodeName: "w1" } });
   const issued: TokenSpec[] = [];

@@ -169,7 +169,7 @@ _sip._tcp SRV 1 2 5060 www
   ] as const) {
     assert.equal(show(answer(type, name)), expected);
   }
-  assert.equal(answer("A", "blog.example.org")!.follow, "www.example.org");
+  assert.equal(answer("A", "blog.example.org")!.cnameTarget, "www.example.org");
   assert.deepEqual(answer("A", "none.example.org")!.authorities, answer("SOA", "example.org")!.answers);
   assert.equal((answer("SOA", "example.org")!.answers[0]!.data as { minimum: number }).minimum, 30);
 });

@@ -98,7 +98,7 @@ export function answerZoneFile({ zones, records, fallthrough }: ZoneFile, questi
   const alias = found?.find((record) => record.type === "CNAME");
   const matching = alias ? [alias] : (found ?? []).filter(({ type }) => type === question.type);
   answer.answers = matching.map((record) => ({ ...record, name: question.name }));
-  if (alias?.type === "CNAME" && question.type !== "CNAME") answer.follow = alias.data;
+  if (alias?.type === "CNAME" && question.type !== "CNAME") answer.cnameTarget = alias.data;
   if (matching.length === 0) answer.authorities = (records.get(zone) ?? []).filter(({ type }) => type === "SOA");
   return answer;
 }

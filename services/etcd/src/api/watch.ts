@@ -119,7 +119,7 @@ class WatchSession implements WatchSink {
       headers: call.headers,
       session: call.session,
       get gone() {
-        return call.gone;
+        return call.canceled;
       },
       fail: reject,
     };

@@ -88,12 +88,12 @@ export class GatewayCall implements CallStream {
     this.close();
   }
 
-  answer(data: Buffer): void {
+  respond(data: Buffer): void {
     this.write(data);
     this.end();
   }
 
-  refuse(status: CallStatus): void {
+  reject(status: CallStatus): void {
     this.end(status);
   }
 

@@ -140,8 +140,8 @@ export class Snapshots {
     const call = connection.call(
       { path: `${PEER_PATH}/InstallSnapshot`, metadata: { "flotilla-cluster-id": clusterId } },
       {
-        message() {},
-        ended(error) {
+        onMessage() {},
+        onClose(error) {
           closed = true;
           error ? reject(error) : resolve();
         },

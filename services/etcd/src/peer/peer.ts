@@ -137,8 +137,8 @@ export class Peer {
   private connect(): void {
     const url = this.urls[this.next++ % this.urls.length]!;
     const connection: Connection = hotPathDial(url, this.options.tls(), {
-      up: () => this.opened(connection),
-      ended: (error) => this.onClosed(connection, error),
+      onReady: () => this.opened(connection),
+      onShutdown: (error) => this.onClosed(connection, error),
     });
     this.state = { kind: "connecting", connection, since_ms: this.options.clock.monotonic() };
     this.checkIn(CONNECT_TIMEOUT_MS);
@@ -149,8 +149,8 @@ export class Peer {
     const stream = connection.call(
       { path: `${PEER_PATH}/Exchange`, metadata: this.options.headers },
       {
-        message() {},
-        ended: (error) => {
+        onMessage() {},
+        onClose: (error) => {
           if (error) this.options.log.debug("peer stream ended", { error: error.message });
           if (error && isMemberRemovedError(error)) {
             this.options.log.error("peer permanently rejected this member", { error });

@@ -165,8 +165,8 @@ export class SimWatcher {
       const call = connection.call(
         { path: "/etcdserverpb.Watch/Watch", metadata: {} },
         {
-          message: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
-          ended: () => resolve(),
+          onMessage: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
+          onClose: () => resolve(),
         },
       );
       const requestProgress = () => {

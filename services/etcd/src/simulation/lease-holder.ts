@@ -149,8 +149,8 @@ function renew(connection: SimConnection, id: string): Promise<number> {
     const call = connection.call(
       { path: "/etcdserverpb.Lease/LeaseKeepAlive", metadata: {} },
       {
-        message: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
-        ended: () => reject(new Error("ended without an answer")),
+        onMessage: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
+        onClose: () => reject(new Error("ended without an answer")),
       },
     );
     call.write(frame(rpc.LeaseKeepAliveRequest.encode({ ID: id }).finish()), true);

@@ -41,7 +41,7 @@ const HEADERS_BYTES_MAX = 64 << 10;
 export class SimConnection implements Connection {
   readonly scheme = "http";
   readonly authority = "simulated";
-  heard = 0;
+  activityCount = 0;
   established = true;
   private closed = false;
   private wire: Wire;
@@ -55,7 +55,7 @@ export class SimConnection implements Connection {
   constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, onClosed = () => {}) {
     const back = (deliver: () => void) =>
       wire.back(() => {
-        this.heard++;
+        this.activityCount++;
         deliver();
       });
     this.wire = { ...wire, back };
@@ -221,12 +221,12 @@ class ServerEnd implements CallStream {
     });
   }
 
-  answer(data: Buffer): void {
+  respond(data: Buffer): void {
     this.write(data);
     this.end();
   }
 
-  refuse(status: CallStatus): void {
+  reject(status: CallStatus): void {
     this.end(status);
   }
 

@@ -85,15 +85,15 @@ export class SimNetwork {
   dial(from: string, url: string, events: ConnectionEvents, caller: Enter): SimConnection {
     const connection = this.connect(from, url, "clients", caller);
     if (connection) {
-      connection.onClose = events.ended;
-      connection.establish(() => events.up?.());
+      connection.onClose = events.onShutdown;
+      connection.establish(() => events.onReady?.());
       return connection;
     }
     const refused: SimConnection = new SimConnection(
       this.wire(from, url, () => refused.close(), caller),
       () => undefined,
     );
-    refused.onClose = events.ended;
+    refused.onClose = events.onShutdown;
     refused.established = false;
     refused.ping(() => refused.close(new Error(`connect ECONNREFUSED ${url}`)));
     return refused;

@@ -158,8 +158,8 @@ export class SimTransport implements PeerTransport {
     connection.call(
       { path: `${PEER_PATH}/Exchange`, metadata: this.headers },
       {
-        message() {},
-        ended: (error) => {
+        onMessage() {},
+        onClose: (error) => {
           if (error && isMemberRemovedError(error)) this.events.removed(id);
           this.broken(id, link, connection);
         },

@@ -29,7 +29,7 @@ export type DesiredCondition = Omit<Condition, "lastTransitionTime">;
 
 export interface DesiredGatewayStatus {
   /** Set if the Gateway uses an unsupported feature. None of its listeners is served then. */
-  refused?: Unresolved;
+  rejected?: Unresolved;
   listeners: (Omit<ListenerStatus, "conditions"> & { conditions: DesiredCondition[] })[];
 }
 
@@ -64,9 +64,9 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
   const entries: Entry[] = [];
   const gateways = new Map<Stored<Gateway>, DesiredGatewayStatus>();
   for (const [gateway, listeners] of states) {
-    const refused = validateGateway(gateway);
-    gateways.set(gateway, { refused, listeners: listeners.map(listenerStatus) });
-    if (refused) continue;
+    const rejected = validateGateway(gateway);
+    gateways.set(gateway, { rejected, listeners: listeners.map(listenerStatus) });
+    if (rejected) continue;
     for (const port of new Set(listeners.filter(isValid).map(({ listener }) => listener.port))) {
       const podPort = input.podPort(gateway, port);
       if (podPort !== undefined)
@@ -96,7 +96,7 @@ function validateGateway({ spec: { addresses, infrastructure, tls, listeners } }
 interface ListenerState {
   listener: GatewayListener;
   certificates: Certificate[];
-  refused?: Unresolved;
+  rejected?: Unresolved;
   conflict?: Unresolved;
   unresolved?: Unresolved;
   /** Routes by host, oldest first. */
@@ -104,14 +104,14 @@ interface ListenerState {
   attached: Set<AnyRoute>;
 }
 
-const isValid = ({ refused, conflict, listener, certificates }: ListenerState): boolean =>
-  !refused && !conflict && (listener.protocol !== "HTTPS" || certificates.length > 0);
+const isValid = ({ rejected, conflict, listener, certificates }: ListenerState): boolean =>
+  !rejected && !conflict && (listener.protocol !== "HTTPS" || certificates.length > 0);
 
 function validateListener(listener: GatewayListener, gateway: Stored<Gateway>, input: GatewayInput): ListenerState {
   const state: ListenerState = { listener, certificates: [], routes: new Map(), attached: new Set() };
   const { protocol, port, tls, hostname } = listener;
   if (protocol !== "HTTP" && protocol !== "HTTPS") {
-    state.refused = { reason: "UnsupportedProtocol", message: `the protocol ${protocol} is not supported` };
+    state.rejected = { reason: "UnsupportedProtocol", message: `the protocol ${protocol} is not supported` };
   }
   const others = gateway.spec.listeners.slice(0, gateway.spec.listeners.indexOf(listener)).filter((other) => other.port === port);
   if (others.some((other) => other.protocol !== protocol)) {
@@ -123,7 +123,7 @@ function validateListener(listener: GatewayListener, gateway: Stored<Gateway>, i
     state.unresolved = { reason: "InvalidRouteKinds", message: "only HTTPRoute and GRPCRoute are supported" };
   }
   if (protocol !== "HTTPS") return state;
-  if (tls?.mode === "Passthrough") state.refused = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
+  if (tls?.mode === "Passthrough") state.rejected = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
   for (const { group = "", kind = "Secret", name, namespace = gateway.metadata.namespace } of tls?.certificateRefs ?? []) {
     const from = { kind: "Gateway", namespace: gateway.metadata.namespace };
     const key = `${namespace}/${name}`;
@@ -197,18 +197,18 @@ function entryOf(podPort: number, publicPort: number, states: readonly ListenerS
     if (isNonEmpty(listenerCerts)) certificates.at(host, () => listenerCerts[0]);
   }
   const secure = states[0]?.listener.protocol === "HTTPS";
-  return { port: podPort, publicPort, listeners, certificates: secure ? certificates : undefined, missing: NOT_FOUND };
+  return { port: podPort, publicPort, listeners, certificates: secure ? certificates : undefined, notFound: NOT_FOUND };
 }
 
 function listenerStatus(state: ListenerState): DesiredGatewayStatus["listeners"][number] {
-  const { listener, attached, refused, conflict, unresolved } = state;
+  const { listener, attached, rejected, conflict, unresolved } = state;
   const isolated = condition("Conflicted", "", undefined);
   return {
     name: listener.name,
     attachedRoutes: attached.size,
-    supportedKinds: refused ? [] : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
+    supportedKinds: rejected ? [] : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
     conditions: [
-      condition("Accepted", "Accepted", refused ?? conflict),
+      condition("Accepted", "Accepted", rejected ?? conflict),
       conflict ? { ...isolated, ...conflict } : { ...isolated, status: "False", reason: "NoConflicts" },
       condition("ResolvedRefs", "ResolvedRefs", unresolved),
       condition(

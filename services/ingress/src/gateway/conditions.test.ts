@@ -12,17 +12,17 @@ function conditionsOf(subject: HttpRoute, input: Partial<GatewayInput> = {}): st
 
 test("conditions of routes", () => {
   const good = ["Accepted=True/Accepted", "ResolvedRefs=True/ResolvedRefs"];
-  const refused = (reason: string) => [`Accepted=False/${reason}`, good[1]];
+  const rejected = (reason: string) => [`Accepted=False/${reason}`, good[1]];
   const unresolved = (reason: string) => [good[0], `ResolvedRefs=False/${reason}`];
   assert.deepEqual(conditionsOf(route([to("v1")])), good);
   const gateways = [gateway("gateway", ["a.com"])];
-  assert.deepEqual(conditionsOf(route([to("v1")], { hostnames: ["b.com"] }), { gateways }), refused("NoMatchingListenerHostname"));
-  assert.deepEqual(conditionsOf(route([to("v1")], only("none"))), refused("NoMatchingParent"));
+  assert.deepEqual(conditionsOf(route([to("v1")], { hostnames: ["b.com"] }), { gateways }), rejected("NoMatchingListenerHostname"));
+  assert.deepEqual(conditionsOf(route([to("v1")], only("none"))), rejected("NoMatchingParent"));
   const outside = {
     ...route([to("v1")], { parentRefs: [{ name: "gateway", namespace: NAMESPACE }] }),
     metadata: { name: "r", namespace: "other" },
   };
-  assert.deepEqual(conditionsOf(outside), refused("NotAllowedByListeners"));
+  assert.deepEqual(conditionsOf(outside), rejected("NotAllowedByListeners"));
   assert.deepEqual(conditionsOf(route([{ backendRefs: [{ name: "a", kind: "Other" }] }])), unresolved("InvalidKind"));
   assert.deepEqual(conditionsOf(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])), unresolved("BackendNotFound"));
   const foreign = route([{ backendRefs: [{ name: "v1", namespace: "apps", port: 8080 }] }]);
@@ -58,5 +58,5 @@ test("a Gateway with an unsupported feature serves nothing and reports why", () 
   const one = gateway("gateway");
   one.spec.tls = { frontend: { default: {} } };
   const { entries, gateways } = compile({ gateways: [one], httpRoutes: [route([to("v1")])] });
-  assert.deepEqual([entries, gateways.get(one)!.refused], [[], { reason: "Invalid", message: "tls.frontend is not supported" }]);
+  assert.deepEqual([entries, gateways.get(one)!.rejected], [[], { reason: "Invalid", message: "tls.frontend is not supported" }]);
 });

@@ -37,7 +37,7 @@ const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${met
 
 /** Watches Gateway API objects once their CRDs are installed, and updates their statuses. */
 export class GatewayController {
-  private readonly ports: GatewayDeps;
+  private readonly deps: GatewayDeps;
   private readonly proxy: string;
   private readonly services: Informer<Service>;
   private readonly statuses: Reconciler;
@@ -46,7 +46,7 @@ export class GatewayController {
 
   /** @param proxy "namespace/name" of the service that selects the proxy's pods */
   constructor(deps: GatewayDeps, proxy: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.proxy = proxy;
     this.services = deps.informers.informer(Services);
     const { clock, random, log } = deps;
@@ -55,12 +55,12 @@ export class GatewayController {
 
   start(signal: AbortSignal): void {
     this.statuses.start(signal);
-    const { informers } = this.ports;
+    const { informers } = this.deps;
     const definitions = informers.informer(CustomResourceDefinitions, { fieldSelector: `metadata.name=gateways.${GROUP}` });
     const unsubscribe = definitions.subscribe({
       add: () => {
         queueMicrotask(() => unsubscribe());
-        void this.follow();
+        void this.startWatches();
       },
     });
   }
@@ -72,7 +72,7 @@ export class GatewayController {
   /** Compiles the current objects and enqueues their status updates. */
   compile(): Entry[] {
     if (!this.synced) return [];
-    const { informers, sources, checkCertificate } = this.ports;
+    const { informers, sources, checkCertificate } = this.deps;
     const all = <T>(type: ResourceType<T>) => informers.informer(type).lister.list();
     this.compiled = compileGateways({
       gateways: all(Gateways).filter((gateway) => this.isOurs(gateway)),
@@ -91,18 +91,18 @@ export class GatewayController {
     return this.compiled.entries;
   }
 
-  private async follow(): Promise<void> {
+  private async startWatches(): Promise<void> {
     const types: ResourceType[] = [GatewayClasses, Gateways, HttpRoutes, GrpcRoutes, ReferenceGrants, Namespaces];
-    const watched = types.map((type) => this.ports.informers.informer(type));
+    const watched = types.map((type) => this.deps.informers.informer(type));
     await Promise.all(watched.map((informer) => informer.synced()));
     this.synced = true;
-    const { changed } = this.ports;
+    const { changed } = this.deps;
     for (const informer of watched) informer.subscribe({ add: changed, update: changed, delete: changed });
     changed();
   }
 
   private isOurs({ spec }: Gateway): boolean {
-    const found = this.ports.informers.informer(GatewayClasses).lister.get(spec.gatewayClassName);
+    const found = this.deps.informers.informer(GatewayClasses).lister.get(spec.gatewayClassName);
     return found?.spec.controllerName === BUILTIN_GATEWAY_CONTROLLER;
   }
 
@@ -118,9 +118,9 @@ export class GatewayController {
 
   private async reconcile(key: string): Promise<void> {
     const [kind, id] = key.split(" ") as [string, string];
-    if (kind === "GatewayClass") return this.acceptClass(id);
-    if (kind === "Gateway") return this.serve(id);
-    const { client, clock } = this.ports;
+    if (kind === "GatewayClass") return this.syncClass(id);
+    if (kind === "Gateway") return this.syncGateway(id);
+    const { client, clock } = this.deps;
     const [route, desired] = [...this.compiled.routes].find(([one, found]) => found.kind === kind && keyOf(one) === id) ?? [];
     if (!route || !desired) return;
     const status = routeStatus(route, desired.parents, clock.now());
@@ -128,20 +128,20 @@ export class GatewayController {
     await client.updateStatus<AnyRoute>(kind === "HTTPRoute" ? (HttpRoutes as ResourceType<AnyRoute>) : GrpcRoutes, { ...route, status });
   }
 
-  private async acceptClass(name: string): Promise<void> {
-    const found = this.ports.informers.informer(GatewayClasses).lister.get(name);
+  private async syncClass(name: string): Promise<void> {
+    const found = this.deps.informers.informer(GatewayClasses).lister.get(name);
     if (found?.spec.controllerName !== BUILTIN_GATEWAY_CONTROLLER) return;
     const accepted = found.spec.parametersRef
       ? { type: "Accepted", status: "False", reason: "InvalidParameters", message: "parametersRef is not supported" }
       : { type: "Accepted", status: "True", reason: "Accepted", message: "" };
-    const conditions = mergeConditions(found.status?.conditions, [accepted], found.metadata.generation, this.ports.clock.now());
+    const conditions = mergeConditions(found.status?.conditions, [accepted], found.metadata.generation, this.deps.clock.now());
     if (!jsonEqual(conditions, found.status?.conditions))
-      await this.ports.client.updateStatus(GatewayClasses, { ...found, status: { conditions } });
+      await this.deps.client.updateStatus(GatewayClasses, { ...found, status: { conditions } });
   }
 
   /** Reconciles a Gateway's Service and status, or deletes the Service of a deleted Gateway. */
-  private async serve(id: string): Promise<void> {
-    const { client, clock, sources } = this.ports;
+  private async syncGateway(id: string): Promise<void> {
+    const { client, clock, sources } = this.deps;
     const [gateway, desired] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
     if (!gateway || !desired) {
       for (const { metadata } of this.gatewayServices().filter((one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id)) {

@@ -49,7 +49,7 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
     owner,
     logged: true,
     // A filter that can't be applied must not be skipped.
-    closed: unknown && { code: 500, why: `The filter ${unknown.type} is not supported.` },
+    denyAll: unknown && { code: 500, reason: `The filter ${unknown.type} is not supported.` },
     cors: cors && {
       origins: cors.allowOrigins ?? [],
       methods: (cors.allowMethods ?? ["GET", "HEAD", "POST"]).join(", "),
@@ -75,7 +75,7 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
       return [{ target, share: fraction ? fraction.numerator / (fraction.denominator ?? 100) : percent / 100 }];
     }),
     backends,
-    brokenCode: 500,
+    noTargetCode: 500,
     limits: {
       body_bytes: 0,
       connect_ms: CONNECT_MS,

@@ -27,13 +27,13 @@ export function gatewayStatus(
   now_ms: number,
 ): NonNullable<Gateway["status"]> {
   const { generation } = gateway.metadata;
-  const { refused, listeners } = desired;
+  const { rejected, listeners } = desired;
   const broken = listeners.some(({ conditions }) => conditions.some(({ type, status }) => type === "Accepted" && status === "False"));
   const accepted = { type: "Accepted", status: "True", reason: broken ? "ListenersNotValid" : "Accepted", message: "" };
   const unassigned = { reason: "AddressNotAssigned", message: "the Gateway's service has no address yet" };
-  const missing = refused ? { reason: "Invalid", message: refused.message } : addresses.length === 0 ? unassigned : undefined;
+  const missing = rejected ? { reason: "Invalid", message: rejected.message } : addresses.length === 0 ? unassigned : undefined;
   const ours: DesiredCondition[] = [
-    refused ? { ...accepted, status: "False", ...refused } : accepted,
+    rejected ? { ...accepted, status: "False", ...rejected } : accepted,
     { type: "Programmed", status: missing ? "False" : "True", reason: "Programmed", message: "", ...missing },
   ];
   return {

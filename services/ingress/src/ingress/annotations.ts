@@ -34,7 +34,7 @@ const networks =
     const all = list(value);
     const invalid = all.find((network) => !isNetwork(network));
     if (invalid !== undefined) {
-      settings.closed = "The list of networks is not valid.";
+      settings.denyAll = "The list of networks is not valid.";
       throw new Error(`"${invalid}" must be a network such as 10.0.0.0/8`);
     }
     write(settings, all);
@@ -92,8 +92,8 @@ const READERS: Record<string, Reader> = {
   "limit-whitelist": networks((s, value) => void (s.rate.exempt = value)),
   "limit-allowlist": networks((s, value) => void (s.rate.exempt = value)),
   "limit-burst-multiplier": number((s, value) => void (s.rate.burst = value)),
-  "limit-rate": number((s, value) => void (s.pace.perSecond_bytes = value * 1024)),
-  "limit-rate-after": number((s, value) => void (s.pace.after_bytes = value * 1024)),
+  "limit-rate": number((s, value) => void (s.bandwidth.perSecond_bytes = value * 1024)),
+  "limit-rate-after": number((s, value) => void (s.bandwidth.after_bytes = value * 1024)),
   "default-backend": (s, value) => void (s.defaultBackend = value),
   "custom-http-errors": (s, value) => {
     const codes = list(value);
@@ -104,7 +104,7 @@ const READERS: Record<string, Reader> = {
   "auth-type": (s, value) => {
     s.auth.type = value;
     if (value === "basic") return;
-    s.closed = `Authentication of the type "${value}" is not supported.`;
+    s.denyAll = `Authentication of the type "${value}" is not supported.`;
     throw new Error('only "basic" is supported');
   },
   "auth-secret": (s, value) => void (s.auth.secret = value),
@@ -112,7 +112,7 @@ const READERS: Record<string, Reader> = {
   "auth-realm": (s, value) => void (s.auth.realm = value),
   "auth-url": (s, url) => {
     if (!/^https?:\/\//.test(url)) {
-      s.closed = "The address of the authentication server is not valid.";
+      s.denyAll = "The address of the authentication server is not valid.";
       throw new Error("must be a URL that begins with http:// or https://");
     }
     s.externalAuth = { url, responseHeaders: [] };
@@ -177,7 +177,7 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
     const name = key.startsWith(PREFIX) ? key.slice(PREFIX.length) : undefined;
     if (name === undefined || name in READERS || BUFFER_TUNING.test(name)) continue;
     const closes = ACCESS_CONTROL.test(name);
-    if (closes) settings.closed = `The annotation ${key} is not supported.`;
+    if (closes) settings.denyAll = `The annotation ${key} is not supported.`;
     const effect = closes ? "so all requests are refused with 503, because it may protect the pods" : "and has no effect";
     problems.push(`annotation ${key} is not supported, ${effect}`);
   }

@@ -66,7 +66,7 @@ export function compileIngresses(input: CompileInput): Compiled {
         for (const { path = "/", pathType, backend } of http?.paths ?? []) {
           const match = pathMatch(path || "/", pathType, settings, warn(ingress));
           const httpsOnly = settings.forceSslRedirect || (secured && settings.sslRedirect && !path.startsWith(ACME_CHALLENGE));
-          if (match) site.push({ match: { path: match }, rule: rules.make(backend, httpsOnly) });
+          if (match) site.push({ match: { path: match }, rule: rules.build(backend, httpsOnly) });
         }
       }
     }
@@ -75,7 +75,7 @@ export function compileIngresses(input: CompileInput): Compiled {
     for (const name of hosts.size > 0 ? hosts : [""]) {
       last
         .at(name, () => [])
-        .push({ match: { path: { kind: "prefix", value: "/" } }, rule: rules.make(defaultBackend, settings.forceSslRedirect) });
+        .push({ match: { path: { kind: "prefix", value: "/" } }, rule: rules.build(defaultBackend, settings.forceSslRedirect) });
     }
   }
   const known = new Set([...routes.entries()].map(([name]) => name));
@@ -156,22 +156,22 @@ class RuleBuilder {
   private readonly ingress: Ingress;
   private readonly settings: Settings;
   private readonly sources: Sources;
-  private readonly tell: Warn;
+  private readonly warn: Warn;
   private readonly common: Omit<Rule, "backends">;
 
   constructor(ingress: Ingress, settings: Settings, sources: Sources, warn: Warn) {
     this.ingress = ingress;
     this.settings = settings;
     this.sources = sources;
-    this.tell = warn;
+    this.warn = warn;
     const { metadata } = ingress;
     const basicAuth = this.basicAuth();
     const { enabled, ...cors } = settings.cors;
-    const { rewriteTarget, upstreamHost, forwardedPrefix, closed } = settings;
+    const { rewriteTarget, upstreamHost, forwardedPrefix, denyAll: closed } = settings;
     this.common = {
       owner: `Ingress ${metadata.namespace}/${metadata.name}`,
       logged: settings.logged,
-      closed: closed === undefined ? undefined : { code: 503, why: closed },
+      denyAll: closed === undefined ? undefined : { code: 503, reason: closed },
       allow: settings.allow,
       deny: settings.deny,
       connections: settings.rate.open ? { max: settings.rate.open, exempt: settings.rate.exempt } : undefined,
@@ -183,14 +183,14 @@ class RuleBuilder {
       requestHeaders: forwardedPrefix ? { set: [["X-Forwarded-Prefix", forwardedPrefix]] } : undefined,
       rewrite: { host: upstreamHost, path: rewriteTarget === undefined ? undefined : { kind: "template", value: rewriteTarget } },
       affinity: affinityOf(settings),
-      pace: settings.pace.perSecond_bytes > 0 ? settings.pace : undefined,
-      brokenCode: 503,
+      bandwidth: settings.bandwidth.perSecond_bytes > 0 ? settings.bandwidth : undefined,
+      noTargetCode: 503,
       limits: settings.limits,
     };
   }
 
-  make(backend: IngressBackend, httpsOnly: boolean): Rule {
-    const defaultBackend = defaultBackendOf(this.ingress, this.settings, backend, this.sources, this.tell);
+  build(backend: IngressBackend, httpsOnly: boolean): Rule {
+    const defaultBackend = defaultBackendOf(this.ingress, this.settings, backend, this.sources, this.warn);
     return { ...this.common, httpsOnly, defaultBackend, backends: [this.backend(backend)] };
   }
 
@@ -211,7 +211,7 @@ class RuleBuilder {
     const found = service
       ? targetOf(this.sources, `${this.ingress.metadata.namespace}/${service.name}`, service.port, this.protocol())
       : `backends of the kind ${resource?.kind} are not supported`;
-    if (typeof found === "string") this.tell(found);
+    if (typeof found === "string") this.warn(found);
     return { weight: 1, target: typeof found === "string" ? undefined : found };
   }
 
@@ -228,12 +228,12 @@ class RuleBuilder {
     const users = new Map<string, string>();
     const secret = this.sources.secret(key);
     if (!key.startsWith(`${this.ingress.metadata.namespace}/`)) {
-      this.tell(`secret "${key}" with the users is in another namespace, so nobody can log in`);
+      this.warn(`secret "${key}" with the users is in another namespace, so nobody can log in`);
       return { realm, users };
     }
     const text = secret && !isMap ? decodeSecret(secret, "auth") : undefined;
     if (!secret || (!isMap && text === undefined)) {
-      this.tell(`secret "${key}" with the users ${secret ? 'has no key "auth"' : "does not exist"}, so nobody can log in`);
+      this.warn(`secret "${key}" with the users ${secret ? 'has no key "auth"' : "does not exist"}, so nobody can log in`);
       return { realm, users };
     }
     const lines = text?.split("\n") ?? Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`);
@@ -241,7 +241,7 @@ class RuleBuilder {
       const [user = "", hash = ""] = line.trim().split(":");
       if (user === "" || user.startsWith("#")) continue;
       if (isSupportedHash(hash)) users.set(user, hash);
-      else this.tell(`secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`);
+      else this.warn(`secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`);
     }
     return { realm, users };
   }

@@ -24,10 +24,10 @@ export function defaultBackendOf(
     ["X-Service-Name", service?.name ?? ""],
     ["X-Service-Port", String(service?.port?.number ?? service?.port?.name ?? "")],
   ] as const;
-  if (name === undefined) return { target: undefined, codes, about };
+  if (name === undefined) return { target: undefined, codes, headers: about };
   const key = `${metadata.namespace}/${name}`;
   const [first] = sources.service(key)?.spec?.ports ?? [];
   const target = targetOf(sources, key, { number: first?.port }, undefined);
   if (typeof target === "string") warn(`default backend: ${target}`);
-  return { target: typeof target === "string" ? undefined : target, codes, about };
+  return { target: typeof target === "string" ? undefined : target, codes, headers: about };
 }

@@ -18,7 +18,7 @@ export interface Settings {
   deny?: string[];
   /** Per-client limits: requests per second, requests per minute, and concurrent requests. */
   rate: { second?: number; minute?: number; open?: number; burst: number; exempt?: string[] };
-  pace: { perSecond_bytes: number; after_bytes: number };
+  bandwidth: { perSecond_bytes: number; after_bytes: number };
   /** The Service that handles requests when there are no endpoints, and replaces responses with one of `errorCodes`. */
   defaultBackend?: string;
   errorCodes: number[];
@@ -31,7 +31,7 @@ export interface Settings {
   limits: Limits;
   logged: boolean;
   /** Set if an access control annotation can't be applied. All requests are then denied. */
-  closed?: string;
+  denyAll?: string;
 }
 
 /** The defaults of ingress-nginx. */
@@ -42,7 +42,7 @@ export const defaultSettings = (): Settings => ({
   forceSslRedirect: false,
   protocol: "http",
   rate: { burst: 5 },
-  pace: { perSecond_bytes: 0, after_bytes: 0 },
+  bandwidth: { perSecond_bytes: 0, after_bytes: 0 },
   errorCodes: [],
   auth: { isMap: false, realm: "" },
   cors: {

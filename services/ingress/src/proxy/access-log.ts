@@ -29,7 +29,7 @@ const safe = (text: string): string =>
 export function logLine(call: Call, outcome: Outcome): string {
   const { request } = call;
   const { pod } = outcome;
-  const requestLine = safe(`${request.method} ${call.place.path}${call.place.search} HTTP/${request.httpVersion}`);
+  const requestLine = safe(`${request.method} ${call.url.path}${call.url.search} HTTP/${request.httpVersion}`);
   const field = (name: string) => safe(headerOf(request, name) ?? "-");
   return [
     `${call.client} - ${safe(call.user ?? "-")} [${logTime(outcome.now_ms)}] "${requestLine}" ${outcome.code} ${outcome.sent_bytes}`,

@@ -9,7 +9,7 @@ const SUSPECT_MS = 5_000;
 
 /** Decides in which order the endpoints of a target are tried. */
 export class Balancer {
-  private readonly turns = new WeakMap<readonly string[], number>();
+  private readonly nextIndex = new WeakMap<readonly string[], number>();
   private readonly suspects = new Map<string, number>();
   private readonly endpointsOf: EndpointsOf;
   private readonly clock: Clock;
@@ -23,11 +23,11 @@ export class Balancer {
   order(target: Target, preferred?: (address: string) => boolean): readonly string[] {
     const all = this.endpointsOf(target);
     if (all.length <= 1) return all;
-    const turn = this.turns.get(all) ?? 0;
-    this.turns.set(all, (turn + 1) % all.length);
+    const turn = this.nextIndex.get(all) ?? 0;
+    this.nextIndex.set(all, (turn + 1) % all.length);
     const order = [...all.slice(turn), ...all.slice(0, turn)];
     if (!preferred && this.suspects.size === 0) return order;
-    this.forgetOld();
+    this.pruneSuspects();
     const rank = (address: string) => (this.suspects.has(address) ? 2 : preferred?.(address) ? 0 : 1);
     return order.sort((a, b) => rank(a) - rank(b));
   }
@@ -38,7 +38,7 @@ export class Balancer {
   }
 
   failed(address: string): void {
-    this.forgetOld();
+    this.pruneSuspects();
     this.suspects.set(address, this.clock.monotonic() + SUSPECT_MS);
   }
 
@@ -47,7 +47,7 @@ export class Balancer {
     return this.suspects.size;
   }
 
-  private forgetOld(): void {
+  private pruneSuspects(): void {
     const now_ms = this.clock.monotonic();
     for (const [address, until_ms] of this.suspects) if (until_ms <= now_ms) this.suspects.delete(address);
   }

@@ -7,7 +7,7 @@ export interface Call {
   request: Request;
   rule: Rule;
   match: Match;
-  place: RequestUrl;
+  url: RequestUrl;
   /** The path as returned by `routedPath`. */
   path: string;
   /** The client's IP address. */
@@ -17,13 +17,13 @@ export interface Call {
   /** The id that the request has in all logs (X-Request-ID). */
   id: string;
   /** Aborts when the response is complete or the client has disconnected. */
-  over: AbortSignal;
+  done: AbortSignal;
   /** Headers to add to the response, whatever its source. */
-  extra: HeaderList;
+  extraHeaders: HeaderList;
   /** Headers from the authentication server, which override the client's in the upstream request. */
   authHeaders?: HeaderChange;
   /** Response header changes of the chosen backend. */
-  ofBackend?: HeaderChange;
+  backendHeaders?: HeaderChange;
   /** The user name of basic authentication, for the access log. */
   user?: string;
 }
@@ -37,7 +37,7 @@ export interface LocalResponse {
 
 export const redirectResponse = (call: Call, redirect: Redirect): LocalResponse => ({
   code: redirect.code,
-  headers: ["Location", redirectTarget(redirect, call.place, call.match)],
+  headers: ["Location", redirectTarget(redirect, call.url, call.match)],
 });
 
 export function headerOf({ headers }: Request, name: string): string | undefined {

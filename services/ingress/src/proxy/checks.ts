@@ -16,12 +16,12 @@ export function createChecks(clock: Clock): readonly Check[] {
   const limits = new RateLimits(clock);
   const connections = new ConnectionLimits();
   return [
-    ({ rule }) => rule.closed && { code: rule.closed.code, body: rule.closed.why },
-    (call) => (call.rule.httpsOnly && call.place.scheme === "http" ? redirectResponse(call, { code: 308, scheme: "https" }) : undefined),
+    ({ rule }) => rule.denyAll && { code: rule.denyAll.code, body: rule.denyAll.reason },
+    (call) => (call.rule.httpsOnly && call.url.scheme === "http" ? redirectResponse(call, { code: 308, scheme: "https" }) : undefined),
     (call) => call.rule.redirect && redirectResponse(call, call.rule.redirect),
     handleCors,
-    ({ rule, client, over }) =>
-      rule.connections && !connections.enter(rule.connections, rule.owner, client, over) ? { code: 503 } : undefined,
+    ({ rule, client, done: over }) =>
+      rule.connections && !connections.acquire(rule.connections, rule.owner, client, over) ? { code: 503 } : undefined,
     ({ rule: { rates, owner }, client }) =>
       rates?.every((rate) => limits.allows(rate, owner, client)) === false ? { code: 503 } : undefined,
     ({ rule: { allow, deny }, client }) =>

@@ -43,6 +43,6 @@ export const stickyValue = (address: string): string => createHash("sha256").upd
 export function stickyCookie(affinity: Affinity, call: Call, address: string): string | undefined {
   const value = stickyValue(address);
   if (cookieOf(call.request, affinity.cookie) === value) return undefined;
-  const secure = affinity.secure === "always" || call.place.scheme === "https";
+  const secure = affinity.secure === "always" || call.url.scheme === "https";
   return `${affinity.cookie}=${value}${affinity.attributes}${secure ? "; Secure" : ""}`;
 }

@@ -13,10 +13,10 @@ test("an HTTP/1.1 connection is closed if it has no complete request for too lon
   const busy = new Socket();
   connections.opened(slow);
   connections.opened(busy);
-  connections.began(busy);
+  connections.requestStarted(busy);
   await clock.advanceAsync(2 * IDLE_MS);
   assert.deepEqual([slow.destroyed, busy.destroyed], [true, false]);
-  connections.ended(busy);
+  connections.requestFinished(busy);
   await clock.advanceAsync(IDLE_MS);
   assert.equal(busy.destroyed, true);
 });

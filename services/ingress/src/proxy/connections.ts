@@ -49,13 +49,13 @@ export class Connections {
     });
   }
 
-  began(socket: Socket): void {
+  requestStarted(socket: Socket): void {
     const requests = this.sockets.get(socket);
     if (requests !== undefined) this.sockets.set(socket, requests + 1);
     this.cancelIdleTimer(socket);
   }
 
-  ended(socket: Socket): void {
+  requestFinished(socket: Socket): void {
     const requests = this.sockets.get(socket);
     if (requests === undefined) return;
     this.sockets.set(socket, requests - 1);

@@ -10,18 +10,18 @@ export function handleCors(call: Call): LocalResponse | undefined {
   if (allowed) {
     // Browsers reject "*" together with credentials, so the origin is echoed in that case.
     const anyOrigin = cors.origins.includes("*") && !cors.credentials;
-    call.extra.push("Access-Control-Allow-Origin", anyOrigin ? "*" : origin);
-    if (!anyOrigin) call.extra.push("Vary", "Origin");
-    if (cors.credentials) call.extra.push("Access-Control-Allow-Credentials", "true");
-    if (cors.expose) call.extra.push("Access-Control-Expose-Headers", cors.expose);
+    call.extraHeaders.push("Access-Control-Allow-Origin", anyOrigin ? "*" : origin);
+    if (!anyOrigin) call.extraHeaders.push("Vary", "Origin");
+    if (cors.credentials) call.extraHeaders.push("Access-Control-Allow-Credentials", "true");
+    if (cors.expose) call.extraHeaders.push("Access-Control-Expose-Headers", cors.expose);
   }
   if (call.request.method !== "OPTIONS" || headerOf(call.request, "access-control-request-method") === undefined) return undefined;
   if (allowed) {
     const expandWildcard = (wanted: string, header: string) => (wanted === "*" ? (headerOf(call.request, header) ?? "*") : wanted);
-    call.extra.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
+    call.extraHeaders.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
     const headers = expandWildcard(cors.headers, "access-control-request-headers");
-    if (headers) call.extra.push("Access-Control-Allow-Headers", headers);
-    call.extra.push("Access-Control-Max-Age", String(cors.maxAge_seconds));
+    if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);
+    call.extraHeaders.push("Access-Control-Max-Age", String(cors.maxAge_seconds));
   }
   return { code: 204 };
 }

@@ -17,7 +17,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
   const agents = { "http:": new http.Agent({ keepAlive: true }), "https:": new https.Agent({ keepAlive: true }) };
 
   const authorize = async (call: Call, auth: ExternalAuth): Promise<LocalResponse | undefined> => {
-    const { place, request, extra } = call;
+    const { url: place, request, extraHeaders } = call;
     const original = `${place.scheme}://${headerOf(request, "host") ?? place.host}${place.path}${place.search}`;
     const url = new URL(expandVariables(auth.url, call, original));
     const raw = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || BODY_HEADERS.has(name) || name.startsWith(":"));
@@ -40,7 +40,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
       });
       // A client must not be able to send these headers itself, so those that the server left out are removed.
       call.authHeaders = { remove: auth.responseHeaders, set: given };
-      for (const cookie of headers["set-cookie"] ?? []) extra.push("Set-Cookie", cookie);
+      for (const cookie of headers["set-cookie"] ?? []) extraHeaders.push("Set-Cookie", cookie);
       return undefined;
     }
     if (statusCode === 401 && auth.signIn) {
@@ -56,7 +56,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
 }
 
 /** Expands the nginx variables that are commonly used in auth-url and auth-signin. */
-function expandVariables(text: string, { place, request }: Call, original: string): string {
+function expandVariables(text: string, { url: place, request }: Call, original: string): string {
   const host = headerOf(request, "host") ?? place.host;
   const values: Record<string, string> = {
     host: place.host,

@@ -39,10 +39,10 @@ export const TOO_LARGE: LocalResponse = {
 
 /** Sends requests to pods. */
 export class Forwarder {
-  private readonly ports: ForwarderDeps;
+  private readonly deps: ForwarderDeps;
 
   constructor(deps: ForwarderDeps) {
-    this.ports = deps;
+    this.deps = deps;
   }
 
   /**
@@ -52,8 +52,8 @@ export class Forwarder {
   async forward(call: Call, upgrade: string | undefined, abortController: AbortController): Promise<Forwarded | LocalResponse> {
     const { rule, request } = call;
     const { limits } = rule;
-    const backend = this.withPods(chooseBackend(call, this.ports.random), call);
-    if (!backend?.target) return { code: rule.brokenCode };
+    const backend = this.withPods(chooseBackend(call, this.deps.random), call);
+    if (!backend?.target) return { code: rule.noTargetCode };
     const length = Number(request.headers["content-length"] ?? 0);
     if (limits.body_bytes > 0 && length > limits.body_bytes) return TOO_LARGE;
     const limited =
@@ -62,7 +62,7 @@ export class Forwarder {
         : undefined;
     const message = {
       method: request.method ?? "GET",
-      path: rewritePath(rule.rewrite, call.place, call.path, call.match),
+      path: rewritePath(rule.rewrite, call.url, call.path, call.match),
       headers: podHeaders(call, backend),
       body: hasBody(request) ? (limited ? request.pipe(limited) : request) : undefined,
       upgrade,
@@ -75,7 +75,7 @@ export class Forwarder {
   async errorPage(call: Call, code: number, abortController: AbortController): Promise<Forwarded | LocalResponse | undefined> {
     const { request } = call;
     const backend = errorBackend(call, code);
-    if (!backend?.target || !this.ports.balancer.has(backend.target)) return undefined;
+    if (!backend?.target || !this.deps.balancer.has(backend.target)) return undefined;
     request.unpipe();
     request.resume(); // some of the body may already have gone to the pod, so the default backend gets none
     const headers = withoutHeaders(podHeaders(call, backend), (name) => isHopByHop(name) || name === "content-length");
@@ -89,7 +89,7 @@ export class Forwarder {
 
   /** Returns the backend, or the default one if it has no pods. */
   private withPods(backend: Backend | undefined, call: Call): Backend | undefined {
-    const { balancer } = this.ports;
+    const { balancer } = this.deps;
     if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target))) return backend;
     const fallback = errorBackend(call, 503);
     return fallback?.target && balancer.has(fallback.target) ? fallback : backend;
@@ -97,11 +97,11 @@ export class Forwarder {
 
   /** Tries a backend's pods until one responds. */
   private async send(call: Call, backend: Backend, message: Message, abortController: AbortController): Promise<Forwarded | LocalResponse> {
-    const { clock, balancer } = this.ports;
+    const { clock, balancer } = this.deps;
     const { rule, request } = call;
     const { limits } = rule;
     const { target } = backend;
-    if (!target) return { code: rule.brokenCode };
+    if (!target) return { code: rule.noTargetCode };
     // The default backend must not change the cookie, which would move the client to another pod.
     const affinity = target === rule.defaultBackend?.target ? undefined : rule.affinity;
     const cookie = affinity && cookieOf(request, affinity.cookie);
@@ -116,32 +116,32 @@ export class Forwarder {
     for (const address of addresses.slice(0, TRIES)) {
       const attempt = new Deadline(clock, limits.attempt_ms, overall.signal);
       const end = () => {
-        attempt.end();
-        overall.end();
+        attempt.cancel();
+        overall.cancel();
       };
       try {
-        const inbound = await this.ports.transports[target.protocol].send({ ...common, address, signal: attempt.signal });
+        const inbound = await this.deps.transports[target.protocol].send({ ...common, address, signal: attempt.signal });
         if (inbound.upgraded) end();
         else inbound.body.once("close", end);
         const sticky = affinity && stickyCookie(affinity, call, address);
-        if (sticky) call.extra.push("Set-Cookie", sticky);
-        call.ofBackend = backend.responseHeaders;
+        if (sticky) call.extraHeaders.push("Set-Cookie", sticky);
+        call.backendHeaders = backend.responseHeaders;
         return { inbound, target, address, took_ms: clock.monotonic() - start_ms };
       } catch (error) {
-        attempt.end();
+        attempt.cancel();
         if (!(error instanceof AttemptError)) throw error;
-        if (error.unseen) balancer.failed(address);
+        if (error.retryable) balancer.failed(address);
         response = { code: error.timedOut ? 504 : 502 };
-        if (!error.unseen || overall.signal.aborted) break;
+        if (!error.retryable || overall.signal.aborted) break;
       }
     }
-    overall.end();
+    overall.cancel();
     return response;
   }
 
   /** Sends copies of a request to the rule's mirrors and discards their responses. */
   private mirror(call: Call, common: Omit<Outbound, "address" | "signal">): void {
-    const { random, balancer, transports } = this.ports;
+    const { random, balancer, transports } = this.deps;
     for (const { target, share } of call.rule.mirrors ?? []) {
       const [address] = balancer.order(target);
       if (address === undefined || random.next() >= share) continue;
@@ -156,9 +156,9 @@ export class Forwarder {
 }
 
 /** Returns the rule's default backend, with ingress-nginx's headers that describe the error. */
-function errorBackend({ rule: { defaultBackend }, request, place }: Call, code: number): Backend | undefined {
+function errorBackend({ rule: { defaultBackend }, request, url: place }: Call, code: number): Backend | undefined {
   if (!defaultBackend) return undefined;
-  const { target, about } = defaultBackend;
+  const { target, headers: about } = defaultBackend;
   const errorHeaders = [
     ["X-Code", String(code)],
     ["X-Format", headerOf(request, "accept") ?? ""],
@@ -202,12 +202,12 @@ class BodyLimit extends Transform {
 /** A signal that aborts with its parent, or after a timeout. */
 class Deadline {
   readonly signal: AbortSignal;
-  readonly end: () => void;
+  readonly cancel: () => void;
 
   constructor(clock: Clock, limit_ms: number | undefined, parent: AbortSignal) {
     if (limit_ms === undefined) {
       this.signal = parent;
-      this.end = () => {};
+      this.cancel = () => {};
       return;
     }
     const controller = new AbortController();
@@ -215,7 +215,7 @@ class Deadline {
     const timer = clock.setTimeout(abort, limit_ms);
     parent.addEventListener("abort", abort, { once: true });
     this.signal = controller.signal;
-    this.end = () => {
+    this.cancel = () => {
       timer.cancel();
       parent.removeEventListener("abort", abort);
     };

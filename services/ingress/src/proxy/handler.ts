@@ -20,7 +20,7 @@ export interface HandlerDeps {
   forwarder: Forwarder;
   /** Writes one access log line. */
   accessLog(line: string): void;
-  answered(owner: string, code: number, took_ms: number): void;
+  recordRequest(owner: string, code: number, took_ms: number): void;
 }
 
 export interface HandlerConfig {
@@ -67,8 +67,8 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     const code = "inbound" in found ? found.inbound.code : found.code;
     if (!call.rule.defaultBackend?.codes.includes(code)) return found;
     if ("inbound" in found) found.inbound.body.on("error", () => {}).destroy();
-    else call.extra.push(...(found.headers ?? [])); // without WWW-Authenticate, browsers wouldn't ask for the password
-    return (await forwarder.errorPage(call, code, abortController)) ?? entry.missing;
+    else call.extraHeaders.push(...(found.headers ?? [])); // without WWW-Authenticate, browsers wouldn't ask for the password
+    return (await forwarder.errorPage(call, code, abortController)) ?? entry.notFound;
   };
 
   return async (entry, request, response, upgrade) => {
@@ -95,7 +95,7 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     }
     outcome.took_ms = clock.monotonic() - start_ms;
     outcome.now_ms = clock.now();
-    deps.answered(call.rule.owner, outcome.code, outcome.took_ms);
+    deps.recordRequest(call.rule.owner, outcome.code, outcome.took_ms);
     if (call.rule.logged) deps.accessLog(logLine(call, outcome));
   };
 }
@@ -123,18 +123,18 @@ function createCall(entry: Entry, request: Request, done: AbortSignal, random: R
     request,
     match,
     rule,
-    place: { scheme, host, port, path, search },
+    url: { scheme, host, port, path, search },
     path: routed ?? path,
     client: before?.split(",", 1).join("").trim() || peer,
     forwardedFor: before ? `${before}, ${peer}` : peer,
     id: headerOf(request, "x-request-id") ?? Buffer.from(random.bytes(16)).toString("hex"),
-    over: done,
-    extra: [],
+    done,
+    extraHeaders: [],
   };
 }
 
-const closedRoute = (code: number, why: string): Route => {
-  const rule: Rule = { owner: "", logged: true, closed: { code, why }, backends: [], brokenCode: 503, limits: NO_LIMITS };
+const closedRoute = (code: number, reason: string): Route => {
+  const rule: Rule = { owner: "", logged: true, denyAll: { code, reason }, backends: [], noTargetCode: 503, limits: NO_LIMITS };
   return { match: { path: { kind: "prefix", value: "/" } }, rule };
 };
 const BAD_PATH = closedRoute(400, "The path is not valid.");
@@ -153,7 +153,7 @@ const missingRoutes = new WeakMap<Entry, Route>();
 function missingRoute(entry: Entry): Route {
   const known = missingRoutes.get(entry);
   if (known) return known;
-  const route = closedRoute(entry.missing.code, entry.missing.body);
+  const route = closedRoute(entry.notFound.code, entry.notFound.body);
   missingRoutes.set(entry, route);
   return route;
 }
@@ -163,7 +163,7 @@ function sendLocalResponse(call: Call, { code, headers = [], body }: LocalRespon
   const text = code === 204 || (code >= 300 && code < 400) ? "" : `${body ?? `${code} ${STATUS[code] ?? ""}`.trim()}\n`;
   const length = code === 204 ? [] : ["Content-Length", String(Buffer.byteLength(text))];
   const type = text ? ["Content-Type", "text/plain; charset=utf-8"] : [];
-  const all = changeHeaders([...headers, ...call.extra, ...type, ...length], call.rule.responseHeaders);
+  const all = changeHeaders([...headers, ...call.extraHeaders, ...type, ...length], call.rule.responseHeaders);
   // An unread request body would prevent the connection from being reused.
   call.request.resume();
   const noBody = text === "" || call.request.method === "HEAD";
@@ -191,13 +191,13 @@ function relay(
   clock: Clock,
 ): Promise<void> {
   const kept = withoutHeaders(inbound.headers, isHopByHop);
-  const changed = changeHeaders(changeHeaders(kept, call.rule.responseHeaders), call.ofBackend);
-  const headers = call.extra.length > 0 ? overridden(changed, call.extra) : changed;
+  const changed = changeHeaders(changeHeaders(kept, call.rule.responseHeaders), call.backendHeaders);
+  const headers = call.extraHeaders.length > 0 ? overridden(changed, call.extraHeaders) : changed;
   if (inbound.upgraded && upgrade) return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
   return new Promise((resolve) => {
     const { body } = inbound;
-    const { pace } = call.rule;
-    const paced = pace ? new ThrottledBody(clock, pace) : undefined;
+    const { bandwidth } = call.rule;
+    const paced = bandwidth ? new ThrottledBody(clock, bandwidth) : undefined;
     response.on("close", () => paced?.destroy());
     response.on("close", resolve);
     response.on("finish", resolve);
@@ -221,9 +221,9 @@ function relay(
 }
 
 /** The proxy's CORS headers replace the pod's, because browsers reject responses with duplicates. */
-function overridden(headers: HeaderList, extra: HeaderList): HeaderList {
-  const names = new Set(headerPairs(extra).map(([name]) => name.toLowerCase()));
-  return [...withoutHeaders(headers, (name) => name.startsWith("access-control-") && names.has(name)), ...extra];
+function overridden(headers: HeaderList, extraHeaders: HeaderList): HeaderList {
+  const names = new Set(headerPairs(extraHeaders).map(([name]) => name.toLowerCase()));
+  return [...withoutHeaders(headers, (name) => name.startsWith("access-control-") && names.has(name)), ...extraHeaders];
 }
 
 /** Connects both ends after an upgrade. Resolves when either has closed. */

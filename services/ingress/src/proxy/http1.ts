@@ -58,7 +58,7 @@ function start(
       // The body is only read once connected, so that the request can be retried on another pod if the connection fails.
       if (body) body.pipe(request);
     };
-    const onTimeout = () => request.destroy(new AttemptError("connect timeout", { unseen: true, timedOut: true }));
+    const onTimeout = () => request.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
     const timer = socket.connecting ? clock.setTimeout(onTimeout, outbound.connect_ms) : undefined;
     if (!timer) return begin();
     socket.once(isTls ? "secureConnect" : "connect", begin);
@@ -93,8 +93,8 @@ function start(
     body?.unpipe(request);
     // A pod may close an idle connection just as it is being reused.
     const raced = request.reusedSocket && !body && (error as NodeJS.ErrnoException).code === "ECONNRESET";
-    const unseen = !connected || (raced && /^(GET|HEAD|OPTIONS|PUT|DELETE)$/.test(outbound.method));
-    reject(error instanceof AttemptError ? error : new AttemptError(error.message, { unseen }));
+    const retryable = !connected || (raced && /^(GET|HEAD|OPTIONS|PUT|DELETE)$/.test(outbound.method));
+    reject(error instanceof AttemptError ? error : new AttemptError(error.message, { retryable }));
   });
   if (!body) request.end();
 }

@@ -47,11 +47,11 @@ export function createHttp2(clock: Clock): Transport {
 function connected(session: http2.ClientHttp2Session, { connect_ms }: Outbound, clock: Clock): Promise<http2.ClientHttp2Session> {
   if (!session.connecting) return Promise.resolve(session);
   return new Promise((resolve, reject) => {
-    const onTimeout = () => session.destroy(new AttemptError("connect timeout", { unseen: true, timedOut: true }));
+    const onTimeout = () => session.destroy(new AttemptError("connect timeout", { retryable: true, timedOut: true }));
     const timer: Timer = clock.setTimeout(onTimeout, connect_ms);
     const failed = (error?: Error) => {
       timer.cancel();
-      reject(error instanceof AttemptError ? error : new AttemptError(error?.message ?? "connection closed", { unseen: true }));
+      reject(error instanceof AttemptError ? error : new AttemptError(error?.message ?? "connection closed", { retryable: true }));
     };
     session.once("error", failed);
     session.once("close", () => failed());
@@ -116,7 +116,9 @@ function start(
     if (responded) return;
     body?.unpipe(stream);
     const timedOut = stream.rstCode === NGHTTP2_CANCEL;
-    reject(new AttemptError(failure?.message ?? "no response", { unseen: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body, timedOut }));
+    reject(
+      new AttemptError(failure?.message ?? "no response", { retryable: stream.rstCode === NGHTTP2_REFUSED_STREAM && !body, timedOut }),
+    );
   });
   body?.pipe(stream);
 }

@@ -19,7 +19,7 @@ const PROXY_HEADERS = new Set([
 
 /** Returns the headers of the upstream request, including ingress-nginx's X-Forwarded-* headers. */
 export function podHeaders(call: Call, backend: Backend): HeaderList {
-  const { request, place, rule, client } = call;
+  const { request, url: place, rule, client } = call;
   const host = headerOf(request, "host") ?? headerOf(request, ":authority") ?? place.host;
   const headers = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || PROXY_HEADERS.has(name) || name.startsWith(":"));
   headers.push(

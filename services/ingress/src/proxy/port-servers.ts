@@ -56,7 +56,7 @@ export class PortServers {
   }
 
   /** Returns an entry's actual port. Tests configure ports of 0 or less, which mean any free port. */
-  numberOf(port: number): number {
+  boundPort(port: number): number {
     const listening = this.open.get(port);
     if (!listening) throw new Error(`not listening on port ${port}`);
     return (listening.server.address() as AddressInfo).port;
@@ -75,12 +75,12 @@ export class PortServers {
     this.open.set(entry.port, listening);
     const handle: OnRequest = (request, response) => {
       const { socket } = request;
-      connections.began(socket);
-      response.on("close", () => connections.ended(socket));
+      connections.requestStarted(socket);
+      response.on("close", () => connections.requestFinished(socket));
       void this.handler(listening.entry, request, response);
     };
     const upgrade: OnUpgrade = (request, socket, head) => {
-      connections.began(socket);
+      connections.requestStarted(socket);
       this.upgrade(listening.entry, request, socket, head);
     };
     listening.server = entry.certificates ? this.secure(listening, handle, upgrade) : plain(connections, handle, upgrade);
@@ -153,7 +153,7 @@ function plain(connections: Connections, handle: OnRequest, upgrade: OnUpgrade):
       if (!first) return;
       socket.unshift(first);
       const isHttp2 = first.toString("latin1", 0, HTTP2_PREFACE.length) === HTTP2_PREFACE;
-      if (isHttp2) connections.began(socket); // the session tracks when it is idle
+      if (isHttp2) connections.requestStarted(socket); // the session tracks when it is idle
       (isHttp2 ? h2 : h1).emit("connection", socket);
     });
   });

@@ -5,20 +5,20 @@ import type { BandwidthLimit } from "../routing/route.ts";
 /** Throttles a response body, like nginx's `limit_rate`. */
 export class ThrottledBody extends Transform {
   private readonly clock: Clock;
-  private readonly pace: BandwidthLimit;
+  private readonly bandwidth: BandwidthLimit;
   private readonly begun_ms: number;
   private sent_bytes = 0;
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, pace: BandwidthLimit) {
+  constructor(clock: Clock, bandwidth: BandwidthLimit) {
     super();
     this.clock = clock;
-    this.pace = pace;
+    this.bandwidth = bandwidth;
     this.begun_ms = clock.monotonic();
   }
 
   override _transform(chunk: Buffer, _encoding: string, done: () => void): void {
-    const { perSecond_bytes, after_bytes } = this.pace;
+    const { perSecond_bytes, after_bytes } = this.bandwidth;
     let rest = chunk;
     const send = () => {
       while (rest.length > 0) {

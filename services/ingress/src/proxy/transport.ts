@@ -39,12 +39,12 @@ export interface Inbound {
 export class AttemptError extends Error {
   override name = "AttemptError";
   /** Whether the request is safe to retry on another pod, without being executed twice. */
-  readonly unseen: boolean;
+  readonly retryable: boolean;
   readonly timedOut: boolean;
 
-  constructor(message: string, options: { unseen?: boolean; timedOut?: boolean }) {
+  constructor(message: string, options: { retryable?: boolean; timedOut?: boolean }) {
     super(message);
-    this.unseen = options.unseen ?? false;
+    this.retryable = options.retryable ?? false;
     this.timedOut = options.timedOut ?? false;
   }
 }

@@ -155,7 +155,7 @@ export interface DefaultBackend {
   target: Target | undefined;
   codes: readonly number[];
   /** Headers that identify the request's original backend. */
-  about: readonly (readonly [name: string, value: string])[];
+  headers: readonly (readonly [name: string, value: string])[];
 }
 
 /** What happens to the requests of a route. The fields are in the order in which they take effect. */
@@ -164,7 +164,7 @@ export interface Rule {
   owner: string;
   logged: boolean;
   /** Fails closed: every request gets this status code, because the object needs a feature without which it would be exposed. */
-  closed?: { code: number; why: string };
+  denyAll?: { code: number; reason: string };
   httpsOnly?: boolean;
   allow?: readonly string[];
   deny?: readonly string[];
@@ -182,9 +182,9 @@ export interface Rule {
   canaries?: readonly Canary[];
   backends: readonly Backend[];
   defaultBackend?: DefaultBackend;
-  pace?: BandwidthLimit;
+  bandwidth?: BandwidthLimit;
   /** The status code if the chosen backend has no target: ingress-nginx sends 503, and the Gateway API requires 500. */
-  brokenCode: 500 | 503;
+  noTargetCode: 500 | 503;
   limits: Limits;
 }
 

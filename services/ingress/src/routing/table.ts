@@ -23,7 +23,7 @@ export interface Entry {
   certificates: HostTable<Certificate> | undefined;
   listeners: HostTable<Listener>;
   /** The response to requests without a route. */
-  missing: { code: number; body: string };
+  notFound: { code: number; body: string };
 }
 
 export interface RoutingTable {

@@ -129,7 +129,7 @@ export class IngressFixture {
     return this.controller.portOf(tls ? -1 : 0);
   }
 
-  async ask({
+  async request({
     host = "web.test",
     path = "/",
     method = "GET",
@@ -151,10 +151,10 @@ export class IngressFixture {
   }
 
   /** Retries the request until the response is as expected, because the proxy picks up new objects asynchronously. */
-  async settled(options: TestRequest, expected: (reply: Reply) => boolean): Promise<Reply> {
+  async requestUntil(options: TestRequest, expected: (reply: Reply) => boolean): Promise<Reply> {
     let last: Reply | undefined;
     await until(async () => {
-      last = await this.ask(options);
+      last = await this.request(options);
       return expected(last);
     });
     return last!;

@@ -20,8 +20,8 @@ export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" |
     log,
     nft: runNft,
     families: nodeFamilies,
-    surroundings: () => ({ podRanges, serviceRanges: serviceRanges(), unseen: redirects.missing.map(({ range }) => range) }),
-    forgetFlows: (rule, endpoints) =>
+    networkConfig: () => ({ podRanges, serviceRanges: serviceRanges(), bridgedRanges: redirects.missing.map(({ range }) => range) }),
+    clearConntrackEntries: (rule, endpoints) =>
       clearConntrackEntries(rule, endpoints).catch((error: Error) => {
         if (!lacksConntrack) log.warn("could not clear stale UDP conntrack entries", { error: error.message });
         lacksConntrack = true;

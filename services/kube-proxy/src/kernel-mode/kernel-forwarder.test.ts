@@ -19,9 +19,9 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
       if (kernel.takes_ms > 0) await sleep(clock, kernel.takes_ms);
       if (kernel.fails) throw new Error("no such table");
     },
-    forgetFlows: async (_, endpoints) => void forgotten.push(...endpoints),
+    clearConntrackEntries: async (_, endpoints) => void forgotten.push(...endpoints),
     families: () => ["IPv4"],
-    surroundings: () => ({ podRanges: [], serviceRanges: [], unseen: [] }),
+    networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
   const sync = async (...backends: string[]) => {
     const rule: Rule = { key: "a", protocol, address: "10.96.0.5", port: 80, service: "d/a:80", backends, affinity_ms: 60_000 };

@@ -12,11 +12,11 @@ export interface KernelForwarderDeps {
   /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
   /** Clears a Service's stale UDP conntrack entries for these endpoints ("ip:port"), so that clients get another one. */
-  forgetFlows(rule: Rule, endpoints: readonly string[]): Promise<void>;
+  clearConntrackEntries(rule: Rule, endpoints: readonly string[]): Promise<void>;
   /** Returns the node's IP families. */
   families(): IpFamily[];
   /** Returns the other inputs of the rules. */
-  surroundings(): Omit<NetworkConfig, "families">;
+  networkConfig(): Omit<NetworkConfig, "families">;
 }
 
 const RETRY_MS = 1_000;
@@ -26,7 +26,7 @@ const RETRY_MS = 1_000;
  * exits, so Services keep working during a restart. A full resync only happens after a failure, because it resets session affinity.
  */
 export class KernelForwarder {
-  private readonly ports: KernelForwarderDeps;
+  private readonly deps: KernelForwarderDeps;
   private readonly numbers = new EndpointNumbers();
   private wanted: ReadonlyMap<string, Rule> | undefined;
   /** The current kernel state, or undefined if it is unknown. */
@@ -40,7 +40,7 @@ export class KernelForwarder {
   private retry: Timer | undefined;
 
   constructor(deps: KernelForwarderDeps) {
-    this.ports = deps;
+    this.deps = deps;
     this.lastUpdated_ms = deps.clock.now();
   }
 
@@ -49,13 +49,13 @@ export class KernelForwarder {
   }
 
   progress(): Progress {
-    const now_ms = this.ports.clock.monotonic();
+    const now_ms = this.deps.clock.monotonic();
     return { lastUpdated_ms: this.lastUpdated_ms, waiting_ms: now_ms - (this.waitingSince_ms ?? now_ms) };
   }
 
   sync(rules: ReadonlyMap<string, Rule>): void {
     this.wanted = rules;
-    this.waitingSince_ms ??= this.ports.clock.monotonic();
+    this.waitingSince_ms ??= this.deps.clock.monotonic();
     this.retry?.cancel();
     this.running ??= this.write().finally(() => {
       this.running = undefined;
@@ -67,11 +67,11 @@ export class KernelForwarder {
   }
 
   private async write(): Promise<void> {
-    const { clock, log, nft, families, surroundings } = this.ports;
+    const { clock, log, nft, families, networkConfig } = this.deps;
     while (this.wanted) {
       const rules = this.wanted;
       this.wanted = undefined;
-      const ruleset = render(rules.values(), this.numbers, { families: families(), ...surroundings() });
+      const ruleset = render(rules.values(), this.numbers, { families: families(), ...networkConfig() });
       const script = change(this.applied?.ruleset, ruleset);
       const before = this.written;
       try {
@@ -82,7 +82,7 @@ export class KernelForwarder {
         // Each success counts, since a busy node may always have newer rules pending.
         this.waitingSince_ms = this.wanted ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
-        for (const [key, rule] of before ?? []) await this.forget(rule, rules.get(key));
+        for (const [key, rule] of before ?? []) await this.clearStaleFlows(rule, rules.get(key));
       } catch (error) {
         log.error("could not write the rules for Services, will retry", { error: (error as Error).message });
         this.applied = undefined;
@@ -94,11 +94,11 @@ export class KernelForwarder {
   }
 
   /** A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted. */
-  private async forget(rule: Rule, next: Rule | undefined): Promise<void> {
+  private async clearStaleFlows(rule: Rule, next: Rule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
     const present = next ? mayHaveClients(next) : [];
     const stale = mayHaveClients(rule).filter((backend) => !present.includes(backend));
-    if (stale.length > 0) await this.ports.forgetFlows(rule, stale);
+    if (stale.length > 0) await this.deps.clearConntrackEntries(rule, stale);
   }
 }
 

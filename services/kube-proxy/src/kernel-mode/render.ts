@@ -13,7 +13,7 @@ export interface NetworkConfig {
   /** The Service CIDRs. */
   serviceRanges: readonly string[];
   /** Pod CIDRs whose bridged traffic bypasses these rules. */
-  unseen: readonly string[];
+  bridgedRanges: readonly string[];
 }
 
 /**
@@ -74,7 +74,7 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
   };
   for (const rule of rules) {
     const key = keyOf(rule);
-    const { backends, inside, affinity_ms, sources, visible } = rule;
+    const { backends, internal, affinity_ms, sources, preserveSource } = rule;
     /** Adds the map elements for these endpoints, and returns the size of the chain that picks among them. */
     const choose = (candidates: readonly string[], first: number, snatMark: number): number => {
       const size = SIZES.find((each) => each === candidates.length || each >= ROUNDS_MIN * candidates.length) ?? SIZE_MAX;
@@ -89,10 +89,10 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
       return size;
     };
     if (sources) found.restricted.add(`${key} : jump ${sourceChain(rule)}`);
-    const snatMark = !visible ? MASQUERADE_MARK : visible.includes("0.0.0.0/0") ? PRESERVE_SOURCE_MARK : 0;
+    const snatMark = !preserveSource ? MASQUERADE_MARK : preserveSource.includes("0.0.0.0/0") ? PRESERVE_SOURCE_MARK : 0;
     if (backends.length === 0) found.closed.add(key);
     else found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
-    if (inside?.backends.length) found.insiders.add(`${key} : jump inside_${choose(inside.backends, INTERNAL_OFFSET, 0)}`);
+    if (internal?.backends.length) found.insiders.add(`${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`);
     if (affinity_ms !== undefined && allBackends(rule).length > 0) found.sticky.add(`${key} : goto sticky_${secondsOf(affinity_ms)}`);
   }
   return new Map<string, NftSet>([
@@ -125,7 +125,11 @@ export const endpointId = ({ key, affinity_ms }: Rule, backend: string): string 
 
 function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly number[], restricted: readonly Rule[]): string {
   const of = (ranges: readonly string[]) => ranges.filter((range) => (familyOf(range) === "IPv4") === (table === "ip"));
-  const [pods, services, unseen] = [network.podRanges, network.serviceRanges, network.unseen].map(of) as [string[], string[], string[]];
+  const [pods, services, bridgedRanges] = [network.podRanges, network.serviceRanges, network.bridgedRanges].map(of) as [
+    string[],
+    string[],
+    string[],
+  ];
   const service = `${table} daddr . meta l4proto . th dport`;
   const client = `${table} saddr . ${service}`;
   const forward = `meta l4proto { tcp, udp } dnat ${table} to meta mark map @endpoints`;
@@ -161,7 +165,7 @@ function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly n
       `meta mark and ${PROXY_MARK} == 0 accept`,
       `oifname "lo" ${keep}`,
       `${table} saddr . ${table} daddr @selves masquerade`,
-      ...unseen.map((range) => `${table} saddr ${range} ${table} daddr ${range} masquerade`),
+      ...bridgedRanges.map((range) => `${table} saddr ${range} ${table} daddr ${range} masquerade`),
       // Destinations outside the pod network have no route to pods.
       ...(pods.length > 0 ? [`${table} daddr != { ${pods.join(", ")} } fib daddr type != local masquerade`] : []),
       `meta mark and ${MASQUERADE_MARK} != 0 masquerade`,

@@ -85,7 +85,7 @@ test("the compiled rules agree with the model for random policies", () => {
 /** Whether the rules for Services let a client through, as the kernel checks them. */
 function admits({ services, grants, egress }: Compiled, client: string, { address, protocol, port }: ServiceAddress): boolean {
   const key = `${address} ${protocol} ${port}`;
-  if (services.own.has(`${client} ${key}`)) return true;
+  if (services.hairpin.has(`${client} ${key}`)) return true;
   if (services.forbidden.get(egress.get(client) ?? "")?.has(key)) return false;
   const clients = services.clients.get(services.ingress.get(key) ?? "");
   const grant = { protocol: undefined, ports: undefined, servers: undefined };

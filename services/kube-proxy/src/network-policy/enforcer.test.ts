@@ -30,7 +30,7 @@ async function setUp(t: TestContext) {
           events.push(`${type} ${reason} ${"metadata" in object && (object.metadata as { name: string }).name}: ${message}`),
       },
       policies: factory.informer(NetworkPolicies),
-      follow(signal) {
+      startInformers(signal) {
         informerStarts++;
         const own = createInformerFactory(deps);
         own.start(signal);
@@ -65,11 +65,11 @@ test("without policies nothing is watched, and leftover rules are removed", asyn
 test("the first policy applies immediately and aborts established connections, and its deletion removes all rules", async (t) => {
   const { api, enforcer, scripts, pass } = await setUp(t);
   await enforcer.start();
-  enforcer.serve([RULE]);
+  enforcer.setServices([RULE]);
   const cut: string[] = [];
   for (const client of ["10.244.1.9", "172.30.0.21"]) {
     const link = enforcer.gate.opened("TCP", () => client, "10.244.1.2:80");
-    link.cut = () => cut.push(client);
+    link.abort = () => cut.push(client);
   }
   await api.create(NetworkPolicies, DENY);
   await pass();

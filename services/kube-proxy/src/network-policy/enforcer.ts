@@ -21,7 +21,7 @@ export interface EnforcerDeps {
   /**
    * Starts the informers for the objects that policies select. Called for the first policy, so that clusters without policies pay nothing.
    */
-  follow(signal: AbortSignal): PolicyInformers;
+  startInformers(signal: AbortSignal): PolicyInformers;
   /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
   /** Returns the node's pod bridges. */
@@ -58,29 +58,29 @@ const REASON = "NotEnforced";
  */
 export class Enforcer {
   readonly gate = new PolicyGate();
-  private readonly ports: EnforcerDeps;
+  private readonly deps: EnforcerDeps;
   private readonly node: string;
   private services: readonly Rule[] = [];
-  private following: { objects: PolicyInformers; stop: AbortController } | undefined;
+  private watching: { objects: PolicyInformers; stop: AbortController } | undefined;
   private timer: Timer | undefined;
   private refresh: Timer | undefined;
   private cleanUp: Timer | undefined;
   private readonly mutex = new Mutex();
   /** The current kernel state, or undefined if it is unknown. */
   private applied: Ruleset | undefined;
-  private reminded_ms = Number.NEGATIVE_INFINITY;
+  private lastEvent_ms = Number.NEGATIVE_INFINITY;
   private stopped = false;
   /** How long it took to compute the rules the last time. */
-  private took_ms = 0;
+  private syncDuration_ms = 0;
 
   constructor(deps: EnforcerDeps, node: string) {
-    this.ports = deps;
+    this.deps = deps;
     this.node = node;
   }
 
   /** Resolves when the existing policies are in force. */
   async start(): Promise<void> {
-    const { policies } = this.ports;
+    const { policies } = this.deps;
     await policies.synced();
     const changed = () => this.policiesChanged();
     policies.subscribe({ add: changed, update: changed, delete: changed });
@@ -92,73 +92,73 @@ export class Enforcer {
       this.sync();
       await this.mutex.drained();
     } else {
-      this.cleanUp = this.ports.clock.setTimeout(() => {
-        if (!this.following) this.clear();
+      this.cleanUp = this.deps.clock.setTimeout(() => {
+        if (!this.watching) this.clear();
       }, CLEAN_UP_MS);
     }
   }
 
   stop(): void {
     this.stopped = true;
-    this.following?.stop.abort();
+    this.watching?.stop.abort();
     this.timer?.cancel();
     this.refresh?.cancel();
     this.cleanUp?.cancel();
   }
 
   /** Sets the Service rules that kube-proxy serves on this node. */
-  serve(services: readonly Rule[]): void {
+  setServices(services: readonly Rule[]): void {
     this.services = services;
-    this.soon();
+    this.scheduleSync();
   }
 
   private policiesChanged(): void {
-    const exist = this.ports.policies.lister.list().length > 0;
-    if (exist && !this.following) {
+    const exist = this.deps.policies.lister.list().length > 0;
+    if (exist && !this.watching) {
       const stop = new AbortController();
-      const objects = this.ports.follow(stop.signal);
-      this.following = { objects, stop };
-      this.refresh = this.ports.clock.setInterval(() => {
+      const objects = this.deps.startInformers(stop.signal);
+      this.watching = { objects, stop };
+      this.refresh = this.deps.clock.setInterval(() => {
         this.applied = undefined;
-        this.soon();
+        this.scheduleSync();
       }, RESYNC_MS);
       void this.synced().then(() => {
         this.watch(objects.pods, podInfoOf);
         this.watch(objects.namespaces, ({ metadata }) => metadata.labels);
         this.watch(objects.nodes, ({ spec, status }) => [spec?.podCIDRs, status?.addresses]);
       });
-    } else if (!exist && this.following) {
-      this.following.stop.abort();
-      this.following = undefined;
+    } else if (!exist && this.watching) {
+      this.watching.stop.abort();
+      this.watching = undefined;
       this.refresh?.cancel();
       this.timer?.cancel();
       this.timer = undefined;
-      this.gate.use(undefined);
+      this.gate.setEvaluator(undefined);
       this.clear();
     }
-    this.soon();
+    this.scheduleSync();
   }
 
   /** Subscribes to an informer, ignoring updates that don't affect policies, such as condition changes. */
   private watch<T>(informer: Informer<T>, relevantFields: (object: T) => unknown): void {
-    const scheduleSync = () => this.soon();
-    const update = (next: T, old: T) => JSON.stringify(relevantFields(next)) !== JSON.stringify(relevantFields(old)) && this.soon();
+    const scheduleSync = () => this.scheduleSync();
+    const update = (next: T, old: T) => JSON.stringify(relevantFields(next)) !== JSON.stringify(relevantFields(old)) && this.scheduleSync();
     informer.subscribe({ add: scheduleSync, update, delete: scheduleSync });
   }
 
   private async synced(): Promise<void> {
-    await Promise.all(Object.values(this.following?.objects ?? {}).map((informer) => informer.synced()));
+    await Promise.all(Object.values(this.watching?.objects ?? {}).map((informer) => informer.synced()));
   }
 
-  private soon(delay_ms = Math.min(DEBOUNCE_MAX_MS, DEBOUNCE_MS + 4 * this.took_ms)): void {
-    if (this.following && !this.stopped) this.timer ??= this.ports.clock.setTimeout(() => this.sync(), delay_ms);
+  private scheduleSync(delay_ms = Math.min(DEBOUNCE_MAX_MS, DEBOUNCE_MS + 4 * this.syncDuration_ms)): void {
+    if (this.watching && !this.stopped) this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delay_ms);
   }
 
   private sync(): void {
     this.timer = undefined;
-    const objects = this.following?.objects;
+    const objects = this.watching?.objects;
     if (!objects || !Object.values(objects).every((informer) => informer.hasSynced())) return;
-    const { ports: deps, node } = this;
+    const { deps, node } = this;
     const start_ms = deps.clock.monotonic();
     const inputs = {
       policies: deps.policies.lister.list().map(parsePolicy),
@@ -170,7 +170,7 @@ export class Enforcer {
       .flatMap((n) => (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])));
     // A process on this node that connects to a Service has the Service IP as its source.
     const local = new Set([...nodes, ...this.services.map((rule) => rule.address)]);
-    this.gate.use(
+    this.gate.setEvaluator(
       createEvaluator(new PolicyModel(inputs), node, (address) => local.has(address) || address.startsWith("127.") || address === "::1"),
     );
     const services = this.services.map((rule) => ({
@@ -181,18 +181,18 @@ export class Enforcer {
     }));
     const bridges = deps.bridges(objects.nodes.lister.get(node));
     this.write(render(compile(inputs, { node, nodes, services }), bridges, deps.families()));
-    this.took_ms = deps.clock.monotonic() - start_ms;
+    this.syncDuration_ms = deps.clock.monotonic() - start_ms;
   }
 
   private write(next: Ruleset): void {
     void this.mutex.runExclusive(async () => {
       const script = change(this.applied, next);
-      if (!script || !this.following) return;
+      if (!script || !this.watching) return;
       this.applied = undefined;
       try {
-        await this.ports.nft(script);
+        await this.deps.nft(script);
         this.applied = next;
-        this.reminded_ms = Number.NEGATIVE_INFINITY;
+        this.lastEvent_ms = Number.NEGATIVE_INFINITY;
       } catch (error) {
         this.failed((error as Error).message);
       }
@@ -202,17 +202,17 @@ export class Enforcer {
   private clear(): void {
     void this.mutex.runExclusive(async () => {
       this.applied = undefined;
-      await this.ports
-        .nft(removeAll(TABLE, [...this.ports.families().map((family) => (family === "IPv4" ? "ip" : "ip6")), "bridge"]))
-        .catch((error: Error) => this.ports.log.debug("could not remove policy rules", { error: error.message }));
+      await this.deps
+        .nft(removeAll(TABLE, [...this.deps.families().map((family) => (family === "IPv4" ? "ip" : "ip6")), "bridge"]))
+        .catch((error: Error) => this.deps.log.debug("could not remove policy rules", { error: error.message }));
     });
   }
 
   private failed(message: string): void {
-    const { clock, log, events, policies } = this.ports;
-    this.soon(RETRY_MS);
-    if (clock.monotonic() - this.reminded_ms < EVENT_INTERVAL_MS) return;
-    this.reminded_ms = clock.monotonic();
+    const { clock, log, events, policies } = this.deps;
+    this.scheduleSync(RETRY_MS);
+    if (clock.monotonic() - this.lastEvent_ms < EVENT_INTERVAL_MS) return;
+    this.lastEvent_ms = clock.monotonic();
     log.error("network policies are not enforced", { error: message });
     const text = `node ${this.node} can't enforce this policy between pods, only for Services: ${message}`;
     for (const policy of policies.lister.list()) events.event(policy, "Warning", REASON, text);

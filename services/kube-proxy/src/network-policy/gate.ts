@@ -16,29 +16,29 @@ interface OpenConnection extends TrackedConnection {
 
 /** Enforces policies on the connections that kube-proxy relays, including those that are established when the policies change. */
 export class PolicyGate implements Gate {
-  private judge: Evaluator | undefined;
+  private evaluate: Evaluator | undefined;
   private readonly connections = new Set<OpenConnection>();
 
   get active(): boolean {
-    return this.judge !== undefined;
+    return this.evaluate !== undefined;
   }
 
   allows(protocol: Protocol, client: string, backend: string): boolean {
-    return this.judge?.(protocol, client, backend) ?? true;
+    return this.evaluate?.(protocol, client, backend) ?? true;
   }
 
   opened(protocol: Protocol, client: () => string, backend: string): TrackedConnection {
-    const connection: OpenConnection = { protocol, client, backend, cut() {}, ended: () => this.connections.delete(connection) };
+    const connection: OpenConnection = { protocol, client, backend, abort() {}, onClosed: () => this.connections.delete(connection) };
     this.connections.add(connection);
     return connection;
   }
 
   /** Applies new policies. Undefined allows everything. */
-  use(evaluate: Evaluator | undefined): void {
-    this.judge = evaluate;
+  setEvaluator(evaluate: Evaluator | undefined): void {
+    this.evaluate = evaluate;
     if (!evaluate) return;
     for (const connection of this.connections)
-      if (!evaluate(connection.protocol, connection.client(), connection.backend)) connection.cut();
+      if (!evaluate(connection.protocol, connection.client(), connection.backend)) connection.abort();
   }
 }
 

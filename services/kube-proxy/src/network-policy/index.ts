@@ -22,5 +22,5 @@ export function createEnforcer(deps: CreateEnforcerDeps, node: string): Enforcer
     factory.start(signal);
     return { pods: factory.informer(Pods), namespaces: factory.informer(Namespaces), nodes: factory.informer(Nodes) };
   };
-  return new Enforcer({ ...deps, events, follow: startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies }, node);
+  return new Enforcer({ ...deps, events, startInformers, nft: runNft, bridges: podBridges, families: nodeFamilies }, node);
 }

@@ -67,7 +67,7 @@ function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family
     add(`ingress${suffix}`, `${address} : verdict`, jumps(ingress));
     add(`egress${suffix}`, `${address} : verdict`, jumps(egress));
   }
-  add("own", `${address} . ${server}`, [...services.own].map(tuple));
+  add("own", `${address} . ${server}`, [...services.hairpin].map(tuple));
   const filtered = [...services.ingress].map(([key, chain]) => `${tuple(key)} : jump ${chain}`);
   add("services", `${server} : verdict`, filtered);
   const clients = [...egress].filter(([, chain]) => services.forbidden.has(chain));

@@ -22,7 +22,7 @@ export interface ServiceFilter {
   /** For each chain of egress rules, the Services with no endpoint that it allows. */
   forbidden: Map<string, Set<string>>;
   /** "client address protocol port" of pods that are endpoints themselves. A pod can always reach itself. */
-  own: Set<string>;
+  hairpin: Set<string>;
 }
 
 interface Context {
@@ -34,7 +34,7 @@ interface Context {
 }
 
 export function compileServices(services: readonly ServiceAddress[], context: Context): ServiceFilter {
-  const filter: ServiceFilter = { ingress: new Map(), clients: new Map(), forbidden: new Map(), own: new Set() };
+  const filter: ServiceFilter = { ingress: new Map(), clients: new Map(), forbidden: new Map(), hairpin: new Set() };
   const egressChains = [...new Set(context.egress.values())];
   for (const service of services) {
     if (service.backends.length === 0) continue;
@@ -51,7 +51,7 @@ export function compileServices(services: readonly ServiceAddress[], context: Co
       filter.forbidden.set(chain, set.add(key));
     }
     if (!clients && denied.length === 0) continue;
-    for (const { ip } of service.backends) if (context.model.podAt(ip)?.node === context.node) filter.own.add(`${ip} ${key}`);
+    for (const { ip } of service.backends) if (context.model.podAt(ip)?.node === context.node) filter.hairpin.add(`${ip} ${key}`);
   }
   return filter;
 }

@@ -58,7 +58,7 @@ export class ExternalAddresses {
   open(protocol: Rule["protocol"], address: string, port: number, listen: () => Promise<Listening>): Promise<Listening> {
     const { outside, inside, log } = this.routing;
     const rule = `priority ${TABLE} to ${address} ipproto ${protocol.toLowerCase()} dport ${port} lookup ${TABLE}`;
-    return this.inTurn(address, async (held) => {
+    return this.serialized(address, async (held) => {
       if (held.sockets === 0) await inside(address, `route replace local ${address} dev lo`);
       held.sockets += 1;
       let socket: Listening | undefined;
@@ -69,18 +69,18 @@ export class ExternalAddresses {
         });
       } catch (error) {
         socket?.close();
-        await this.leave(address, held);
+        await this.release(address, held);
         throw error;
       }
       const open = socket;
       const withdraw = async (now: Held) => {
-        await outside(address, `rule delete ${rule}`).finally(() => this.leave(address, now));
+        await outside(address, `rule delete ${rule}`).finally(() => this.release(address, now));
       };
       return {
         changed: () => open.changed(),
         close: () => {
           open.close();
-          this.inTurn(address, withdraw).catch((error: Error) =>
+          this.serialized(address, withdraw).catch((error: Error) =>
             log.warn("could not withdraw an external address", { address, error: error.message }),
           );
         },
@@ -88,12 +88,12 @@ export class ExternalAddresses {
     });
   }
 
-  private async leave(address: string, held: Held): Promise<void> {
+  private async release(address: string, held: Held): Promise<void> {
     held.sockets -= 1;
     if (held.sockets === 0) await this.routing.inside(address, `route delete local ${address} dev lo`);
   }
 
-  private inTurn<T>(address: string, change: (held: Held) => Promise<T>): Promise<T> {
+  private serialized<T>(address: string, change: (held: Held) => Promise<T>): Promise<T> {
     const held = this.held.get(address) ?? { sockets: 0, last: Promise.resolve() };
     this.held.set(address, held);
     const done = held.last.then(() => change(held));

@@ -34,7 +34,7 @@ interface ServiceNamespaceDeps {
  *  pods bind the wildcard address on ports that Services also use. The kernel removes the namespace and its routes when kube-proxy exits.
  */
 export class ServiceNamespace {
-  private readonly ports: ServiceNamespaceDeps;
+  private readonly deps: ServiceNamespaceDeps;
   /** A file descriptor that keeps the namespace alive while no helper runs in it. */
   private descriptor = -1;
   private readonly opener: SocketOpener;
@@ -59,7 +59,7 @@ export class ServiceNamespace {
   }
 
   private constructor(deps: ServiceNamespaceDeps, first: ChildProcess) {
-    this.ports = deps;
+    this.deps = deps;
     let next: ChildProcess | undefined = first;
     this.opener = new SocketOpener(deps.clock, () => {
       const helper = next ?? spawnOpener(["nsenter", "--net=/proc/self/fd/4"], this.descriptor);
@@ -78,7 +78,7 @@ export class ServiceNamespace {
   async add(range: string): Promise<void> {
     const family = familyOf(range);
     if (!this.joined.has(family)) await this.joinFamily(family);
-    const main = this.ports.mainAddresses[family];
+    const main = this.deps.mainAddresses[family];
     await this.inside(range, `route replace local ${range} dev lo`);
     await ip(range, `route replace ${range} via ${VETH_ADDRESSES[family].inside} dev ${SERVICE_LINK}${main ? ` src ${main}` : ""}`);
   }
@@ -97,14 +97,14 @@ export class ServiceNamespace {
     return {
       listen: (protocol, address, port, balancer) => {
         const listen = () => sockets.listen(protocol, address, port, balancer);
-        return this.ports.isService(address) || this.isOwn(address) ? listen() : this.external.open(protocol, address, port, listen);
+        return this.deps.isService(address) || this.isOwn(address) ? listen() : this.external.open(protocol, address, port, listen);
       },
     };
   }
 
   private isOwn(address: string): boolean {
     // Fast path: almost all addresses are Service IPs, and listing the node's addresses is slower.
-    return !this.ports.isService(address) && this.ports.ownAddresses().includes(address);
+    return !this.deps.isService(address) && this.deps.ownAddresses().includes(address);
   }
 
   /** Creates the veth pair. Commands are batched, because spawning `ip` costs much more than running them. */
@@ -114,7 +114,7 @@ export class ServiceNamespace {
     const links = readFileSync("/proc/net/dev", "utf8");
     if (new RegExp(`^ *${SERVICE_LINK}:`, "m").test(links)) {
       // The kernel may be removing it just now. If it stays, the next command fails.
-      await ip("", `link delete ${SERVICE_LINK}`).catch((error) => this.ports.log.debug("could not delete the old link", { error }));
+      await ip("", `link delete ${SERVICE_LINK}`).catch((error) => this.deps.log.debug("could not delete the old link", { error }));
     }
     const { outside, inside } = addressing("IPv4");
     await ip("", `link add ${SERVICE_LINK} type veth peer name eth0 netns ${helper}`, `link set ${SERVICE_LINK} up`, ...outside);

@@ -33,13 +33,13 @@ export class SocketOpener {
     const id = ++this.serial;
     return new Promise((resolve, reject) => {
       this.waiting.set(id, { resolve, reject });
-      this.child ??= this.begin();
+      this.child ??= this.spawnHelper();
       this.child.send({ id, protocol, address, port }, () => {}); // if the helper has exited, the `close` handler rejects the request
       this.idle?.cancel();
     });
   }
 
-  private begin(): ChildProcess {
+  private spawnHelper(): ChildProcess {
     const child = this.start();
     child.on("message", ({ id, code }: { id: number; code: number }, handle) => {
       const request = this.waiting.get(id);

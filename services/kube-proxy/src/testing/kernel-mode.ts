@@ -104,24 +104,24 @@ const server = net.createServer((socket) => socket.end(`this ${socket.remoteAddr
 await once(server, "listening");
 const visible = ["10.244.0.0/16"];
 const allCidrs = ["0.0.0.0/0"];
-await serve("TCP 10.96.0.5 80", PODS, { visible });
-await serve("TCP 10.96.0.6 80", PODS, { visible, affinity_ms: 60_000 });
-await serve("TCP 10.96.0.7 80", [], { visible });
-await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { visible });
-await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { visible });
+await serve("TCP 10.96.0.5 80", PODS, { preserveSource: visible });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: visible, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.7 80", [], { preserveSource: visible });
+await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { preserveSource: visible });
+await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { preserveSource: visible });
 await serve("TCP 10.9.9.1 30080", ["10.244.1.6:8080"]);
 await serve("TCP 127.0.0.1 30080", ["10.244.1.6:8080"]);
-await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { visible: allCidrs });
+await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { preserveSource: allCidrs });
 await serve("TCP 10.9.9.1 30082", ["10.244.1.6:8080"], { sources: ["10.244.0.0/16"] });
 await serve("TCP 9.9.9.9 80", ["10.244.1.6:8080"]);
 await serve("TCP 9.9.9.8 80", []);
-await serve("TCP 10.9.9.1 30083", [], { visible: allCidrs, inside: { clients: visible, backends: ["10.244.1.7:8080"] } });
+await serve("TCP 10.9.9.1 30083", [], { preserveSource: allCidrs, internal: { clients: visible, backends: ["10.244.1.7:8080"] } });
 await serve("TCP 10.9.9.1 30084", PODS.slice(0, 1), {
-  visible: allCidrs,
+  preserveSource: allCidrs,
   affinity_ms: 60_000,
-  inside: { clients: visible, backends: PODS.slice(1) },
+  internal: { clients: visible, backends: PODS.slice(1) },
 });
-await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { visible });
+await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { preserveSource: visible });
 
 const results: Record<string, string> = {
   service: unique(await request("client", ...times(20, "10.96.0.5:80"))),
@@ -150,9 +150,9 @@ results.localhost = unique(await request("machine", "127.0.0.1:8082:10000"));
 const [first = ""] = await request("client", "10.96.0.6:80");
 const stays = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 const other = PODS.filter((pod) => (pod === PODS[0]) !== first.startsWith("a"));
-await serve("TCP 10.96.0.6 80", other, { visible, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", other, { preserveSource: visible, affinity_ms: 60_000 });
 const next = await request("client", "10.96.0.6:80");
-await serve("TCP 10.96.0.6 80", PODS, { visible, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: visible, affinity_ms: 60_000 });
 const after = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 results.affinity = [
   stays.size === 1 && stays.has(first),
@@ -168,7 +168,7 @@ const send = () => {
   return line();
 };
 const before = await send();
-await serve("UDP 10.96.0.10 53", ["10.244.1.7:8080"], { visible });
+await serve("UDP 10.96.0.10 53", ["10.244.1.7:8080"], { preserveSource: visible });
 await eventually("the client gets the other endpoint", async () => (await send()) !== before);
 results.udp = `${before}, ${await send()}`;
 process.stdout.write(JSON.stringify({ ...results, problems }), () => process.exit());

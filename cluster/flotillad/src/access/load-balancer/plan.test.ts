@@ -50,7 +50,7 @@ test("affinity, source ranges and the health check port are those of the service
 
 test("endpoints see the host's address with externalTrafficPolicy: Local", () => {
   const visible = (externalTrafficPolicy: string) =>
-    planLoadBalancers([service("172.30.0.200", { externalTrafficPolicy })], nodes, ours, "172.30.0.254")[0]!.visible;
+    planLoadBalancers([service("172.30.0.200", { externalTrafficPolicy })], nodes, ours, "172.30.0.254")[0]!.preserveSource;
   assert.deepEqual([visible("Local"), visible("Cluster")], [["172.30.0.254/32"], undefined]);
 });
 
@@ -64,5 +64,5 @@ test("IPv6 addresses are forwarded to the nodes' IPv6 addresses", () => {
   const balanced = service("fd00:172:30::200", { externalTrafficPolicy: "Local" });
   const [rule] = planLoadBalancers([balanced], [dual], new Set(["fd00:172:30::200"]), "172.30.0.254");
   assert.deepEqual([rule!.key, rule!.backends], ["TCP [fd00:172:30::200]:80", ["[fd00:172:30::21]:30080"]]);
-  assert.deepEqual(rule!.visible, ["fd00:172:30::254/128"]);
+  assert.deepEqual(rule!.preserveSource, ["fd00:172:30::254/128"]);
 });

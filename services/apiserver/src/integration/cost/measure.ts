@@ -58,7 +58,7 @@ function cpuTime_ms(): number {
 }
 
 function createServerContext(): ServerContext {
-  const { kernel: ctx, store, clock } = serverRig();
+  const { ctx, store, clock } = serverRig();
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
   const swap = store.swap.bind(store);

@@ -8,7 +8,7 @@ import { serverRig } from "./rig.ts";
 /** A server's registry without network, authentication and authorization. */
 export function apiRig(special: SpecialOperations = new Map()) {
   const rig = serverRig();
-  const { kernel: ctx } = rig;
+  const { ctx } = rig;
 
   const send = (method: string, uri: string, body?: object, contentType = "application/json"): Promise<Reply> => {
     const { pathname, searchParams } = new URL(uri, "http://server");
@@ -110,7 +110,7 @@ export class ConversionWebhook {
 }
 
 /** Serves the kind Host, whose objects are stored as v1. The webhook converts them into v2. */
-export function serveHosts({ kernel: ctx }: Pick<ReturnType<typeof serverRig>, "kernel">): ConversionWebhook {
+export function serveHosts({ ctx }: Pick<ReturnType<typeof serverRig>, "ctx">): ConversionWebhook {
   const webhook = new ConversionWebhook();
   const version = (name: string, storage: boolean, properties: object) => ({
     name,

@@ -28,5 +28,5 @@ export function serverRig() {
       for (let answer = 0; answer < 10; answer++) await new Promise(setImmediate);
     }
   };
-  return { clock, store, kernel: ctx, run, stop: new AbortController() };
+  return { clock, store, ctx, run, stop: new AbortController() };
 }

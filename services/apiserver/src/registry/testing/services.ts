@@ -24,7 +24,7 @@ export interface ServicesOptions {
 /** A server whose Services get addresses, node ports and quota. */
 export function servicesRig({ random, hard, cidr, ports, before = [], after = [] }: ServicesOptions) {
   const api = apiRig();
-  const { kernel: ctx, store } = api;
+  const { ctx, store } = api;
   store.seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs: [cidr] } });
   const used = Object.fromEntries(Object.keys(hard).map((each) => [each, "0"]));
   store.seed("resourcequotas", { metadata: { name: "a", namespace: "ns" }, spec: { hard }, status: { hard, used } });

@@ -29,7 +29,7 @@ test("an administrator finds an object that can't be read in the error of the li
 });
 
 test("the option that ignores read errors needs its own permission, and never deletes other objects", async () => {
-  const { ask, kernel: ctx } = rig();
+  const { ask, ctx } = rig();
   assert.match(await ask("DELETE", `${SECRETS}/good`, IGNORE), /^Invalid: .*is exclusively used to delete corrupt object/);
   assert.match(await ask("DELETE", SECRETS, IGNORE), /^Invalid: .*is not allowed with DELETECOLLECTION/);
   assert.match(

@@ -29,7 +29,7 @@ test("an update with another UID is a conflict, because it targets a deleted obj
 });
 
 test("some kinds can be created by an update, if the user may create them, and some reject updates without a resourceVersion", async () => {
-  const { ask, kernel: ctx } = apiRig();
+  const { ask, ctx } = apiRig();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/ns/leases";
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "l", namespace: "ns" }, spec: {} };
   const { authorize } = ctx.authorizer;

@@ -63,12 +63,7 @@ function fill(container: Container, what: string, requests: Record<string, strin
   const limited = missing(limits, resources.limits);
   const requested = missing(requests, resources.requests);
   if (limited.length + requested.length === 0) return [];
-  const pick = (names: string[], from: Record<string, string>) =>
-    Object.fromEntries(
-      Object.entries(from)
-        .filter(([name]) => names.includes(name))
-        .sort(([a], [b]) => (a < b ? -1 : 1)),
-    );
+  const pick = (names: string[], from: Record<string, string>) => Object.fromEntries(names.map((name) => [name, from[name]!]));
   container.resources = {
     ...resources,
     ...(limited.length > 0 ? { limits: { ...resources.limits, ...pick(limited, limits) } } : {}),
