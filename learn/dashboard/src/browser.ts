@@ -1,4 +1,4 @@
-import type { DashboardDeps } from "./state/ports.ts";
+import type { DashboardDeps } from "./state/deps.ts";
 
 /** Some browsers deny localStorage in a cross-origin iframe. */
 function storage(): DashboardDeps["storage"] {

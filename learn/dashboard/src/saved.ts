@@ -1,7 +1,7 @@
 // Entry point of a saved playground cluster, which resumes from its saved state.
 import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
-import { workerDeps } from "./in-browser/worker-ports.ts";
+import { workerDeps } from "./in-browser/worker-deps.ts";
 import { openScreen } from "./terminal/screen.ts";
 import { unpacked } from "./unpacked.ts";
 

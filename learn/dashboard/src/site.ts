@@ -3,7 +3,7 @@ import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
 import { firstFrame } from "./in-browser/first-frame.ts";
 import { addressOf } from "./in-browser/scenario-address.ts";
-import { workerDeps } from "./in-browser/worker-ports.ts";
+import { workerDeps } from "./in-browser/worker-deps.ts";
 
 /** By then, the cluster has usually started. */
 const STARTED_MS = 5000;

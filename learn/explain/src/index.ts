@@ -1,5 +1,5 @@
+export { type ComponentState, ComponentStates } from "./component-states.ts";
 export { type Explanation, explain, explainCluster } from "./explain.ts";
-export { type ComponentState, ComponentStates } from "./parts.ts";
 export type { Evidence, Finding, Language, Rule, Text, Weight } from "./rule.ts";
 export { NEEDED } from "./rules/index.ts";
 export { missingKinds } from "./rules/missing-objects.ts";

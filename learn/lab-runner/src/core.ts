@@ -2,10 +2,10 @@
 export { LabError } from "./errors.ts";
 export { type FoundLab, findLabDir, inOrder, readLabDir } from "./lab/catalog.ts";
 export { type Control, controlOver } from "./lab/control.ts";
-export type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "./lab/desk.ts";
+export type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "./lab/environment.ts";
 export { journalAt } from "./lab/prepare.ts";
 export type { Scripts } from "./lab/scripts.ts";
 export type { Archive } from "./record/archive.ts";
 export { isSigned, type Signer } from "./record/signature.ts";
-export { LabServer } from "./run/follower.ts";
+export { LabServer } from "./run/lab-server.ts";
 export { play } from "./run/play.ts";

@@ -1,7 +1,7 @@
+import type { History, Trace } from "./dashboard-api.ts";
 import type { Entry, Key } from "./entries.ts";
 import type { ClusterEvent } from "./events.ts";
 import { changeTable, type Frame, fullFrame } from "./frame.ts";
-import type { History, Trace } from "./page-api.ts";
 import { TRACE_MS, traceRequest } from "./trace.ts";
 
 /** An object as it was from this moment on. */

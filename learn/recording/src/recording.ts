@@ -1,7 +1,7 @@
+import type { History } from "./dashboard-api.ts";
 import { type ClusterEvent, type EventRow, ROW_OF } from "./events.ts";
 import { type Excerpt, type ObjectVersion, objectAt, type Past, tableAt } from "./excerpt.ts";
 import { type Frame, fullFrame, type Table } from "./frame.ts";
-import type { History } from "./page-api.ts";
 import { type SegmentFiles, Segments } from "./segments.ts";
 
 const MEGABYTE = 1024 * 1024;

@@ -1,8 +1,8 @@
 import { beforeFirst } from "@flotilla/base";
+import type { Trace, TraceStep } from "./dashboard-api.ts";
 import type { Key } from "./entries.ts";
 import type { ClusterEvent, PodCreated, RequestServed } from "./events.ts";
 import { entriesOf, type Table } from "./frame.ts";
-import type { Trace, TraceStep } from "./page-api.ts";
 
 /** What happens later than this after a request is not attributed to it. */
 export const TRACE_MS = 300_000;

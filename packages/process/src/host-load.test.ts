@@ -5,10 +5,10 @@ import { HostLoad, hostCpus } from "./host-load.ts";
 
 function setUp(last_ms?: number) {
   const clock = new FakeClock();
-  const cpus = { cores: 2, now: 1, wanting: () => cpus.now };
+  const cpus = { cores: 2, now: 1, runnable: () => cpus.now };
   const load = new HostLoad(clock, cpus, last_ms);
-  const pass = (seconds: number, wanting: number) => {
-    cpus.now = wanting;
+  const pass = (seconds: number, runnable: number) => {
+    cpus.now = runnable;
     for (let i = 0; i < seconds * 5; i++) clock.advance(200);
   };
   return { load, pass };
@@ -42,6 +42,6 @@ test("old samples can be dropped with a sliding window", () => {
 });
 
 test("the number of runnable processes is read from the kernel", () => {
-  const wanting = hostCpus.runnable();
-  assert.ok(Number.isInteger(wanting) && wanting >= 0, String(wanting));
+  const runnable = hostCpus.runnable();
+  assert.ok(Number.isInteger(runnable) && runnable >= 0, String(runnable));
 });

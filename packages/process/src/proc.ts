@@ -49,7 +49,7 @@ export function readStat(pid: number | "self"): ProcStat | undefined {
 }
 
 /**
- * Whether a process still runs. A zombie doesn't. If no file descriptor is free to check this, the answer is true, because it
+ * Whether a process still runs. A zombie doesn't. If no file descriptor is free to check this, it returns true, because it
  * would be worse to start a second process.
  */
 export function isAlive(id: ProcessId | undefined): boolean {

@@ -263,7 +263,7 @@ test("binds and lists that never finish are reported as faults", async (t) => {
   s.api.createSubresource = () => new Promise(() => {});
   await s.pod("a");
   await s.pass(302_000);
-  assert.match(s.fault()!, /^the bind of \S+ has had no answer for 30\d s$/);
+  assert.match(s.fault()!, /^the bind of \S+ has been in flight for 30\d s$/);
 });
 
 test("an idle scheduler doesn't wait for a pod's backoff, but for the condition of the last attempt to be written", async (t) => {

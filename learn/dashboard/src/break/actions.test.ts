@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key } from "@flotilla/recording";
-import type { Selected } from "../state/page.ts";
+import type { Selected } from "../state/dashboard.ts";
 import { actionsFor, faultsOn } from "./actions.ts";
 
 const table = new Map<Key, Entry>([

@@ -1,7 +1,7 @@
 // The actions that the dashboard offers for a node, component, pod or link.
 import type { ActionRequest, FaultRequest, Key, Table } from "@flotilla/recording";
+import type { Selected } from "../state/dashboard.ts";
 import { linkFaults } from "../state/links.ts";
-import type { Selected } from "../state/page.ts";
 import type { Texts } from "../text/en.ts";
 
 export interface Action {

@@ -1,15 +1,15 @@
 import { type Key, typeOf } from "@flotilla/recording";
-import { FaultButtons } from "../break/break-it.tsx";
+import { FaultButtons } from "../break/fault-buttons.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
 import { Labs } from "../labs/labs.tsx";
 import { Logs } from "../logs/logs.tsx";
 import { Objects } from "../objects/objects.tsx";
 import { OpenLinks } from "../open/open-links.tsx";
-import { LocalClusterRequired } from "../panel/at-home.tsx";
+import { LocalClusterRequired } from "../panel/local-cluster.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { MakeLink } from "../share/make-link.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
-import type { Panel, Selected } from "../state/page.ts";
+import type { Panel, Selected } from "../state/dashboard.ts";
 import { nameOf, partsOf } from "../text/names.ts";
 import { Why } from "../why/why.tsx";
 import { Compared } from "./compared.tsx";

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
-import type { Selected } from "../state/page.ts";
+import type { Selected } from "../state/dashboard.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { isAbout } from "./is-about.ts";

@@ -1,5 +1,5 @@
 import { type ClusterEvent, subjectOf } from "@flotilla/recording";
-import type { Selected } from "../state/page.ts";
+import type { Selected } from "../state/dashboard.ts";
 
 /** Whether an event concerns the selection. */
 export function isAbout(event: ClusterEvent, selected: Selected): boolean {

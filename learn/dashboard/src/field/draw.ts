@@ -1,5 +1,5 @@
+import type { Selected } from "../state/dashboard.ts";
 import { type Machine, podState } from "../state/fleet.ts";
-import type { Selected } from "../state/page.ts";
 import { type FieldLayout, machineAt, podAt } from "./layout.ts";
 
 /** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */

@@ -1,7 +1,7 @@
 import { entriesOf } from "@flotilla/recording";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
-import type { Panel } from "../state/page.ts";
-import type { SpeedControl } from "../state/ports.ts";
+import type { Panel } from "../state/dashboard.ts";
+import type { SpeedControl } from "../state/deps.ts";
 import { LANGUAGES, type Language, THEMES } from "../text/settings.ts";
 import { Find } from "./find.tsx";
 

@@ -1,4 +1,4 @@
-import type { DashboardDeps } from "../state/ports.ts";
+import type { DashboardDeps } from "../state/deps.ts";
 
 /** The fragment of a scenario link: "scenario=…", followed by the view state. */
 const SCENARIO = /^#?scenario=([^&]*)&?/;

@@ -1,5 +1,5 @@
 import type { Classroom } from "@flotilla/labs/classroom.ts";
-import { StartLocalCluster } from "../panel/at-home.tsx";
+import { StartLocalCluster } from "../panel/local-cluster.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 
 export function LabList({ classroom: { labs, student } }: { classroom: Classroom }) {

@@ -2,8 +2,8 @@ import type { Classroom } from "@flotilla/labs/classroom.ts";
 import type { LabView } from "@flotilla/labs/view.ts";
 import { useEffect, useRef } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
+import { CurrentStep } from "./current-step.tsx";
 import { DoneStep } from "./done-step.tsx";
-import { CurrentStep } from "./present-step.tsx";
 import { Text } from "./text.tsx";
 
 /** The lab in progress: completed steps and the current one. */

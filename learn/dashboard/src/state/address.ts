@@ -1,5 +1,5 @@
 // The view state, encoded in the URL fragment: "at=1760000000000&on=member/cp1". A copied URL shows the same time.
-import type { Selected } from "./page.ts";
+import type { Selected } from "./dashboard.ts";
 
 export interface ViewState {
   /** The displayed time. Undefined: live. */

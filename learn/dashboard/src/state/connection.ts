@@ -1,6 +1,6 @@
 // Connections to flotillad. They reconnect automatically, since flotillad may restart.
 import type { Frame } from "@flotilla/recording";
-import type { DashboardDeps } from "./ports.ts";
+import type { DashboardDeps } from "./deps.ts";
 
 export type Connection = "connecting" | "open" | "lost";
 

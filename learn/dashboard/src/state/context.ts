@@ -3,7 +3,7 @@ import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Texts } from "../text/en.ts";
 import type { Settings } from "../text/settings.ts";
-import type { Dashboard } from "./page.ts";
+import type { Dashboard } from "./dashboard.ts";
 
 export interface ContextValue {
   page: Dashboard;

@@ -1,5 +1,5 @@
 import { type ReadonlySignal, signal } from "@preact/signals";
-import type { DashboardDeps } from "./ports.ts";
+import type { DashboardDeps } from "./deps.ts";
 
 /** The state of the guided tour. */
 export interface Guide {

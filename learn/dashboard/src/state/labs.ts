@@ -3,7 +3,7 @@ import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs/clas
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Texts } from "../text/en.ts";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
-import type { DashboardDeps } from "./ports.ts";
+import type { DashboardDeps } from "./deps.ts";
 
 /** Each connection spawns a process, so reconnect slowly. */
 const RETRY_MS = 4000;

@@ -1,8 +1,8 @@
 // The loaded history: the events since `loadedFrom`, and the table at any requested time.
 import { applyFrame, type Table } from "@flotilla/recording";
 import { effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { DashboardDeps } from "./deps.ts";
 import type { EventLog } from "./event-log.ts";
-import type { DashboardDeps } from "./ports.ts";
 import type { Requests } from "./requests.ts";
 
 /** How much of the past is loaded at once. */

@@ -20,7 +20,7 @@ import type {
   Problem,
   Trace,
 } from "@flotilla/recording";
-import type { DashboardDeps } from "./ports.ts";
+import type { DashboardDeps } from "./deps.ts";
 
 /** An HTTP error response, with the server's message. */
 export class HttpError extends Error {

@@ -2,7 +2,7 @@
 // size of the window.
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
-import type { OpenScreen } from "../state/ports.ts";
+import type { OpenScreen } from "../state/deps.ts";
 import { allowStyles } from "./style-sheets.ts";
 
 /** Below this width, the font shrinks so that the output of `kubectl get nodes` fits. */

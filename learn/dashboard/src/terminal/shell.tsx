@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
-import type { Screen } from "../state/ports.ts";
+import type { Screen } from "../state/deps.ts";
 import type { TerminalTarget } from "../state/terminals.ts";
 
 /** One terminal. */

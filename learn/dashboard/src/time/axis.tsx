@@ -2,7 +2,7 @@ import { effect, untracked } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
-import type { Dashboard } from "../state/page.ts";
+import type { Dashboard } from "../state/dashboard.ts";
 import { eventSentence } from "../text/event-sentence.ts";
 import { Controls } from "./controls.tsx";
 import { drawAxis, RULER_PX } from "./draw.ts";

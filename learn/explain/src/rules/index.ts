@@ -13,9 +13,10 @@ import {
   Services,
   StatefulSets,
 } from "@flotilla/api";
-import { ComponentStates } from "../parts.ts";
+import { ComponentStates } from "../component-states.ts";
 import type { Rule } from "../rule.ts";
 import { claim } from "./claim.ts";
+import { componentState } from "./component-state.ts";
 import { conditions } from "./conditions.ts";
 import { containerStart } from "./container-start.ts";
 import { deletion } from "./deletion.ts";
@@ -25,14 +26,13 @@ import { missingObjects } from "./missing-objects.ts";
 import { namespaceDeletion } from "./namespace-deletion.ts";
 import { nodeHealth } from "./node-health.ts";
 import { owner } from "./owner.ts";
-import { componentState } from "./part-state.ts";
 import { placement } from "./placement.ts";
 import { podDeletion } from "./pod-deletion.ts";
-import { podTermination } from "./pod-end.ts";
+import { podTermination } from "./pod-termination.ts";
 import { readiness } from "./readiness.ts";
 import { restarts } from "./restarts.ts";
 import { scheduling } from "./scheduling.ts";
-import { unreachableNode } from "./silent-node.ts";
+import { unreachableNode } from "./unreachable-node.ts";
 import { volumes } from "./volumes.ts";
 import { warnings } from "./warnings.ts";
 import { workload } from "./workload.ts";

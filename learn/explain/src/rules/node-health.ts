@@ -1,6 +1,6 @@
 import { findCondition, type Node, Nodes } from "@flotilla/api";
+import { ComponentStates } from "../component-states.ts";
 import { conditionOf, fieldOf } from "../evidence.ts";
-import { ComponentStates } from "../parts.ts";
 import type { Finding, Rule, Text } from "../rule.ts";
 
 const PRESSURES: Record<string, Text> = {

@@ -1,7 +1,7 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
+import { ComponentStates } from "../component-states.ts";
 import { conditionOf, fieldOf } from "../evidence.ts";
 import { obstacleFindings, obstacleOf } from "../node-fit.ts";
-import { ComponentStates } from "../parts.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 

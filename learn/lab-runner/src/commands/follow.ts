@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import type { ClassroomUpdate, LabCommand } from "@flotilla/labs";
 import { LabError } from "../errors.ts";
-import { LabServer } from "../run/follower.ts";
+import { LabServer } from "../run/lab-server.ts";
 import type { Command } from "./command.ts";
 
 /**

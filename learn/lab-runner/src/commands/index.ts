@@ -1,7 +1,7 @@
 import type { Command } from "./command.ts";
 import { follow } from "./follow.ts";
 import { answer, check, hint } from "./learn.ts";
-import { ls, reset, start, stop } from "./life.ts";
+import { ls, reset, start, stop } from "./lifecycle.ts";
 import { results, verify } from "./results.ts";
 import { test } from "./test.ts";
 

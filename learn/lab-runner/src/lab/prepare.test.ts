@@ -4,7 +4,7 @@ import { Namespaces } from "@flotilla/api";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import type { FoundLab } from "./catalog.ts";
-import type { LabEnvironment } from "./desk.ts";
+import type { LabEnvironment } from "./environment.ts";
 import { setUpLab } from "./prepare.ts";
 
 test("a lab doesn't delete a user's namespace of the same name", async () => {

@@ -5,7 +5,7 @@ import { LabError } from "../errors.ts";
 import type { Archive } from "../record/archive.ts";
 import { Journal } from "../record/journal.ts";
 import type { FoundLab } from "./catalog.ts";
-import type { ActiveLab, LabEnvironment } from "./desk.ts";
+import type { ActiveLab, LabEnvironment } from "./environment.ts";
 import { restore, restoreFlags } from "./restore.ts";
 import { mustRun } from "./scripts.ts";
 

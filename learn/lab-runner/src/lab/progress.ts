@@ -1,7 +1,7 @@
 import { type Lab, type LabRow, replay } from "@flotilla/labs";
 import { entryIn } from "../record/chain.ts";
 import { bestRuns, journalsOf, type Results } from "../record/results.ts";
-import type { LabEnvironment } from "./desk.ts";
+import type { LabEnvironment } from "./environment.ts";
 
 export const allLabs = (labEnv: LabEnvironment): ReadonlyMap<string, Lab> =>
   new Map(labEnv.dirs.map((dir) => labEnv.load(dir).lab).map((lab) => [lab.name, lab]));

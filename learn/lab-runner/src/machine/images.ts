@@ -7,7 +7,7 @@ import { run } from "@flotilla/process/command.ts";
 import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import { mustRun, type Scripts } from "../lab/scripts.ts";
-import { writeEtcdFiles } from "./store-image.ts";
+import { writeEtcdFiles } from "./etcd-image.ts";
 import { WEB_DIGEST, writeWebFiles } from "./web-image.ts";
 
 const LABEL = "flotilla.lab";

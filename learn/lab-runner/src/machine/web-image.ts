@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { digest } from "../record/signature.ts";
-import { writeRootfs } from "./root-folder.ts";
+import { writeRootfs } from "./rootfs.ts";
 
 /** A web server that responds with its version and the pod's name. After SIGTERM it keeps serving for DRAIN seconds. */
 const WEB = `#!/bin/sh

@@ -1,11 +1,11 @@
 import { allCaptures, type Clock, sleep } from "@flotilla/base";
 import { type Lab, type Run, replay, verdictsOf } from "@flotilla/labs";
 import type { FoundLab } from "../lab/catalog.ts";
-import type { LabEnvironment } from "../lab/desk.ts";
+import type { LabEnvironment } from "../lab/environment.ts";
 import { namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
-import { PAUSE_MS, ProgressTracker } from "./conductor.ts";
+import { PAUSE_MS, ProgressTracker } from "./progress-tracker.ts";
 
 /** A step must stay incomplete for this long before its solution runs. */
 const IDLE_MS = 400;

@@ -3,10 +3,10 @@ import type { Readable } from "node:stream";
 import type { Lab, Run } from "@flotilla/labs";
 import { HostLoad } from "@flotilla/process";
 import type { FoundLab } from "../lab/catalog.ts";
-import type { LabEnvironment } from "../lab/desk.ts";
+import type { LabEnvironment } from "../lab/environment.ts";
 import type { Journal } from "../record/journal.ts";
 import type { Screen } from "../screen/screen.ts";
-import { ProgressTracker } from "./conductor.ts";
+import { ProgressTracker } from "./progress-tracker.ts";
 
 export interface WatchDeps {
   labEnv: LabEnvironment;

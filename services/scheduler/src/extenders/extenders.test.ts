@@ -136,7 +136,7 @@ test("an extender that never responds is reported as a fault, since no other pod
   await s.pass(299_000);
   assert.equal(s.fault(), undefined);
   await s.pass(2_000);
-  assert.equal(s.fault(), "the extenders have been asked about a pod for 301 s");
+  assert.equal(s.fault(), "an extender call has been in flight for 301 s");
 });
 
 test("a node that is added while an extender call is in flight is still considered", async (t) => {

@@ -37,7 +37,7 @@ const dataDirOf = (conf: PluginConf): string => join((conf["ipam"] as IpamConf |
  */
 export function reserve(conf: PluginConf, attachment: Attachment): Lease[] {
   const ranges = rangesOf(conf);
-  if (ranges.length === 0) throw new Error("ipam: no range of addresses is configured");
+  if (ranges.length === 0) throw new Error("ipam: no IP range is configured");
   try {
     return ranges.map((range, index) => reserveFrom(range, index, dataDirOf(conf), attachment));
   } catch (error) {

@@ -109,12 +109,12 @@ function encode(items: readonly Item[]): Buffer {
   at = 0;
   for (const item of items) {
     if ("label" in item) continue;
-    const isCurrent = at++;
-    const distance = (label: string | undefined) => (label === undefined ? 0 : labels.get(label)! - isCurrent - 1);
-    code.writeUInt16LE(item.code, isCurrent * 8);
-    code.writeUInt8(distance(item.yes), isCurrent * 8 + 2);
-    code.writeUInt8(distance(item.no), isCurrent * 8 + 3);
-    code.writeUInt32LE(item.k, isCurrent * 8 + 4);
+    const index = at++;
+    const distance = (label: string | undefined) => (label === undefined ? 0 : labels.get(label)! - index - 1);
+    code.writeUInt16LE(item.code, index * 8);
+    code.writeUInt8(distance(item.yes), index * 8 + 2);
+    code.writeUInt8(distance(item.no), index * 8 + 3);
+    code.writeUInt32LE(item.k, index * 8 + 4);
   }
   return code;
 }

@@ -14,17 +14,17 @@ import { parse, stringify } from "yaml";
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { type Control, controlOver } from "../lab/control.ts";
-import type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "../lab/desk.ts";
+import type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "../lab/environment.ts";
 import type { Scripts } from "../lab/scripts.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Signer } from "../record/signature.ts";
 import { fileArchive } from "./file-archive.ts";
+import { httpGet } from "./http-get.ts";
 import { makeImages } from "./images.ts";
 import { findNamespaces, useNamespaces } from "./kubeconfigs.ts";
-import { labDirs, loadLab } from "./lab-folders.ts";
+import { labDirs, loadLab } from "./lab-dirs.ts";
 import { hostScripts } from "./script.ts";
 import { SigningKey } from "./signing-key.ts";
-import { httpGet } from "./visit.ts";
 import { claimWatch, isWatched, releaseWatch } from "./watcher.ts";
 
 /** The window over which host load is measured. */

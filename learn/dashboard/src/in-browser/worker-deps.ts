@@ -1,7 +1,7 @@
 // Connects the dashboard to a cluster in a Web Worker instead of flotillad.
 import type { Begin, Frame, FromWorker, ToWorker } from "@flotilla/recording";
 import { signal } from "@preact/signals";
-import type { DashboardDeps, ScenarioLink, SpeedControl } from "../state/ports.ts";
+import type { DashboardDeps, ScenarioLink, SpeedControl } from "../state/deps.ts";
 
 type Channel = Pick<Worker, "postMessage" | "onmessage">;
 

@@ -1,5 +1,5 @@
+import { type ComponentState, ComponentStates } from "../component-states.ts";
 import { fieldOf } from "../evidence.ts";
-import { type ComponentState, ComponentStates } from "../parts.ts";
 import type { Rule } from "../rule.ts";
 
 /** Reports nodes and components that are not running. */

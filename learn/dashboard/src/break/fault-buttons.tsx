@@ -1,5 +1,5 @@
 import { useDashboard, useTexts } from "../state/context.ts";
-import type { Selected } from "../state/page.ts";
+import type { Selected } from "../state/dashboard.ts";
 import { actionsFor, faultsOn } from "./actions.ts";
 
 /** Buttons that inject and remove faults. Hidden while viewing the past. */

@@ -1,6 +1,6 @@
 import { sleep } from "@flotilla/base";
 import { advance, type Lab, type Missing, missingIn, type Run, replay } from "@flotilla/labs";
-import type { LabEnvironment } from "../lab/desk.ts";
+import type { LabEnvironment } from "../lab/environment.ts";
 import { namespaceOf } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";

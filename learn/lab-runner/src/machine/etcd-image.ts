@@ -1,7 +1,7 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
-import { writeRootfs } from "./root-folder.ts";
+import { writeRootfs } from "./rootfs.ts";
 
 /** Resource limits for a lab's etcd, which holds only a few keys. */
 const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4 --v8-pool-size=1";

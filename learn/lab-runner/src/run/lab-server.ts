@@ -13,12 +13,12 @@ import {
 } from "@flotilla/labs";
 import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir } from "../lab/catalog.ts";
-import type { ActiveLab, LabEnvironment } from "../lab/desk.ts";
+import type { ActiveLab, LabEnvironment } from "../lab/environment.ts";
 import { currentOf, journalAt, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { progressOf, resultsOf } from "../lab/progress.ts";
 import type { Journal } from "../record/journal.ts";
 import { MESSAGES } from "../words/messages.ts";
-import { ProgressTracker } from "./conductor.ts";
+import { ProgressTracker } from "./progress-tracker.ts";
 
 const PAUSE_MS = 200;
 const DEFAULT_CLUSTER = "flotilla";

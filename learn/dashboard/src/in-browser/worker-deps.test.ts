@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type WorkerOptions, workerDeps } from "./worker-ports.ts";
+import { type WorkerOptions, workerDeps } from "./worker-deps.ts";
 
 test("the clock is interpolated between worker messages, but doesn't run ahead of an overloaded cluster", () => {
   const worker: WorkerOptions["worker"] = { postMessage() {}, onmessage: null };

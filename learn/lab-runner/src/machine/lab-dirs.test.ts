@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { basename, dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { findLab, labDirs, loadLab } from "./lab-folders.ts";
+import { findLab, labDirs, loadLab } from "./lab-dirs.ts";
 
 const LABS = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs");
 
