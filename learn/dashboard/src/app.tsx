@@ -1,7 +1,7 @@
 import { render } from "preact";
 import { useEffect } from "preact/hooks";
-import { ResultToast } from "./break/result-toast.tsx";
 import { Details } from "./details/details.tsx";
+import { ResultToast } from "./faults/result-toast.tsx";
 import { Guide } from "./guide/guide.tsx";
 import { Header } from "./header/header.tsx";
 import { PlaygroundLinks } from "./header/playground-links.tsx";

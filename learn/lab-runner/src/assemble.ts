@@ -3,7 +3,7 @@ import type { BaseDeps, Component } from "@flotilla/process";
 import { COMMANDS } from "./commands/index.ts";
 import type { LabRunnerConfig } from "./config.ts";
 import { LabError } from "./errors.ts";
-import { HostLabEnvironment } from "./machine/host-environment.ts";
+import { HostLabEnvironment } from "./host/host-environment.ts";
 import { Screen } from "./screen/screen.ts";
 
 export interface LabRunnerDeps extends BaseDeps {

@@ -22,9 +22,9 @@ export type KubeletComponents = ReturnType<typeof createComponents>;
 
 /** Creates the kubelet's components in dependency order. A component notifies one that is created later through an emitter. */
 export function createComponents(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
-  const known = createSources(deps, config, shutdown);
-  const pods = createPodComponents(deps, config, known, shutdown);
-  return { ...known, ...pods };
+  const state = createSources(deps, config, shutdown);
+  const pods = createPodComponents(deps, config, state, shutdown);
+  return { ...state, ...pods };
 }
 
 /** The sources of state: the node, its runtime, and the desired pods. */
@@ -35,26 +35,26 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const node = new LocalNode(host, config);
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
-  const known = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), consistentRead: config.newestPods }));
-  const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => known.apiPod(pod) }, shutdown);
+  const podManager = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), consistentRead: config.newestPods }));
+  const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) }, shutdown);
   const recorder =
     deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
   const nodeEvents = createNodeEvents(recorder, nodeName);
   const podChanged = (uid: string) => emitters.pod.send(uid);
   const plugins = api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
-  return { emitters, node, network, runtimeWatch, known, status, recorder, nodeEvents, plugins };
+  return { emitters, node, network, runtimeWatch, podManager, status, recorder, nodeEvents, plugins };
 }
 
 /** The components that run, admit and evict pods. */
 function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: ReturnType<typeof createSources>, shutdown: AbortSignal) {
   const { clock, log, api, metrics } = deps;
-  const { emitters, node, network, known, status, nodeEvents } = from;
+  const { emitters, node, network, podManager, status, nodeEvents } = from;
   const client = api?.client;
   const workerDeps = createWorkerDeps(deps, config, from);
   const { podCache, devices, events } = workerDeps;
-  const mirrors = client && new MirrorClient({ clock, log, client, known, node, emitters }, shutdown);
+  const mirrors = client && new MirrorClient({ clock, log, client, podManager, node, emitters }, shutdown);
   const forget = (uid: string) => metrics?.forget(uid);
-  const callbacks = createPodCallbacks({ log, client, mirrors, known, podCache, devices, events, network, status, forget });
+  const callbacks = createPodCallbacks({ log, client, mirrors, podManager, podCache, devices, events, network, status, forget });
   const workers = new PodWorkers(workerDeps, callbacks, shutdown);
   const changed = () => emitters.nodeStatus.send();
   const shutdownManager = new NodeShutdownManager({ clock, log, workers, event: nodeEvents.normal, changed }, config.shutdownSteps);
@@ -72,11 +72,11 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
     shuttingDown: shutdownManager.active,
   });
   const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });
-  const admitter = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => known.apiPod(pod) });
+  const admitter = new PodAdmitter({ clock, podCache, workers, network, events, host, readNode, newest: (pod) => podManager.apiPod(pod) });
   const sources = new PodConfig({
     log,
     client,
-    known,
+    podManager,
     workers,
     admit: (pod) => admitter.admit(pod),
     admitStatic: (pod) => admitter.admitStatic(pod),

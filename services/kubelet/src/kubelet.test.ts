@@ -286,10 +286,10 @@ test("a pod's tokens are dropped when it is removed", async () => {
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
   const { workerDeps } = h.kubelet.kubelet.components;
-  const token = () => deps.api.token(pod, undefined, 3600);
+  const token = () => workerDeps.api.token(pod, undefined, 3600);
   await eventually("the pod is ready", () => isReady("with-token"));
   assert.deepEqual([await token(), await token()], ["token-1", "token-1"]);
   await h.api.delete(Pods, "with-token", { namespace: "default" });
   await eventually("the pod is gone", () => !h.kubelet.kubelet.components.workers.get(pod.metadata.uid!));
-  assert.equal(await token(), "token-2", "the old token would be kept for ever");
+  assert.equal(await token(), "token-2", "the old token would be kept forever");
 });

@@ -40,7 +40,7 @@ export function startNode(
   if (!config.podRoutes) routes([]);
   watchNodes(clock, nodes, config.nodeName, { own, routes }, signal);
   informers.start(signal);
-  void components.known.api!.synced().then(() => {
+  void components.podManager.api!.synced().then(() => {
     workers.wakeAll();
     components.status.resync();
   });

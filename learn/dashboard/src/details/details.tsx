@@ -1,6 +1,6 @@
 import { type Key, typeOf } from "@flotilla/recording";
-import { FaultButtons } from "../break/fault-buttons.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
+import { FaultButtons } from "../faults/fault-buttons.tsx";
 import { Labs } from "../labs/labs.tsx";
 import { Logs } from "../logs/logs.tsx";
 import { Objects } from "../objects/objects.tsx";

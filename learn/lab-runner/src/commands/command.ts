@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream";
-import type { HostLabEnvironment } from "../machine/host-environment.ts";
+import type { HostLabEnvironment } from "../host/host-environment.ts";
 import type { Screen } from "../screen/screen.ts";
 
 export interface CommandDeps {

@@ -1,8 +1,8 @@
 import { table } from "@flotilla/base";
 import { replay } from "@flotilla/labs";
+import { findLab } from "../host/lab-dirs.ts";
 import { currentOf, namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { progressOf } from "../lab/progress.ts";
-import { findLab } from "../machine/lab-dirs.ts";
 import { watch } from "../run/watch.ts";
 import type { Command, CommandDeps } from "./command.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { HostLoad, loadText } from "@flotilla/process";
-import { fileArchive } from "../machine/file-archive.ts";
-import { findLab, labDirs, loadLab } from "../machine/lab-dirs.ts";
+import { fileArchive } from "../host/file-archive.ts";
+import { findLab, labDirs, loadLab } from "../host/lab-dirs.ts";
 import { play } from "../run/play.ts";
 import type { Command } from "./command.ts";
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { type Entry, readLab, valuesFor } from "@flotilla/labs";
-import { fileArchive } from "../machine/file-archive.ts";
-import { SigningKey } from "../machine/signing-key.ts";
+import { fileArchive } from "../host/file-archive.ts";
+import { SigningKey } from "../host/signing-key.ts";
 import { Journal } from "./journal.ts";
 import { journalsOf, type Results, verifyResults } from "./results.ts";
 

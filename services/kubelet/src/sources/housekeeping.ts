@@ -9,16 +9,16 @@ const PERIOD_MS = 2_000;
 
 export interface HousekeepingDeps {
   workerDeps: Pick<WorkerDeps, "clock" | "log" | "podCache" | "volumes">;
-  known: PodManager;
+  podManager: PodManager;
   sources: PodConfig;
   workers: PodWorkers;
 }
 
 /** Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods. */
-export async function runHousekeeping({ workerDeps, known, sources, workers }: HousekeepingDeps, signal: AbortSignal): Promise<void> {
+export async function runHousekeeping({ workerDeps, podManager, sources, workers }: HousekeepingDeps, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await sleep(workerDeps.clock, PERIOD_MS, signal);
-    if (signal.aborted || !known.allSourcesReady()) continue;
+    if (signal.aborted || !podManager.allSourcesReady()) continue;
     try {
       stopOrphans(workerDeps, workers);
       await cleanupOrphanedPodDirs(workerDeps, workers);

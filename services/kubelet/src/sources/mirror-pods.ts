@@ -17,7 +17,7 @@ export interface MirrorClientDeps {
   clock: Clock;
   log: Logger;
   client: ApiClient;
-  known: PodManager;
+  podManager: PodManager;
   node: LocalNode;
   emitters: Emitters;
 }
@@ -34,9 +34,9 @@ export class MirrorClient {
 
   /** Creates or replaces the mirror pod of a static pod. On failure, the pod is requeued. */
   reconcile(pod: Pod): void {
-    const { clock, log, client, known, node, emitters } = this.deps;
-    if (!isStaticPod(pod) || !known.api?.hasSynced()) return;
-    const deps = { client, mirror: (p: Pod) => known.mirror(p), node: () => node.object };
+    const { clock, log, client, podManager, node, emitters } = this.deps;
+    if (!isStaticPod(pod) || !podManager.api?.hasSynced()) return;
+    const deps = { client, mirror: (p: Pod) => podManager.mirror(p), node: () => node.object };
     void reconcileMirror(deps, pod).catch(async (error) => {
       log.debug("could not reconcile mirror pod", { error: messageOf(error) });
       await sleep(clock, RETRY_MS, this.shutdown);
@@ -46,8 +46,8 @@ export class MirrorClient {
 
   /** Deletes the mirror pod of a removed static pod, unless it belongs to a newer manifest. */
   delete(pod: Pod): void {
-    const { log, client, known } = this.deps;
-    const mirror = isStaticPod(pod) ? known.mirror(pod) : undefined;
+    const { log, client, podManager } = this.deps;
+    const mirror = isStaticPod(pod) ? podManager.mirror(pod) : undefined;
     if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid) return;
     void removeMirror(client, mirror).catch((error) => log.warn("could not delete mirror pod", { error: messageOf(error) }));
   }

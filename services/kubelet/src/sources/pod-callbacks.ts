@@ -19,7 +19,7 @@ export interface PodCallbacksDeps {
   /** Both are undefined if there is no API server. */
   client: ApiClient | undefined;
   mirrors: MirrorClient | undefined;
-  known: PodManager;
+  podManager: PodManager;
   podCache: PodCache;
   devices: Devices;
   events: EventSink;
@@ -56,9 +56,9 @@ export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
  * Allocates devices for a new pod. A pod that has run before keeps its devices, and missing ones are allocated when its containers are
  * created.
  */
-async function allocateDevices({ podCache, devices, known, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
+async function allocateDevices({ podCache, devices, podManager, events }: PodCallbacksDeps, pod: Pod, workers: PodWorkers): Promise<void> {
   if (podCache.peek(pod.metadata.uid)) return;
-  const active = known.allSourcesReady() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
+  const active = podManager.allSourcesReady() ? new Set(workers.active().map((w) => w.pod.metadata.uid)) : undefined;
   await devices.allocate(pod, active).catch((error) => {
     const message = `Allocate failed due to ${messageOf(error)}, which is unexpected`;
     rejectPod({ events, workers }, pod, { reason: "UnexpectedAdmissionError", message });

@@ -11,7 +11,7 @@ import type { PodManager } from "./pod-manager.ts";
 export interface PodConfigDeps {
   log: Logger;
   client: ApiClient | undefined;
-  known: PodManager;
+  podManager: PodManager;
   workers: PodWorkers;
   /** Starts a pod of the API, or rejects it. */
   admit(pod: Pod): void;
@@ -43,16 +43,16 @@ export class PodConfig {
   }
 
   deliverManifests(pods: Pod[]): void {
-    const { known, workers } = this.deps;
-    const before = known.staticPods ?? new Map<string, Pod>();
+    const { podManager, workers } = this.deps;
+    const before = podManager.staticPods ?? new Map<string, Pod>();
     const next = new Map(pods.map((pod) => [pod.metadata.uid, before.get(pod.metadata.uid) ?? pod]));
     for (const uid of before.keys()) if (!next.has(uid)) workers.remove(uid);
     for (const [uid, pod] of next) if (!before.has(uid)) this.deps.admitStatic(pod);
-    known.staticPods = next;
+    podManager.staticPods = next;
   }
 
   subscribe(): void {
-    this.deps.known.api?.subscribe({
+    this.deps.podManager.api?.subscribe({
       add: (pod) => this.seen(pod),
       update: (pod, old) => {
         this.deps.shown((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
@@ -87,10 +87,10 @@ export class PodConfig {
 
   /** Deletes mirror pods whose manifest doesn't exist anymore. */
   async deleteOrphanedMirrorPods(): Promise<void> {
-    const { known, client, log } = this.deps;
-    if (!known.allSourcesReady() || !client || !known.staticPods || !known.api) return;
-    const wanted = new Set([...known.staticPods.values()].map(podKey));
-    for (const pod of known.api.lister.list()) {
+    const { podManager, client, log } = this.deps;
+    if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api) return;
+    const wanted = new Set([...podManager.staticPods.values()].map(podKey));
+    for (const pod of podManager.api.lister.list()) {
       if (!isMirrorPod(pod) || wanted.has(podKey(pod))) continue;
       await removeMirror(client, pod).catch((error) =>
         log.warn("could not delete mirror pod", { pod: podKey(pod), error: messageOf(error) }),
