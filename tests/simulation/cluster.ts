@@ -6,8 +6,8 @@ import {
   controllerManager,
   hollowContainers,
   kubelet,
-  Machine,
   SimulatedRuntime,
+  Supervisor,
   scheduler,
 } from "@flotilla/playground/simulation";
 import type { PlantedBug } from "./plants.ts";
@@ -26,8 +26,8 @@ const LIMITS = { snapshotCount: 1500, logEntries_max: 500, segment_bytes_max: 4 
 export class Cluster {
   readonly network: SimNetwork;
   readonly members: readonly SimMember[];
-  readonly apiServers: readonly Machine[];
-  readonly machines: readonly Machine[];
+  readonly apiServers: readonly Supervisor[];
+  readonly machines: readonly Supervisor[];
   readonly runtimes = new Map<string, SimulatedRuntime>();
 
   constructor(simulator: Simulator, { observer, onWrong, bug }: ClusterOptions) {
@@ -51,17 +51,17 @@ export class Cluster {
     const nodes = numbered("n", simulator.pick([2, 3]));
     const tamper = (call: Call) => bug?.request?.(call, simulator);
     this.apiServers = numbered("api", simulator.pick([1, 2, 2])).map((name, at) => {
-      const program = apiServer({ address: `10.0.0.${at + 1}`, store: rotated(store, at), nodes, tamper, onWrong });
-      return new Machine(simulator, network, name, program);
+      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(store, at), nodes, tamper, onWrong });
+      return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);
     const twice = (name: string, program: typeof scheduler) =>
-      numbered(name, 2).map((one, at) => new Machine(simulator, network, one, program(rotated(servers, at), one)));
+      numbered(name, 2).map((one, at) => new Supervisor(simulator, network, one, program(rotated(servers, at), one)));
     const workers = nodes.map((node, at) => {
       const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator), observer });
       this.runtimes.set(node, runtime);
       const program = kubelet({ node: bug?.nodeName ?? node, address: `10.0.1.${at + 1}`, servers: rotated(servers, at), runtime });
-      return new Machine(simulator, network, node, program);
+      return new Supervisor(simulator, network, node, program);
     });
     this.machines = [...this.apiServers, ...twice("cm", controllerManager), ...twice("sch", scheduler), ...workers];
   }

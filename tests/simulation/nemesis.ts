@@ -1,5 +1,5 @@
 import { QUIET, type SimMember, type SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
-import type { Machine, SimulatedRuntime } from "@flotilla/playground/simulation";
+import type { SimulatedRuntime, Supervisor } from "@flotilla/playground/simulation";
 
 /** What can be broken. */
 export interface Targets {
@@ -7,7 +7,7 @@ export interface Targets {
   readonly network: SimNetwork;
   readonly members: readonly SimMember[];
   /** API servers, schedulers, controller managers and kubelets. */
-  readonly machines: readonly Machine[];
+  readonly machines: readonly Supervisor[];
   readonly runtimes: ReadonlyMap<string, SimulatedRuntime>;
 }
 
@@ -27,7 +27,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a component is killed",
     perMinute: 4,
-    strike: ({ simulator, machines }) => simulator.pick(machines).running?.end("killed"),
+    strike: ({ simulator, machines }) => simulator.pick(machines).running?.kill("killed"),
   },
   {
     name: "a component is paused",
@@ -46,7 +46,7 @@ const FAULTS: readonly Fault[] = [
     perMinute: 1,
     strike({ simulator, machines, runtimes }) {
       const [name, runtime] = simulator.pick([...runtimes]);
-      machines.find((machine) => machine.name === name)!.running?.end("power failure", true);
+      machines.find((machine) => machine.name === name)!.running?.kill("power failure", true);
       runtime.powerOff();
     },
   },

@@ -20,10 +20,10 @@ export async function quickKubectl(args: string[], kubeconfig: string, memory: M
   const settings = { clock: systemClock, random: systemRandom, home: "/", kubeconfig, editor: "false", signal };
   const code = await kubectl(args, {
     ...nodeEnvironment(settings),
-    memory,
+    cache: memory,
     input: async () => stdin,
     print: (text) => void (stdout += typeof text === "string" ? text : decoder.decode(text, { stream: true })),
-    complain: (text) => void (stderr += text),
+    printErr: (text) => void (stderr += text),
   });
   return { code, stdout, stderr };
 }

@@ -2,7 +2,7 @@ import type { Environment } from "./environment.ts";
 import type { Flags, Values } from "./flags/flag.ts";
 import type { GLOBAL_FLAGS } from "./flags/global.ts";
 import type { Kinds } from "./server/kinds.ts";
-import type { Chosen } from "./server/kubeconfig.ts";
+import type { ResolvedContext } from "./server/kubeconfig.ts";
 import type { Server } from "./server/server.ts";
 
 /** The context of one command invocation. */
@@ -16,14 +16,14 @@ export interface Call<F extends Flags = Flags> {
   readonly flags: Values<F> & Omit<Values<typeof GLOBAL_FLAGS>, keyof F>;
   /** Whether the flag was set on the command line. */
   given(name: keyof F & string): boolean;
-  readonly context: Chosen;
+  readonly context: ResolvedContext;
   readonly namespace: string;
   readonly server: Server;
   readonly kinds: Kinds;
   /** Returns the command's help. */
   help(): string;
   print(text: string): void;
-  complain(text: string): void;
+  printErr(text: string): void;
 }
 
 /** A command or subcommand. All are registered in commands/index.ts. */

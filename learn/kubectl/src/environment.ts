@@ -14,11 +14,11 @@ export interface Environment {
   /** Reads all of stdin. */
   input(): Promise<string>;
   /** Stdin as a stream, for exec, attach and run. */
-  readonly keys?: AsyncIterable<Uint8Array>;
+  readonly stdin?: AsyncIterable<Uint8Array>;
   /** Undefined if stdin is a file or a pipe. */
   readonly terminal?: Terminal;
   print(text: string | Uint8Array): void;
-  complain(text: string): void;
+  printErr(text: string): void;
   /** Forwards a local port to a pod. Undefined if the environment can't listen on ports. */
   forward?(pod: Pod, port: ForwardedPort): Forwarding;
   /** Opens an editor, for `kubectl edit`. Rejects if the editor fails. */
@@ -26,12 +26,12 @@ export interface Environment {
   /** Aborts when the user presses Ctrl-C. */
   readonly signal: AbortSignal;
   /** A cache that outlives the command, for example for discovery results. */
-  readonly memory: Map<string, unknown>;
+  readonly cache: Map<string, unknown>;
 }
 
 export interface Terminal {
   /** Switches to raw mode, so that every key, including Ctrl-C, goes to the container. Returns a function that restores the mode. */
-  takeKeys(): () => void;
+  enterRawMode(): () => void;
 }
 
 /** The file system. Paths are absolute or relative to the working directory. */
@@ -40,7 +40,7 @@ export interface Files {
   read(path: string): Promise<Uint8Array | undefined>;
   write(path: string, content: string | Uint8Array): Promise<void>;
   /** Creates a directory and its parents. */
-  folder(path: string): Promise<void>;
+  mkdirAll(path: string): Promise<void>;
   /** Returns a file's permissions, such as 0o755. Without this method, no file is executable. */
   mode?(path: string): Promise<number>;
   /** Returns the names in a directory, or undefined if the path isn't a directory. */
@@ -52,9 +52,9 @@ export interface ForwardedPort {
   readonly local: number;
   readonly remote: number;
   /** Called for each connection. */
-  used(): void;
+  onConnection(): void;
   /** Called when the connection to the pod is lost. */
-  lost(): void;
+  onLost(): void;
 }
 
 export interface Forwarding {

@@ -28,8 +28,8 @@ export class PartlyPrintedError extends CommandError {
 }
 
 /** An aggregate of errors. Each is printed on its own line, without the "error: " prefix. */
-export class ManyErrors extends Error {
-  override name = "ManyErrors";
+export class AggregateCommandError extends Error {
+  override name = "AggregateCommandError";
   readonly errors: readonly unknown[];
 
   constructor(errors: readonly unknown[]) {
@@ -54,7 +54,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 /** Throws the collected errors, if any: a single one as it is, several as an aggregate. */
 export function throwAll(errors: readonly unknown[]): void {
   if (errors.length === 0) return;
-  throw errors.length === 1 ? errors[0] : new ManyErrors(errors);
+  throw errors.length === 1 ? errors[0] : new AggregateCommandError(errors);
 }
 
 /** An error about the arguments. Its second line names the command whose help explains them. */
@@ -63,15 +63,15 @@ export const usageError = (path: string, message: string): CommandError =>
 
 /** Returns what was printed before a failure. */
 export function printedBefore(thrown: unknown): string {
-  if (thrown instanceof ManyErrors) return thrown.errors.map(printedBefore).join("");
+  if (thrown instanceof AggregateCommandError) return thrown.errors.map(printedBefore).join("");
   return thrown instanceof PartlyPrintedError ? thrown.printed : "";
 }
 
 /** Returns what kubectl prints about a failure, and its exit code. */
 export function report(thrown: unknown): { text: string; code: number } {
-  const error = thrown instanceof ManyErrors && thrown.errors.length === 1 ? thrown.errors[0] : thrown;
+  const error = thrown instanceof AggregateCommandError && thrown.errors.length === 1 ? thrown.errors[0] : thrown;
   if (error instanceof ApiError && error.reason === "Invalid") return { text: invalidText(error), code: 1 };
-  if (error instanceof ManyErrors) return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
+  if (error instanceof AggregateCommandError) return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
   if (error instanceof PlainError) return { text: withBreak(error.message), code: error.code };
   const standard = standardText(error);
   if (standard !== undefined) return { text: withBreak(standard), code: 1 };

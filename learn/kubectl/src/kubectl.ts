@@ -7,7 +7,7 @@ import { GLOBAL_FLAGS, HELP } from "./flags/global.ts";
 import { type Parsed, parseFlags } from "./flags/parse.ts";
 import { globalOptions, helpOf, overview } from "./help.ts";
 import { discover, type Kind, Kinds } from "./server/kinds.ts";
-import { choose, readKubeconfig } from "./server/kubeconfig.ts";
+import { readKubeconfig, resolveContext } from "./server/kubeconfig.ts";
 import { Server } from "./server/server.ts";
 import { headersOf, timeoutOf } from "./server/settings.ts";
 import { suggestions } from "./suggest.ts";
@@ -23,7 +23,7 @@ export async function kubectl(args: readonly string[], env: Environment): Promis
     const printed = printedBefore(error);
     if (printed !== "") env.print(printed);
     const { text, code } = report(error);
-    if (text !== "") env.complain(text);
+    if (text !== "") env.printErr(text);
     return code;
   }
 }
@@ -37,7 +37,7 @@ async function run(args: readonly string[], env: Environment): Promise<void> {
   const help = () => helpOf(path, command);
   if (parsed.values["help"]) return env.print(help());
   if (!command.run) return withoutSubcommand(parsed, path, help(), env);
-  for (const warning of parsed.warnings) env.complain(warning);
+  for (const warning of parsed.warnings) env.printErr(warning);
   const missing = (command.required ?? []).filter((name) => !parsed.given.has(name));
   if (missing.length > 0) throw new CommandError(`required flag(s) ${missing.map((name) => `"${name}"`).join(", ")} not set`);
   const call = await callOf(parsed, command, path, env);
@@ -104,7 +104,7 @@ function noCommand(args: readonly string[], env: Environment): void {
 
 function withoutSubcommand({ args }: Parsed, path: string, help: string, env: Environment): void {
   if (args.length > 0) throw new CommandError(`unknown command ${JSON.stringify(args.join(" "))}\nSee '${path} -h' for help and examples`);
-  env.complain(help);
+  env.printErr(help);
   throw new CommandError("", 1);
 }
 
@@ -113,18 +113,18 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
   const flags = values as Call["flags"]; // parseFlags parsed them with these definitions
   const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) => (own.includes(name) ? [[name, flag.initial]] : []));
   const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>; // only these names are used below
-  const context = choose(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);
+  const context = resolveContext(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);
   const server = new Server(env.connect(context), {
     address: context.server,
     headers: headersOf(context, global),
     timeout_ms: timeoutOf(global["request-timeout"]),
     signal: env.signal,
-    warn: (text) => env.complain(`Warning: ${text}\n`),
+    warn: (text) => env.printErr(`Warning: ${text}\n`),
   });
-  const remembered = env.memory.get(KINDS + context.server) as Kind[] | undefined; // only the line below writes it
+  const remembered = env.cache.get(KINDS + context.server) as Kind[] | undefined; // only the line below writes it
   const kinds = new Kinds(async () => {
     const all = await discover(server);
-    env.memory.set(KINDS + context.server, all);
+    env.cache.set(KINDS + context.server, all);
     return all;
   }, remembered);
   return {
@@ -133,6 +133,6 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
     given: (name) => given.has(name),
     help: () => helpOf(path, command),
     print: (text) => env.print(text),
-    complain: (text) => env.complain(text),
+    printErr: (text) => env.printErr(text),
   };
 }

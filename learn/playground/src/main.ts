@@ -6,9 +6,9 @@ import type { SavedCluster } from "./dashboard/saved.ts";
 import { streamTo } from "./dashboard/stream.ts";
 import { openTerminal } from "./dashboard/terminal.ts";
 import type { LabFiles } from "./labs/classroom.ts";
-import { browserKeeper, type DatabaseFactory } from "./labs/indexeddb-storage.ts";
+import { type DatabaseFactory, indexedDbStorage } from "./labs/indexeddb-storage.ts";
 import { labsOf } from "./labs/open-labs.ts";
-import { Tempo } from "./pacer.ts";
+import { Pacer } from "./pacer.ts";
 import { unpack } from "./scenario/packed.ts";
 import { readScenario, type Scenario } from "./scenario/scenario.ts";
 
@@ -31,49 +31,49 @@ const randomKey = () => crypto.getRandomValues(new Uint8Array(32));
 
 async function begin({ scenario: text, saved: packed, labs }: Begin): Promise<(message: ToWorker) => void> {
   const saved = packed ? (JSON.parse(await unpack(packed, "gzip")) as SavedCluster) : undefined;
-  const tell = (problem: Error) => scope.postMessage({ kind: "scenario", problem: problem.message });
+  const reportError = (problem: Error) => scope.postMessage({ kind: "scenario", problem: problem.message });
   const scenario = await readScenario(text ?? "{}").catch((error: Error): Scenario => {
-    tell(error);
+    reportError(error);
     return {};
   });
   if (saved?.lab) scope.postMessage({ kind: "scenario", isInLab: true });
   if (scenario.question) scope.postMessage({ kind: "scenario", question: scenario.question });
   const seed = new DataView(crypto.getRandomValues(new Uint8Array(4)).buffer).getUint32(0);
   const first = saved?.speed ?? scenario.speed ?? 1;
-  let tempo: Tempo | undefined;
-  const opened = openCluster({ scenario, saved, seed, now_ms: Date.now(), speed: () => tempo?.speed ?? first });
-  tempo = new Tempo(opened.simulator, realTime);
-  tempo.speed = first;
-  opened.happened.catch(tell);
-  return follow(opened, tempo, labs);
+  let pacer: Pacer | undefined;
+  const opened = openCluster({ scenario, saved, seed, now_ms: Date.now(), speed: () => pacer?.speed ?? first });
+  pacer = new Pacer(opened.simulator, realTime);
+  pacer.speed = first;
+  opened.happened.catch(reportError);
+  return serveDashboard(opened, pacer, labs);
 }
 
 /** Runs the simulated clock. Returns the handler of the dashboard's messages. */
-function follow({ simulator, site, answers }: Opened, tempo: Tempo, labs: string): (message: ToWorker) => void {
-  const tellTime = () => {
-    const { speed, reached } = tempo;
+function serveDashboard({ simulator, playground, handlers }: Opened, pacer: Pacer, labs: string): (message: ToWorker) => void {
+  const postTime = () => {
+    const { speed, reached } = pacer;
     scope.postMessage({ kind: "time", now: simulator.epoch_ms + simulator.now_ms, speed, reached });
   };
-  tellTime();
-  setInterval(tellTime, TIME_MS);
-  void tempo.run(new AbortController().signal);
+  postTime();
+  setInterval(postTime, TIME_MS);
+  void pacer.run(new AbortController().signal);
   const files = async (): Promise<LabFiles> => (await fetch(labs)).json() as Promise<LabFiles>;
   const receive = serve(
     {
-      answers,
+      handlers,
       sockets: {
-        stream: (socket) => streamTo(socket, site.observation, realTime.pause),
-        labs: labsOf(site, { files, keeper: browserKeeper(scope.indexedDB), randomKey }),
-        terminal: (socket, query) => openTerminal(site, socket, query),
+        stream: (socket) => streamTo(socket, playground.observation, realTime.pause),
+        labs: labsOf(playground, { files, storage: indexedDbStorage(scope.indexedDB), randomKey }),
+        terminal: (socket, query) => openTerminal(playground, socket, query),
       },
     },
     (message) => scope.postMessage(message),
   );
   return (message) => {
-    if (message.kind === "visible") return void (tempo.isStopped = !message.isVisible);
+    if (message.kind === "visible") return void (pacer.isStopped = !message.isVisible);
     if (message.kind !== "speed") return receive(message);
-    tempo.speed = message.speed;
-    tellTime();
+    pacer.speed = message.speed;
+    postTime();
   };
 }
 

@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Simulator } from "@flotilla/etcd/virtual";
-import { Tempo } from "./pacer.ts";
+import { Pacer } from "./pacer.ts";
 
 interface Given {
   /** The real time that each 100 ms of simulated time costs. */
   busy_ms?: number;
   /** Called after five seconds. */
-  change?: (tempo: Tempo) => void;
+  change?: (pacer: Pacer) => void;
 }
 
 /** Runs a cluster for ten seconds of real time. */
-async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Given = {}): Promise<{ passed_ms: number; tempo: Tempo }> {
+async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Given = {}): Promise<{ passed_ms: number; tempo: Pacer }> {
   const simulator = new Simulator(1);
   const stop = new AbortController();
   let real_ms = 0;
-  const tempo = new Tempo(simulator, {
+  const pacer = new Pacer(simulator, {
     now_ms: () => real_ms,
     async pause(ms) {
-      if (real_ms < 5000 && real_ms + ms >= 5000) change(tempo);
+      if (real_ms < 5000 && real_ms + ms >= 5000) change(pacer);
       real_ms += ms;
       if (real_ms >= 10_000) stop.abort();
     },
@@ -28,9 +28,9 @@ async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Giv
     simulator.after(100, work);
   };
   if (busy_ms > 0) work();
-  tempo.speed = speed;
-  await tempo.run(stop.signal);
-  return { passed_ms: simulator.now_ms, tempo };
+  pacer.speed = speed;
+  await pacer.run(stop.signal);
+  return { passed_ms: simulator.now_ms, tempo: pacer };
 }
 
 /** A new cluster's startup is fast-forwarded at any speed. */
@@ -41,19 +41,19 @@ test("simulated time advances at the chosen speed", async () => {
     const ratio = ((await tenSeconds(speed)).passed_ms - START_MS) / (10_000 * speed);
     assert.ok(ratio > 0.97 && ratio <= 1.01, `${ratio} at ${speed}×`);
   }
-  const { passed_ms: slowed } = await tenSeconds(10, { change: (tempo) => (tempo.speed = 0.1) });
+  const { passed_ms: slowed } = await tenSeconds(10, { change: (pacer) => (pacer.speed = 0.1) });
   assert.ok(slowed > 50_000 && slowed < 51_500, `${slowed}`);
 });
 
 test("simulated time stops while the tab is hidden", async () => {
-  const { passed_ms: until } = await tenSeconds(1, { change: (tempo) => (tempo.isStopped = true) });
+  const { passed_ms: until } = await tenSeconds(1, { change: (pacer) => (pacer.isStopped = true) });
   assert.ok(until > 5000 && until < 5500, `${until}`);
 });
 
 test("the actual speed is measured, and a busy browser only slows the cluster down", async () => {
   // Each second in the cluster takes the browser 100 ms, so it can't be faster than 10 times.
-  const { tempo } = await tenSeconds(100, { busy_ms: 10 });
-  assert.ok(tempo.reached > 9 && tempo.reached <= 10.5, `${tempo.reached}`);
-  tempo.speed = 2;
-  assert.equal(tempo.reached, 2, "it isn't measured yet");
+  const { tempo: pacer } = await tenSeconds(100, { busy_ms: 10 });
+  assert.ok(pacer.reached > 9 && pacer.reached <= 10.5, `${pacer.reached}`);
+  pacer.speed = 2;
+  assert.equal(pacer.reached, 2, "it isn't measured yet");
 });

@@ -17,7 +17,7 @@ export interface RealTime {
 }
 
 /** Advances a cluster's simulated time at a multiple of real time. */
-export class Tempo {
+export class Pacer {
   /** Whether the clock is stopped. */
   isStopped = false;
   private readonly simulator: Simulator;

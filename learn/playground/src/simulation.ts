@@ -7,4 +7,4 @@ export { scheduler } from "./components/scheduler.ts";
 export { hollowContainers } from "./runtime/hollow.ts";
 export { type ContainerObserver, type PodIdentity, SimulatedRuntime } from "./runtime/runtime.ts";
 export { SimProcess } from "./virtual/process.ts";
-export { Machine, type Program } from "./virtual/supervisor.ts";
+export { type Program, Supervisor } from "./virtual/supervisor.ts";

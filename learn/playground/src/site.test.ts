@@ -12,7 +12,7 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { DEPLOYMENT } from "./testing/deployment.ts";
-import { serveFolder } from "./testing/serve.ts";
+import { serveDirectory } from "./testing/serve.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const LIMIT_BYTES = 1_000_000;
@@ -31,18 +31,18 @@ const SIGNING_REQUEST = {
   spec: { request: btoa(REQUEST_PEM), signerName: "example.com/users", usages: ["client auth"] },
 };
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-site-"));
-let site: Awaited<ReturnType<typeof serveFolder>>;
+const dir = mkdtempSync(join(tmpdir(), "flotilla-site-"));
+let playground: Awaited<ReturnType<typeof serveDirectory>>;
 let browser: Browser;
 before(async () => {
-  buildSite(folder);
-  site = await serveFolder(folder, "/below/");
+  buildSite(dir);
+  playground = await serveDirectory(dir, "/below/");
   browser = await launchBrowser();
 });
 after(async () => {
   await browser?.close();
-  site?.close();
-  rmSync(folder, { recursive: true, force: true });
+  playground?.close();
+  rmSync(dir, { recursive: true, force: true });
 });
 
 /** Simulates a browser without service workers. Caching the playground costs a third as much CPU time as starting the cluster. */
@@ -62,9 +62,9 @@ async function open(path = "", options: BrowserContextOptions = {}): Promise<{ p
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on(
     "request",
-    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(site.address) || complaints.push(request.url()),
+    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(playground.address) || complaints.push(request.url()),
   );
-  await page.goto(site.address + path);
+  await page.goto(playground.address + path);
   return { page, complaints };
 }
 
@@ -82,8 +82,8 @@ async function leaderOn(page: Page): Promise<string> {
 }
 
 test("the playground's scripts total less than 1 MB", () => {
-  const scripts = readdirSync(join(folder, "assets")).filter((name) => name.endsWith(".js.br"));
-  const bytes = scripts.reduce((sum, name) => sum + statSync(join(folder, "assets", name)).size, 0);
+  const scripts = readdirSync(join(dir, "assets")).filter((name) => name.endsWith(".js.br"));
+  const bytes = scripts.reduce((sum, name) => sum + statSync(join(dir, "assets", name)).size, 0);
   assert.ok(scripts.length > 0 && bytes < LIMIT_BYTES, `${bytes} bytes`);
 });
 
@@ -190,8 +190,8 @@ test("a link restores a question and faults, and a saved file resumes without a 
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("button", { name: "Create link" }).click();
   const link = await page.getByRole("textbox", { name: "Share" }).inputValue();
-  assert.match(link, new RegExp(`^${site.address}#scenario=[\\w-]{20,200}$`));
-  const files = ["first", "second"].map((name) => join(folder, `${name}.html`));
+  assert.match(link, new RegExp(`^${playground.address}#scenario=[\\w-]{20,200}$`));
+  const files = ["first", "second"].map((name) => join(dir, `${name}.html`));
   for (const file of files) {
     const saving = page.waitForEvent("download");
     await page.getByRole("link", { name: "Save as a file" }).click();
@@ -214,7 +214,7 @@ test("two tabs are independent", async () => {
   const { page: first, complaints } = await open();
   const second = await first.context().newPage();
   second.setDefaultTimeout(LIMIT_MS);
-  await second.goto(site.address);
+  await second.goto(playground.address);
   for (const page of [first, second]) {
     await shows(page, ".headline", /3\/3 members healthy/);
     await page.getByRole("button", { name: "Labs" }).click();
@@ -233,7 +233,7 @@ test("after the first visit, the playground works offline", async () => {
   const { page } = await open("", { serviceWorkers: "allow" });
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
-  await page.goto(`${site.address}example.html`);
+  await page.goto(`${playground.address}example.html`);
   await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
   await page.context().close();
 });
@@ -245,7 +245,7 @@ test("all pages are accessible by keyboard and screen reader", async () => {
   await page.getByRole("button", { name: "Create link" }).click();
   await page.getByRole("textbox", { name: "Share" }).waitFor();
   assert.deepEqual(await barriersIn(page), []);
-  await page.goto(`${site.address}example.html`);
+  await page.goto(`${playground.address}example.html`);
   assert.deepEqual(await barriersIn(page), []);
   await page.context().close();
 });
@@ -266,7 +266,7 @@ test("a seeded scenario reaches the same states in the browser as with `npm run 
   });
   const { page } = await open("THIRD_PARTY_NOTICES.txt");
   await page.addInitScript(KEEP_WORKERS);
-  await page.goto(`${site.address}#scenario=${encodeURIComponent(scenario)}`);
+  await page.goto(`${playground.address}#scenario=${encodeURIComponent(scenario)}`);
   let states: string[] = [];
   await eventually(
     "20 seconds have passed",

@@ -12,17 +12,17 @@ export class File {
 }
 
 /** An in-memory directory. Several trees can share one, as containers share a volume. */
-export class Folder {
-  readonly entries: Map<string, File | Folder>;
+export class Directory {
+  readonly entries: Map<string, File | Directory>;
 
-  constructor(entries: Folder["entries"] = new Map()) {
+  constructor(entries: Directory["entries"] = new Map()) {
     this.entries = entries;
   }
 }
 
 /** A file or directory that is mounted into a container, such as a volume. */
 export interface Mount {
-  readonly entry: File | Folder;
+  readonly entry: File | Directory;
   readonly readOnly: boolean;
 }
 
@@ -38,21 +38,21 @@ export class FileError extends Error {
 }
 
 /** Returns the normalized absolute path. */
-export const absolute = (path: string, folder = "/"): string =>
-  normalize(path.startsWith("/") ? path : join("/", folder, path)).replace(/(.)\/$/, "$1");
+export const absolute = (path: string, dir = "/"): string =>
+  normalize(path.startsWith("/") ? path : join("/", dir, path)).replace(/(.)\/$/, "$1");
 
 /** The file system of a node or a container. All paths are absolute. */
 export class FileTree {
-  readonly root: Folder;
+  readonly root: Directory;
   private mounts: ReadonlyMap<string, Mount> = new Map();
 
-  constructor(root = new Folder()) {
+  constructor(root = new Directory()) {
     this.root = root;
   }
 
-  find(path: string): File | Folder | undefined {
-    let at: File | Folder | undefined = this.root;
-    for (const part of partsOf(path)) at = at instanceof Folder ? at.entries.get(part) : undefined;
+  find(path: string): File | Directory | undefined {
+    let at: File | Directory | undefined = this.root;
+    for (const part of partsOf(path)) at = at instanceof Directory ? at.entries.get(part) : undefined;
     return at;
   }
 
@@ -60,7 +60,7 @@ export class FileTree {
   read(path: string): string {
     const found = this.find(path);
     if (!found) throw new FileError(path, "No such file or directory");
-    if (found instanceof Folder) throw new FileError(path, "Is a directory");
+    if (found instanceof Directory) throw new FileError(path, "Is a directory");
     return found.text;
   }
 
@@ -68,9 +68,9 @@ export class FileTree {
   write(path: string, text: string): void {
     if (path === "/dev/null") return;
     const known = this.find(path);
-    if (known instanceof Folder) throw new FileError(path, "Is a directory");
+    if (known instanceof Directory) throw new FileError(path, "Is a directory");
     if (!known) return this.replace(path, new File(text));
-    this.place(path);
+    this.writableParent(path);
     known.text = text;
   }
 
@@ -80,14 +80,14 @@ export class FileTree {
   }
 
   /** Replaces the entry at this path. @throws FileError if the parent directory is missing or read-only */
-  replace(path: string, entry: File | Folder): void {
-    const { folder, name } = this.place(path);
-    folder.entries.set(name, entry);
+  replace(path: string, entry: File | Directory): void {
+    const { mkdirAll: dir, name } = this.writableParent(path);
+    dir.entries.set(name, entry);
   }
 
   /** Like `replace`, but creates missing parent directories. @throws FileError */
-  put(path: string, entry: File | Folder): void {
-    this.folder(dirname(absolute(path)));
+  put(path: string, entry: File | Directory): void {
+    this.mkdirAll(dirname(absolute(path)));
     this.replace(path, entry);
   }
 
@@ -98,13 +98,13 @@ export class FileTree {
   }
 
   /** Returns a directory, creating it and its parents if needed, like `mkdir -p`. @throws FileError */
-  folder(path: string): Folder {
+  mkdirAll(path: string): Directory {
     let at = this.root;
     for (const part of partsOf(path)) {
       const next = at.entries.get(part);
       if (next instanceof File) throw new FileError(path, "Not a directory");
       if (!next && this.isReadOnly(path)) throw new FileError(path, "Read-only file system");
-      const made = next ?? new Folder();
+      const made = next ?? new Directory();
       at.entries.set(part, made);
       at = made;
     }
@@ -114,8 +114,8 @@ export class FileTree {
   /** @throws FileError if it doesn't exist or is read-only */
   remove(path: string): void {
     if (!this.find(path)) throw new FileError(path, "No such file or directory");
-    const { folder, name } = this.place(path);
-    folder.entries.delete(name);
+    const { mkdirAll: dir, name } = this.writableParent(path);
+    dir.entries.delete(name);
   }
 
   /** Returns the sorted paths that match a glob such as "/data/*.txt". */
@@ -124,23 +124,23 @@ export class FileTree {
     for (const part of partsOf(pattern)) {
       const wanted = patternOf(part);
       found = found.flatMap((path) => {
-        const folder = this.find(path);
-        if (!(folder instanceof Folder)) return [];
-        const names = [...folder.entries.keys()].filter((name) => wanted.test(name) && (part.startsWith(".") || !name.startsWith(".")));
+        const dir = this.find(path);
+        if (!(dir instanceof Directory)) return [];
+        const names = [...dir.entries.keys()].filter((name) => wanted.test(name) && (part.startsWith(".") || !name.startsWith(".")));
         return names.sort().map((name) => `${path}/${name}`);
       });
     }
     return found;
   }
 
-  private place(path: string): { folder: Folder; name: string } {
+  private writableParent(path: string): { mkdirAll: Directory; name: string } {
     const parts = partsOf(path);
     const name = parts.pop() ?? "";
-    const folder = this.find(`/${parts.join("/")}`);
-    if (!folder) throw new FileError(path, "No such file or directory");
-    if (folder instanceof File) throw new FileError(path, "Not a directory");
+    const dir = this.find(`/${parts.join("/")}`);
+    if (!dir) throw new FileError(path, "No such file or directory");
+    if (dir instanceof File) throw new FileError(path, "Not a directory");
     if (this.isReadOnly(path)) throw new FileError(path, "Read-only file system");
-    return { folder, name };
+    return { mkdirAll: dir, name };
   }
 
   private isReadOnly(path: string): boolean {

@@ -1,9 +1,9 @@
 // A POSIX shell, its utilities and its line editor, on a file system in memory.
-export { absolute, File, FileError, FileTree, Folder, type Mount } from "./files.ts";
+export { absolute, Directory, File, FileError, FileTree, type Mount } from "./files.ts";
 export { Process, Processes, type Program, type Streams, type System } from "./process.ts";
 export { PROGRAMS, shellOf } from "./programs/index.ts";
 export { optionsOf, UsageError } from "./programs/options.ts";
-export { loadFolder, type SavedFolder, saveFolder } from "./saved-folder.ts";
+export { loadDirectory, type SavedDirectory, saveDirectory } from "./saved-directory.ts";
 export { globOf } from "./script/expand.ts";
 export { Input, type Output } from "./streams.ts";
 export { InteractiveShell } from "./terminal/interactive-shell.ts";

@@ -7,8 +7,8 @@ export const SIGNALS = { HUP: 1, INT: 2, QUIT: 3, KILL: 9, PIPE: 13, TERM: 15 } 
 export type Signal = keyof typeof SIGNALS;
 
 /** Thrown inside a process that has been killed. */
-export class Ended extends Error {
-  override name = "Ended";
+export class TerminatedError extends Error {
+  override name = "TerminatedError";
   readonly code: number;
 
   constructor(code: number) {
@@ -56,35 +56,35 @@ export interface ProcessOptions extends Streams {
   /** The command name and arguments (argv). */
   readonly words: readonly string[];
   readonly variables: ReadonlyMap<string, string>;
-  readonly folder: string;
+  readonly dir: string;
 }
 
 /** A running program. */
 export class Process {
   readonly system: System;
-  readonly number: number;
+  readonly pid: number;
   words: readonly string[];
   variables: ReadonlyMap<string, string>;
-  folder: string;
+  dir: string;
   input: Input;
   output: Output;
   errors: Output;
   readonly startedAt_ms: number;
   /** Signal handlers. A signal without a handler terminates the process. */
   readonly traps = new Map<Signal, () => void>();
-  private readonly ending = new AbortController();
-  private readonly closing: (() => void)[] = [];
+  private readonly killed = new AbortController();
+  private readonly cleanups: (() => void)[] = [];
 
-  constructor({ system, words, variables, folder, input, output, errors }: ProcessOptions) {
+  constructor({ system, words, variables, dir, input, output, errors }: ProcessOptions) {
     this.system = system;
     this.words = words;
     this.variables = variables;
-    this.folder = folder;
+    this.dir = dir;
     this.input = input;
     this.output = output;
     this.errors = errors;
     this.startedAt_ms = system.clock.now();
-    this.number = system.processes.add(this);
+    this.pid = system.processes.add(this);
   }
 
   get args(): readonly string[] {
@@ -93,32 +93,32 @@ export class Process {
 
   /** Aborts when the process is killed. */
   get signal(): AbortSignal {
-    return this.ending.signal;
+    return this.killed.signal;
   }
 
   /** Registers a cleanup function that runs when the process exits for any reason. */
-  whenOver(close: () => void): void {
-    this.closing.push(close);
+  onExit(close: () => void): void {
+    this.cleanups.push(close);
   }
 
   /** Runs the process to completion, removes it from the process table, and returns its exit code. */
   async run(work: () => number | Promise<number>): Promise<number> {
     try {
-      return await this.unlessEnded(Promise.resolve().then(work));
+      return await this.unlessKilled(Promise.resolve().then(work));
     } catch (error) {
-      if (error instanceof Ended) return error.code;
+      if (error instanceof TerminatedError) return error.code;
       const { message, path } = error as Error & { path?: string };
       this.errors.write(`${this.words[0]}: ${error instanceof FileError ? `can't open '${path}': ` : ""}${message}\n`);
       return 1;
     } finally {
-      this.system.processes.delete(this.number);
-      for (const close of this.closing) close();
+      this.system.processes.delete(this.pid);
+      for (const close of this.cleanups) close();
     }
   }
 
   /** Resolves a path against the working directory. */
   path(name: string): string {
-    return absolute(name, this.folder);
+    return absolute(name, this.dir);
   }
 
   /** @throws FileError with the name as the user has written it */
@@ -134,16 +134,16 @@ export class Process {
     const trap = this.traps.get(signal);
     if (trap && signal !== "KILL") return trap();
     // As on Linux, PID 1 ignores signals for which it has no handler, so that it isn't killed by accident.
-    if (this.number !== 1) this.end(128 + SIGNALS[signal]);
+    if (this.pid !== 1) this.kill(128 + SIGNALS[signal]);
   }
 
   /** Kills the process with this exit code. */
-  end(code: number): void {
-    this.ending.abort(new Ended(code));
+  kill(code: number): void {
+    this.killed.abort(new TerminatedError(code));
   }
 
   /** Awaits a promise. @throws TerminatedError as soon as the process is killed */
-  unlessEnded<T>(work: Promise<T>): Promise<T> {
+  unlessKilled<T>(work: Promise<T>): Promise<T> {
     return raceAbort(this.signal, work);
   }
 
@@ -153,6 +153,6 @@ export class Process {
     const over = new Promise<void>((resolve) => {
       timer = this.system.clock.setTimeout(resolve, delay_ms);
     });
-    await this.unlessEnded(over).finally(() => timer?.cancel());
+    await this.unlessKilled(over).finally(() => timer?.cancel());
   }
 }

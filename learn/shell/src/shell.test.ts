@@ -14,11 +14,11 @@ async function run(script: string, input = ""): Promise<string> {
     ...{ clock, random: seededRandom(1), hostname: "box", files: new FileTree(), processes: new Processes() },
     program: (name) => PROGRAMS.find(({ names }) => names.includes(name)),
   };
-  system.files.folder("/tmp");
+  system.files.mkdirAll("/tmp");
   let text = "";
   const output = { write: (more: string) => void (text += more) };
   const process = new Process({
-    ...{ system, words: ["sh"], variables: new Map([["HOME", "/"]]), folder: "/tmp" },
+    ...{ system, words: ["sh"], variables: new Map([["HOME", "/"]]), dir: "/tmp" },
     ...{ input: Input.of(input), output, errors: output },
   });
   let code: number | undefined;

@@ -2,13 +2,13 @@ export interface Output {
   write(text: string): void;
 }
 
-export const NOWHERE: Output = { write() {} };
+export const DISCARD: Output = { write() {} };
 
 /** A program's stdin. Several programs can read from it in turn, as in `while read line`. */
 export class Input {
   private readonly source: AsyncIterator<string>;
   private rest = "";
-  private ended = false;
+  private isEof = false;
 
   constructor(source: AsyncIterator<string>) {
     this.source = source;
@@ -32,7 +32,7 @@ export class Input {
 
   /** Returns a line including its newline, or undefined at EOF. */
   async line(): Promise<string | undefined> {
-    while (!this.rest.includes("\n") && !this.ended) await this.more();
+    while (!this.rest.includes("\n") && !this.isEof) await this.more();
     const end = this.rest.indexOf("\n");
     const line = end < 0 ? this.rest : this.rest.slice(0, end + 1);
     this.rest = this.rest.slice(line.length);
@@ -40,14 +40,14 @@ export class Input {
   }
 
   async all(): Promise<string> {
-    while (!this.ended) await this.more();
+    while (!this.isEof) await this.more();
     return (await this.read()) ?? "";
   }
 
   private async more(): Promise<void> {
-    if (this.ended) return;
+    if (this.isEof) return;
     const { done, value } = await this.source.next();
-    if (done) this.ended = true;
+    if (done) this.isEof = true;
     else this.rest += value;
   }
 }

@@ -30,7 +30,7 @@ for (const browser of ["chromium", "firefox"] as const)
       after(() => tab?.close());
       test("each solution completes its lab", async (t) => {
         assert.notEqual(labs.length, 0);
-        for (const lab of labs) await t.test(lab, async () => assert.equal(await tab.ask(lab), ""));
+        for (const lab of labs) await t.test(lab, async () => assert.equal(await tab.request(lab), ""));
       });
     });
 
@@ -40,7 +40,7 @@ for (const browser of ["chromium", "firefox"] as const)
         tab = await openWorkerTab(browser, RUNS_COMMANDS);
       });
       after(() => tab?.close());
-      const run = async (given: GivenCommand) => JSON.parse(await tab.ask(JSON.stringify(given))) as CommandOutput;
+      const run = async (given: GivenCommand) => JSON.parse(await tab.request(JSON.stringify(given))) as CommandOutput;
       for (const session of sessions) test(session, async (t) => t.diagnostic(`${await playSession(session, run)} steps print the same`));
     });
   });

@@ -10,7 +10,7 @@ import { barriersIn } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
 import { buildSiteWithDocs } from "@flotilla/testing/programs.ts";
-import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { openTab, type Tab } from "../../../learn/playground/src/testing/tab.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -49,7 +49,7 @@ const STATES = `new Promise((resolve) => {
 })`;
 
 test("the documentation has no accessibility violations", async (t) => {
-  const site = await serveFolder(folder, "/below/");
+  const site = await serveDirectory(folder, "/below/");
   t.after(() => site.close());
   const browser = await launchBrowser();
   t.after(() => browser.close());
@@ -76,9 +76,9 @@ const SEARCH = `(() => {
 for (const browser of ["chromium", "firefox"] as const)
   describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
     let tab: Tab;
-    let site: Awaited<ReturnType<typeof serveFolder>>;
+    let site: Awaited<ReturnType<typeof serveDirectory>>;
     before(async () => {
-      site = await serveFolder(folder, "/below/");
+      site = await serveDirectory(folder, "/below/");
       tab = await openTab(browser);
     });
     after(async () => {

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
-import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { openTab } from "../../../learn/playground/src/testing/tab.ts";
 
 test("the playground's cluster starts in Firefox", { skip: noFirefox }, async (t) => {
@@ -15,7 +15,7 @@ test("the playground's cluster starts in Firefox", { skip: noFirefox }, async (t
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   buildSite(directory);
   assert.match(readFileSync(join(directory, "THIRD_PARTY_NOTICES.txt"), "utf8"), /^preact .*^yaml /ms);
-  const site = await serveFolder(directory, "/below/");
+  const site = await serveDirectory(directory, "/below/");
   t.after(() => site.close());
   const tab = await openTab("firefox");
   t.after(() => tab.close());

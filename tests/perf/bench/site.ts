@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { median, round } from "./measure.ts";
 import { firstPicture_ms, marked_ms, smoothness } from "./pictures.ts";
 
@@ -46,7 +46,7 @@ const MARK_READY = `
 export default async function bench([openings = "5"]: string[] = []): Promise<Record<string, unknown>> {
   const folder = mkdtempSync(join(tmpdir(), "flotilla-bench-site-"));
   buildSite(folder);
-  const site = await serveFolder(folder);
+  const site = await serveDirectory(folder);
   const browser = await launchBrowser();
   try {
     return {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { buildSite } from "@flotilla/testing/programs.ts";
-import { serveFolder } from "../../../learn/playground/src/testing/serve.ts";
+import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { busyHour } from "./tab/busy-hour.ts";
 import { growthOf, type Look } from "./tab/flat.ts";
 import { openChromium, openFirefox } from "./tab/tabs.ts";
@@ -31,7 +31,7 @@ export default async function soak(argv: string[]): Promise<number> {
   const minutes = Number(values.minutes);
   const folder = mkdtempSync(join(tmpdir(), "flotilla-soak-tab-"));
   buildSite(folder);
-  const site = await serveFolder(folder);
+  const site = await serveDirectory(folder);
   const tab = await (values.firefox ? openFirefox : openChromium)();
   try {
     const begun_ms = Date.now();

@@ -6,9 +6,9 @@ import {
   controllerManager,
   hollowContainers,
   kubelet,
-  Machine,
   type Program,
   SimulatedRuntime,
+  Supervisor,
   scheduler,
 } from "@flotilla/playground/simulation";
 
@@ -38,7 +38,7 @@ export class MemoryCluster {
     });
     const nodes = ["cp1", "worker1"];
     const server = apiServer({
-      ...{ address: "10.0.0.1", store: [member.url], nodes, tamper() {}, onWrong() {} },
+      ...{ address: "10.0.0.1", etcdServers: [member.url], nodes, tamper() {}, onWrong() {} },
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const ports = { clock, random: simulator.random, log: silent, metrics };
@@ -47,7 +47,7 @@ export class MemoryCluster {
         this.http.on("upgrade", (request, socket, head) => void front.upgrade(request, socket, head));
       },
     });
-    const machine = (name: string, program: Program) => new Machine(simulator, network, name, program);
+    const machine = (name: string, program: Program) => new Supervisor(simulator, network, name, program);
     const api = machine("api", server);
     const kubelets = nodes.map((node, at) => {
       const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator) });

@@ -80,6 +80,6 @@ const filesOf = (files: Map<string, string>): Files => ({
   async write(path, content) {
     files.set(path, typeof content === "string" ? content : new TextDecoder().decode(content));
   },
-  async folder() {},
+  async mkdirAll() {},
   list: async () => undefined,
 });

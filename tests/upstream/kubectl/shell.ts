@@ -81,7 +81,7 @@ export async function runCommand(
       print(text) {
         if (!marks.includes(">/dev/null")) last += typeof text === "string" ? text : decoder.decode(text);
       },
-      complain(text) {
+      printErr(text) {
         if (!marks.includes("2>/dev/null")) last += text;
       },
     });

@@ -72,7 +72,7 @@ export function ordinaryPods(
     const id = idOf(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
     if (pod.spec?.hostNetwork) throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
-    return { id, place: locatePod(pod) };
+    return { id, podRef: locatePod(pod) };
   });
 }
 

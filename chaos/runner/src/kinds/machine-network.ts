@@ -1,4 +1,5 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { assert } from "@flotilla/base";
 import type { Fault, Flow } from "@flotilla/rpc/control";
 import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, shareRule } from "./network/packets.ts";
 import { choice, described, object, texts } from "./schema.ts";
@@ -28,7 +29,13 @@ export const NETWORK_ACTIONS = [
   "network-bandwidth",
 ] as const;
 
-const fieldsOf = (field: string): Record<string, JsonSchema> => (PACKET_FIELDS[field]?.["properties"] ?? {}) as Record<string, JsonSchema>;
+/** Returns the schema of a NetworkChaos field, such as `delay.latency`. */
+function packetField(group: string, name: string): JsonSchema {
+  const schema = (PACKET_FIELDS[group]?.["properties"] as Record<string, JsonSchema> | undefined)?.[name];
+  assert(schema, `NetworkChaos has the field ${group}.${name}`);
+  return schema;
+}
+
 const where = {
   address: described("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
   direction: described("Whether the fault affects packets to those nodes, from them, or both.", {
@@ -36,15 +43,14 @@ const where = {
     default: "both",
   }),
 };
-const share = { ...where, percent: fieldsOf("loss")["loss"]!, correlation: fieldsOf("loss")["correlation"]! };
-const { latency, jitter, correlation } = fieldsOf("delay");
-const { rate, limit, buffer } = fieldsOf("bandwidth");
+const share = { ...where, percent: packetField("loss", "loss"), correlation: packetField("loss", "correlation") };
+const packetFields = (group: string, names: string[]) => Object.fromEntries(names.map((name) => [name, packetField(group, name)]));
 
 export const NETWORK_FIELDS: Record<string, JsonSchema> = {
   "network-partition": described("Drops all packets between nodes.", object(where, ["address"])),
   "network-delay": described(
     "Delays packets between nodes.",
-    object({ ...where, latency: latency!, jitter: jitter!, correlation: correlation! }, ["latency"], [LATENCY_RULE]),
+    object({ ...where, ...packetFields("delay", ["latency", "jitter", "correlation"]) }, ["latency"], [LATENCY_RULE]),
   ),
   "network-loss": described("Drops a percentage of the packets between nodes.", object(share, ["percent"], [shareRule("percent")])),
   "network-duplicate": described(
@@ -54,7 +60,7 @@ export const NETWORK_FIELDS: Record<string, JsonSchema> = {
   "network-corrupt": described("Corrupts a percentage of the packets between nodes.", object(share, ["percent"], [shareRule("percent")])),
   "network-bandwidth": described(
     "Limits the bandwidth between nodes.",
-    object({ ...where, rate: rate!, limit: limit!, buffer: buffer! }, ["rate"]),
+    object({ ...where, ...packetFields("bandwidth", ["rate", "limit", "buffer"]) }, ["rate"]),
   ),
 };
 
@@ -84,7 +90,8 @@ export function networkFault(
   name: string,
   chosen: readonly string[],
 ): Fault {
-  const effect = spec[action]!;
+  const effect = spec[action];
+  assert(effect, "a validated spec has the field of its action");
   const others = effect.address?.filter((other) => other !== name) ?? [""];
   const flow = (from: string, to: string): Flow => ({ from, to, fromPorts: [], toPorts: [] });
   const out = effect.direction === "from" ? [] : others.map((other) => flow(name, other));

@@ -168,5 +168,5 @@ export function choose<T>(found: readonly T[], { mode, value = "0" }: Choice, ra
     "random-max-percent": () => percent(randomInt(random, Number(value) + 1)),
   };
   const count = Math.min(counts[mode](), rest.length);
-  return Array.from({ length: count }, () => rest.splice(randomInt(random, rest.length), 1)[0]!);
+  return Array.from({ length: count }).flatMap(() => rest.splice(randomInt(random, rest.length), 1));
 }

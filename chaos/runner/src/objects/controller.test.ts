@@ -34,7 +34,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
     inject: async (fault: Fault) => {
       if (refusal.message) throw new Error(refusal.message);
       const id = String(injected++);
-      const found = { id, fault, owner: "", sinceMs: 0, expiresMs: 0, struck: 1, effect: "paused it" };
+      const found = { id, fault, owner: "", sinceMs: 0, expiresMs: 0, hits: 1, effect: "paused it" };
       active.set(id, found);
       return found;
     },

@@ -58,7 +58,8 @@ export function connectControl(socket: string, clock: Clock): Control {
       if (hits === 0) throw new Error(`the fault had no effect: ${effect}`);
       return { message: effect, atMs: sinceMs };
     },
-    renew: (id, leaseMs) => channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0]!, whyEnded),
+    renew: (id, leaseMs) =>
+      channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0] ?? "lost", whyEnded),
     heal: (id) =>
       channel.call(ControlService.heal, { ids: [id] }, options).then(
         ({ faults }) => faults[0],

@@ -9,7 +9,7 @@ export interface Outcome extends Judgement {
   runs: Run[];
 }
 
-export interface RunAllDeps extends Omit<RunDeps, "random" | "say"> {
+export interface RunAllDeps extends Omit<RunDeps, "random" | "progress"> {
   /** Chooses seeds if the experiment has none. */
   random: Random;
   print: (text: string) => void;

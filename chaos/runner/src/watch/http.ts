@@ -1,4 +1,5 @@
 import { ignoreNotFound, type Service, Services } from "@flotilla/api";
+import { assert } from "@flotilla/base";
 import type { HttpTarget, ServicePort } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
@@ -55,7 +56,8 @@ export async function targetUrl(
   deps: RequestDeps,
 ): Promise<Destination> {
   if (url) return reachableUrl(url, deps);
-  const { namespace, name, path } = wanted!;
+  assert(wanted, "a validated target has a url or a service");
+  const { namespace, name, path } = wanted;
   const service = await deps.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
   return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), deps);

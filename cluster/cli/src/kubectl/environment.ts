@@ -23,13 +23,13 @@ export interface NodeSettings {
 export function nodeEnvironment({ clock, random, home, kubeconfig, editor, signal }: NodeSettings): Environment {
   const path = kubeconfig ?? join(home, ".kube/config");
   return {
-    ...{ clock, random, signal, kubeconfig: path, files: FILES, memory: new Map() },
+    ...{ clock, random, signal, kubeconfig: path, files: FILES, cache: new Map() },
     connect: (context) => connection(context, path),
     input: () => text(process.stdin),
-    keys: process.stdin,
-    ...(process.stdin.isTTY ? { terminal: { takeKeys } } : {}),
+    stdin: process.stdin,
+    ...(process.stdin.isTTY ? { terminal: { enterRawMode: takeKeys } } : {}),
     print: (output) => void process.stdout.write(output),
-    complain: (output) => void process.stderr.write(output),
+    printErr: (output) => void process.stderr.write(output),
     edit: (content) => edit(content, editor),
   };
 }
@@ -48,7 +48,7 @@ const FILES: Files = {
   read: (path) => readFile(path).catch(absent),
   write: (path, content) => writeFile(path, content),
   list: (path) => readdir(path).catch(absent),
-  folder: async (path) => void (await mkdir(path, { recursive: true })),
+  mkdirAll: async (path) => void (await mkdir(path, { recursive: true })),
   mode: async (path) => (await stat(path)).mode & 0o777,
 };
 

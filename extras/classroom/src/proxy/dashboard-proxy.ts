@@ -35,11 +35,11 @@ const TEXT = { "content-type": "text/plain; charset=utf-8" };
  */
 export class DashboardProxy {
   private readonly locator: Pick<ClusterLocator, "tokenOf" | "serverOf">;
-  private readonly usage: Pick<UsageRecorder, "note">;
+  private readonly usage: Pick<UsageRecorder, "record">;
   private readonly log: Logger;
   private readonly connections = new Map<string, number>();
 
-  constructor(locator: Pick<ClusterLocator, "tokenOf" | "serverOf">, usage: Pick<UsageRecorder, "note">, log: Logger) {
+  constructor(locator: Pick<ClusterLocator, "tokenOf" | "serverOf">, usage: Pick<UsageRecorder, "record">, log: Logger) {
     this.locator = locator;
     this.usage = usage;
     this.log = log;

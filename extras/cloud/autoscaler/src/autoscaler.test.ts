@@ -91,7 +91,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   const calls: string[] = [];
   const provider = {
     groups: async () => [{ ...pool }],
-    grow: async (id: string, delta: number) => {
+    increaseSize: async (id: string, delta: number) => {
       calls.push(`grow ${id} ${delta}`);
       pool.target += delta;
     },

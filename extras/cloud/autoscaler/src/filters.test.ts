@@ -39,7 +39,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
   const grown: string[] = [];
   const provider = {
     groups: async () => groups,
-    grow: async (id: string, delta: number) => void grown.push(`${id}+${delta}`),
+    increaseSize: async (id: string, delta: number) => void grown.push(`${id}+${delta}`),
     remove: async () => {},
     close() {},
   };

@@ -34,7 +34,7 @@ export async function applyObject(call: Call, found: Found, query: Query, dryRun
     };
   }
   let live = present;
-  if (live.metadata.annotations?.[LAST_APPLIED] === undefined) call.complain(neverApplied(found));
+  if (live.metadata.annotations?.[LAST_APPLIED] === undefined) call.printErr(neverApplied(found));
   for (let tries = 1; ; tries++) {
     const patch = patchToApply(wanted, live);
     if (Object.keys(patch).length === 0) return { object: live, outcome: "unchanged" };

@@ -80,19 +80,21 @@ export async function prune(
   report: (object: KubeObject, operation: string) => void,
 ): Promise<void> {
   const { flags, server } = call;
-  if (flags["prune-allowlist"].length === 0) call.complain(`${logHeader(call)} prune.go:71] ${DEPRECATED}\n`);
+  if (flags["prune-allowlist"].length === 0) call.printErr(`${logHeader(call)} prune.go:71] ${DEPRECATED}\n`);
   const kept = new Set(applied.map(({ metadata: { uid } }) => uid));
-  const places = kinds.filter(({ namespaced }) => namespaced).flatMap((kind) => [...namespaces].map((namespace) => ({ kind, namespace })));
+  const namespacedTargets = kinds
+    .filter(({ namespaced }) => namespaced)
+    .flatMap((kind) => [...namespaces].map((namespace) => ({ kind, namespace })));
   const global = kinds.filter(({ namespaced }) => !namespaced).map((kind) => ({ kind, namespace: undefined }));
-  for (const place of [...places, ...global]) {
-    const { found, errors } = await readAll(server, [{ type: "many", ...place, selection: { labelSelector: flags.selector } }]);
+  for (const target of [...namespacedTargets, ...global]) {
+    const { found, errors } = await readAll(server, [{ type: "many", ...target, selection: { labelSelector: flags.selector } }]);
     const old = found.filter(({ object: { metadata } }) => metadata.annotations?.[LAST_APPLIED] !== undefined && !kept.has(metadata.uid));
     try {
       if (errors.length > 0) throw errors[0];
       for (const each of old) await pruneOne(call, each, report);
     } catch (error) {
-      const { group, version, kind } = place.kind;
-      const scope = place.namespace === undefined ? "nonNamespaced" : "namespaced";
+      const { group, version, kind } = target.kind;
+      const scope = target.namespace === undefined ? "nonNamespaced" : "namespaced";
       throw new CommandError(`error pruning ${scope} object ${group}/${version}, Kind=${kind}: ${messageOf(error)}`, 1, { cause: error });
     }
   }

@@ -5,7 +5,7 @@ import type { Found } from "../objects/found.ts";
 import { patchObject } from "../objects/write.ts";
 import type { Query } from "../server/server.ts";
 
-const WAYS_OUT = `Please review the fields above--they currently have other managers. Here
+const CONFLICT_HELP = `Please review the fields above--they currently have other managers. Here
 are the ways you can resolve this warning:
 * If you intend to manage all of these fields, please re-run the apply
   command with the \`--force-conflicts\` flag.
@@ -22,6 +22,6 @@ export async function applyOnServer({ server }: Pick<Call, "server">, found: Fou
   try {
     return await patchObject(server, found, "apply", found.object, { ...query, force });
   } catch (error) {
-    throw isConflict(error) ? new CommandError(`${messageOf(error)}\n${WAYS_OUT}`) : error;
+    throw isConflict(error) ? new CommandError(`${messageOf(error)}\n${CONFLICT_HELP}`) : error;
   }
 }

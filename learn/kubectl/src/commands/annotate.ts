@@ -17,9 +17,9 @@ export const annotate = command({
     const changes = parseAnnotations(pairs);
     checkMetadataFlags(call, resources, changes, "annotation");
     await changeMetadata(call, resources, changes, {
-      place: "annotations",
+      field: "annotations",
       outcome: () => "annotated",
-      refuse: (taken) => {
+      conflictError: (taken) => {
         const all = taken.map(([key, value]) => `'${key}' already has a value (${value})`).join("; ");
         return new CommandError(`--overwrite is false but found the following declared annotation(s): ${all}`);
       },

@@ -11,7 +11,7 @@ export const apiVersions = command({
     if (args.length > 0) throw usageError(path, `unexpected arguments: [${args.join(" ")}]`);
     const names: string[] = [];
     for (const root of ["/api", "/apis"]) {
-      const { items } = await server.ask<GroupDiscoveryList>(root, { accept: ALL_GROUPS });
+      const { items } = await server.request<GroupDiscoveryList>(root, { accept: ALL_GROUPS });
       for (const { metadata, versions } of items)
         for (const { version } of versions) names.push(metadata.name ? `${metadata.name}/${version}` : version);
     }

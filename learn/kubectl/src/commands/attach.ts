@@ -28,22 +28,22 @@ export const attach = command({
   ],
   flags: FLAGS,
   async run(call) {
-    const { args, env, flags, path, print, complain } = call;
+    const { args, env, flags, path, print, printErr } = call;
     check(call);
     const found = await namedObject(call, args.join("/"));
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status, spec } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot attach a container in a completed pod; current phase is ${status.phase}`);
-    const name = containerNamed(() => containerOf(pod, flags.container, flags.quiet ? () => {} : complain));
+    const name = containerNamed(() => containerOf(pod, flags.container, flags.quiet ? () => {} : printErr));
     const isExtra = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
     const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
-    if (flags.tty && !hasTerminal && !flags.quiet) complain(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
+    if (flags.tty && !hasTerminal && !flags.quiet) printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
     const isTyped = flags.stdin && hasTerminal && env.terminal !== undefined;
     if (flags.stdin && hasTerminal && !isTyped && !flags.quiet)
-      complain("Unable to use a TTY - input is not a terminal or the right kind of file\n");
-    if (!flags.quiet) complain(WARNING);
+      printErr("Unable to use a TTY - input is not a terminal or the right kind of file\n");
+    if (!flags.quiet) printErr(WARNING);
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/attach`,
       query: { container: name, tty: isTyped || undefined },

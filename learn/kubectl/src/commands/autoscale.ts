@@ -51,7 +51,7 @@ export const autoscale = command({
       const body = flags["save-config"] ? lastApplied(made) : made;
       const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
       // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty input".
-      report(await server.ask(path, { method: "POST", body, query: writeQuery(call) }), "autoscaled");
+      report(await server.request(path, { method: "POST", body, query: writeQuery(call) }), "autoscaled");
     });
   },
 });

@@ -2,7 +2,7 @@ import type { Service } from "@flotilla/api";
 import { command } from "../command.ts";
 
 /** Services with this label are shown. */
-const IS_PART_OF_CLUSTER = "kubernetes.io/cluster-service=true";
+const CLUSTER_SERVICE_SELECTOR = "kubernetes.io/cluster-service=true";
 
 export const clusterInfo = command({
   name: "cluster-info",
@@ -11,7 +11,7 @@ export const clusterInfo = command({
   flags: {},
   async run({ server, context, namespace, print }) {
     const path = `/api/v1/namespaces/${namespace}/services`;
-    const { items = [] } = await server.ask<{ items?: Service[] }>(path, { query: { labelSelector: IS_PART_OF_CLUSTER } });
+    const { items = [] } = await server.request<{ items?: Service[] }>(path, { query: { labelSelector: CLUSTER_SERVICE_SELECTOR } });
     print(`Kubernetes control plane is running at ${context.server}\n`);
     for (const service of items)
       print(

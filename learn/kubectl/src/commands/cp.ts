@@ -1,8 +1,8 @@
 import type { Pod } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
+import { type FileSpec, parseFileSpec } from "../copy/file-spec.ts";
 import { packFiles } from "../copy/pack.ts";
-import { type Place, placeOf } from "../copy/place.ts";
 import { unpack } from "../copy/unpack.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
@@ -14,7 +14,7 @@ const FLAGS = {
   "no-preserve": bool("Don't preserve the permissions and ownership of files that are copied into a container."),
 };
 type CopyCall = Call<typeof FLAGS>;
-type Remote = Place & { readonly pod: string };
+type Remote = FileSpec & { readonly pod: string };
 
 export const cp = command({
   name: "cp",
@@ -27,7 +27,7 @@ export const cp = command({
   flags: FLAGS,
   async run(call) {
     if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
-    const [from, to] = [placeOf(call.args[0]), placeOf(call.args[1])];
+    const [from, to] = [parseFileSpec(call.args[0]), parseFileSpec(call.args[1])];
     if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);
@@ -40,30 +40,30 @@ async function copyFrom(call: CopyCall, from: Remote, to: string): Promise<void>
   const { env, path } = call;
   const pieces: Uint8Array[] = [];
   // As upstream, tar's stderr goes to stdout.
-  await runIn(call, from, ["tar", "cf", "-", from.path], { print: (piece) => pieces.push(piece), complain: call.print });
+  await runIn(call, from, ["tar", "cf", "-", from.path], { print: (piece) => pieces.push(piece), printErr: call.print });
   const instead = `${path.split(" ")[0]} exec -n ${JSON.stringify(from.namespace ?? "")} ${JSON.stringify(from.pod)} -- tar cf - ${JSON.stringify(from.path)} | tar xf -`;
-  await unpack(env.files, pieces, { from: from.path, to, instead, complain: call.complain });
+  await unpack(env.files, pieces, { from: from.path, to, instead, printErr: call.printErr });
 }
 
 async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
   const { files } = call.env;
   if (!(await files.list(from)) && !(await files.read(from))) throw new CommandError(`${from} doesn't exist in local filesystem`);
-  const isFolder = await runIn(call, to, ["test", "-d", to.path], { print() {}, complain() {} }).then(
+  const isDirectory = await runIn(call, to, ["test", "-d", to.path], { print() {}, printErr() {} }).then(
     () => true,
     () => false,
   );
-  const target = isFolder ? `${to.path.replace(/\/$/, "")}/${from.replace(/\/$/, "").split("/").at(-1)}` : to.path;
+  const target = isDirectory ? `${to.path.replace(/\/$/, "")}/${from.replace(/\/$/, "").split("/").at(-1)}` : to.path;
   const slash = target.lastIndexOf("/");
-  const folder = slash < 0 ? "." : target.slice(0, slash) || "/";
+  const dir = slash < 0 ? "." : target.slice(0, slash) || "/";
   const plain = call.flags["no-preserve"] ? ["--no-same-permissions", "--no-same-owner"] : [];
   const keys = packFiles(files, from, target.slice(slash + 1));
   const print = (piece: Uint8Array) => call.env.print(piece);
-  await runIn(call, to, ["tar", ...plain, "-xmf", "-", "-C", folder], { print, complain: call.complain, keys });
+  await runIn(call, to, ["tar", ...plain, "-xmf", "-", "-C", dir], { print, printErr: call.printErr, keys });
 }
 
 interface Streams {
   print(piece: Uint8Array): void;
-  complain(text: string): void;
+  printErr(text: string): void;
   readonly keys?: AsyncIterable<Uint8Array>;
 }
 
@@ -76,13 +76,13 @@ async function runIn(
 ): Promise<void> {
   const { server, env, flags } = call;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
-  const pod = await server.ask<Pod>(path);
+  const pod = await server.request<Pod>(path);
   const { phase } = pod.status ?? {};
   if (phase === "Succeeded" || phase === "Failed")
     throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${phase}`);
-  const container = containerOf(pod, flags.container, streams.complain);
+  const container = containerOf(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
   const print = (piece: string | Uint8Array) => streams.print(typeof piece === "string" ? encoder.encode(piece) : piece);
-  const own = { ...env, print, complain: streams.complain, ...(streams.keys && { keys: streams.keys }) };
+  const own = { ...env, print, complain: streams.printErr, ...(streams.keys && { keys: streams.keys }) };
   await runRemote({ env: own, server }, { path: `${path}/exec`, query: { container }, command: words, stdin: streams.keys !== undefined });
 }

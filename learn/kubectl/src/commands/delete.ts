@@ -9,7 +9,7 @@ import { type Found, readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
 import { withSource, writeFlags } from "../objects/write.ts";
 import { groupResource } from "../server/kinds.ts";
-import { waitForEnd } from "../wait/deleted.ts";
+import { waitForDeletion } from "../wait/deleted.ts";
 
 const { "dry-run": dryRun } = writeFlags("");
 
@@ -48,7 +48,7 @@ export const remove = command({
     const grace_s = graceOf(call);
     if (flags.raw !== "") {
       const [body] = !isGivenFiles(flags) ? [] : await textsOf(env, flags);
-      return call.print(await server.askText(flags.raw, { method: "DELETE", body: body?.text }));
+      return call.print(await server.requestText(flags.raw, { method: "DELETE", body: body?.text }));
     }
     const { found, errors } = await targets(call);
     const deleted: { found: Found; uid: string | undefined }[] = [];
@@ -66,7 +66,7 @@ export const remove = command({
     throwAll(errors);
     if (found.length === 0) return call.print("No resources found\n");
     if (!flags.wait || flags["dry-run"] !== "none") return;
-    await waitForEnd(call, deleted, flags.timeout).catch((error) => {
+    await waitForDeletion(call, deleted, flags.timeout).catch((error) => {
       if (!isApiError(error, "Forbidden", "MethodNotAllowed")) throw error;
     });
   },
@@ -79,7 +79,7 @@ function ignoresMissing(call: DeleteCall): boolean {
   return flags.all || flags.selector !== "" || flags["field-selector"] !== "";
 }
 
-function graceOf({ flags, complain }: DeleteCall): number {
+function graceOf({ flags, printErr }: DeleteCall): number {
   if (flags.output !== "" && flags.output !== "name")
     throw new CommandError(`unexpected -o output mode: ${flags.output}. We only support '-o name'`);
   if (flags.now && flags["grace-period"] !== -1) throw new CommandError("--now and --grace-period cannot be specified together");
@@ -91,7 +91,7 @@ function graceOf({ flags, complain }: DeleteCall): number {
   if (flags.force && grace_s < 0) grace_s = 0;
   if (flags.force && grace_s > 0) throw new CommandError("--force and --grace-period greater than 0 cannot be specified together");
   if (flags.force)
-    complain(
+    printErr(
       "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
     );
   return grace_s;

@@ -42,7 +42,7 @@ export const describe = command({
     const several = targets.errors.length > 0 || targets.found.length > 1;
     await show(call, targets.found, [...targets.errors], flags["show-events"] && (call.given("show-events") || !several));
     if (targets.found.length > 0 || targets.errors.length > 0) return;
-    call.complain(flags["all-namespaces"] ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
+    call.printErr(flags["all-namespaces"] ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
   },
 });
 
@@ -65,7 +65,11 @@ async function byPrefix(call: DescribeCall, { errors }: Targets): Promise<void> 
   const { args, kinds, namespace, server, flags } = call;
   const [type, prefix] = args;
   if (type === undefined || prefix === undefined || type.includes("/")) return throwAll(errors);
-  const wanted = await select(kinds, readArguments([type]), { namespace, allNamespaces: flags["all-namespaces"], typeAlone: true });
+  const wanted = await select(kinds, readArguments([type]), {
+    namespace,
+    allNamespaces: flags["all-namespaces"],
+    selectAllByDefault: true,
+  });
   const all = await readAll(server, wanted);
   const found = all.found.filter(({ name }) => name.startsWith(prefix));
   if (found.length === 0) return throwAll(errors);

@@ -28,7 +28,7 @@ export const diff = command({
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
     const { found, errors } = await readFiles(env, kinds, flags, context);
     throwAll(errors);
-    const folder = Math.floor(env.random.next() * 1e10);
+    const dir = Math.floor(env.random.next() * 1e10);
     let differs = false;
     for (const each of found) {
       const live = await readOne(call.server, each).catch((error) => {
@@ -40,7 +40,7 @@ export const diff = command({
       if (changes === "") continue;
       differs = true;
       const name = `${apiVersionOf(each.kind).replace("/", ".")}.${each.kind.kind}.${each.namespace ?? ""}.${each.name}`;
-      const [old, now] = [`/tmp/LIVE-${folder}/${name}`, `/tmp/MERGED-${folder}/${name}`];
+      const [old, now] = [`/tmp/LIVE-${dir}/${name}`, `/tmp/MERGED-${dir}/${name}`];
       const time = new Date(env.clock.now()).toISOString().replace("T", " ").replace("Z", "000000 +0000");
       print(`diff -u -N ${old} ${now}\n--- ${old}\t${time}\n+++ ${now}\t${time}\n${changes}`);
     }

@@ -46,7 +46,7 @@ export const edit = command({
 });
 
 async function editUntilValid(call: EditCall, found: Found): Promise<void> {
-  const { env, complain } = call;
+  const { env, printErr } = call;
   if (!env.edit) throw new CommandError("there is no editor here");
   const { managedFields: _, ...metadata } = found.object.metadata;
   const original = yamlText({ ...found.object, metadata });
@@ -55,8 +55,8 @@ async function editUntilValid(call: EditCall, found: Found): Promise<void> {
     const before = edited;
     edited = withoutComments(await env.edit(HEADER + reasons + before));
     if (reasons !== "" && edited === before) throw await preserved(call, edited, "Edit cancelled, no valid changes were saved.");
-    if (edited === original) return complain("Edit cancelled, no changes made.\n");
-    if (edited.trim() === "") return complain("Edit cancelled, saved file was empty.\n");
+    if (edited === original) return printErr("Edit cancelled, no changes made.\n");
+    if (edited.trim() === "") return printErr("Edit cancelled, saved file was empty.\n");
     const refused = await save(call, found, { ...found.object, metadata } as KubeObject, edited);
     if (refused === undefined) return;
     reasons = refused;
@@ -91,23 +91,23 @@ async function save(call: EditCall, found: Found, object: KubeObject, edited: st
   } catch (error) {
     const what = `${groupResource(found.kind)} ${quoted(found.name)}`;
     if (isApiError(error, "Invalid")) {
-      call.complain(`error: ${what} is invalid\n`);
+      call.printErr(`error: ${what} is invalid\n`);
       const causes = (error as ApiError).status.details?.causes ?? [];
       const lines = causes.map(({ field, message }) => `# * ${field}: ${message?.replaceAll("\n", "\n# ")}\n`).join("");
       return `# ${what} was not valid${lines === "" ? "" : ":"}\n${lines}#\n`;
     }
     const path = await keep(call, edited);
     if (isNotFound(error)) {
-      call.complain(`error: ${what} could not be found on the server\n`);
+      call.printErr(`error: ${what} could not be found on the server\n`);
       throw new PlainError(`The edits you made on deleted resources have been saved to ${quoted(path)}`, 1, { cause: error });
     }
-    call.complain(`error: ${what} could not be patched: ${messageOf(error)}\n`);
+    call.printErr(`error: ${what} could not be patched: ${messageOf(error)}\n`);
     throw new PlainError(`You can run \`kubectl replace -f ${path}\` to try this update again.`, 1, { cause: error });
   }
 }
 
 async function preserved(call: EditCall, edited: string, why: string): Promise<CommandError> {
-  call.complain(`A copy of your changes has been stored to ${quoted(await keep(call, edited))}\n`);
+  call.printErr(`A copy of your changes has been stored to ${quoted(await keep(call, edited))}\n`);
   return new CommandError(why);
 }
 

@@ -33,7 +33,7 @@ export const events = command({
   ],
   flags: FLAGS,
   async run(call) {
-    const { flags, namespace, kinds, server, print, complain } = call;
+    const { flags, namespace, kinds, server, print, printErr } = call;
     const everywhere = flags["all-namespaces"];
     const selection = { fieldSelector: await fieldsOf(call) };
     const types = flags.types.map((type) => type.toLowerCase());
@@ -55,7 +55,7 @@ export const events = command({
     for await (const { items } of readPages<{ metadata?: object; items?: Event[] }>(server, wanted, { chunk: flags["chunk-size"] }))
       found.push(...(items ?? []));
     const shown = found.filter(isWanted).toSorted((a, b) => timeOf(a) - timeOf(b));
-    if (shown.length === 0) return complain(everywhere ? "No events found.\n" : `No events found in ${namespace} namespace.\n`);
+    if (shown.length === 0) return printErr(everywhere ? "No events found.\n" : `No events found in ${namespace} namespace.\n`);
     print(show(shown, { kind: "EventList", apiVersion: "v1", metadata: {}, items: shown.map(withKind) }));
   },
 });

@@ -33,7 +33,7 @@ export const exec = command({
     const { metadata, status } = pod;
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${status.phase}`);
-    const container = containerOf(pod, flags.container, flags.quiet ? () => {} : call.complain);
+    const container = containerOf(pod, flags.container, flags.quiet ? () => {} : call.printErr);
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/exec`,
       query: { container, tty: flags.tty || undefined },

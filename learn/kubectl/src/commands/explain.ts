@@ -2,7 +2,7 @@ import { isNotFound } from "@flotilla/api";
 import { afterLast, split } from "@flotilla/base";
 import { command } from "../command.ts";
 import { CommandError, PlainError } from "../errors.ts";
-import { explainedAsBefore } from "../explain/old-format.ts";
+import { explainOpenApiV2 } from "../explain/old-format.ts";
 import { explained } from "../explain/print.ts";
 import type { Document } from "../explain/schema.ts";
 import { bool, text } from "../flags/flag.ts";
@@ -36,7 +36,7 @@ export const explain = command({
     const apiVersion = flags["api-version"] || [kind.group, kind.version].filter(Boolean).join("/");
     const version = afterLast(apiVersion, "/");
     const group = apiVersion.split("/").at(-2) ?? "";
-    const document = await server.ask<Document>(`/openapi/v3/${group === "" ? "api" : `apis/${group}`}/${version}`).catch((error) => {
+    const document = await server.request<Document>(`/openapi/v3/${group === "" ? "api" : `apis/${group}`}/${version}`).catch((error) => {
       const what = `${group === "" ? version : `${group}/${version}`}, Resource=${kind.resource}`;
       throw isNotFound(error) ? new CommandError(`couldn't find resource for ${JSON.stringify(what)}`) : error;
     });
@@ -49,7 +49,7 @@ export const explain = command({
     const missing = () => new CommandError(`field ${JSON.stringify(path.at(-1))} does not exist`);
     if (flags.output === "plaintext-openapiv2") {
       const names = { recursive: flags.recursive, kind: kind.kind, version: group === "" ? version : `${group}/${version}` };
-      const text = explainedAsBefore(schema, path, document, names);
+      const text = explainOpenApiV2(schema, path, document, names);
       if (text === undefined) throw missing();
       return print(text);
     }

@@ -52,7 +52,10 @@ export const expose = command({
         );
       }
       const body = flags["save-config"] ? lastApplied(made) : made;
-      report(await server.ask(`/api/v1/namespaces/${namespace}/services`, { method: "POST", body, query: writeQuery(call) }), "exposed");
+      report(
+        await server.request(`/api/v1/namespaces/${namespace}/services`, { method: "POST", body, query: writeQuery(call) }),
+        "exposed",
+      );
     });
   },
 });

@@ -23,7 +23,7 @@ export const get = command({
   async run(call) {
     const { flags, args, kinds, namespace } = call;
     check(call);
-    if (flags.raw !== "") return call.print(await call.server.askText(flags.raw));
+    if (flags.raw !== "") return call.print(await call.server.requestText(flags.raw));
     const watching = flags.watch || flags["watch-only"];
     const fromFiles = isGivenFiles(flags);
     const wanted = fromFiles
@@ -34,7 +34,7 @@ export const get = command({
           selector: flags.selector,
           fieldSelector: flags["field-selector"],
           subresource: flags.subresource,
-          typeAlone: true,
+          selectAllByDefault: true,
           oneType: watching,
         });
     if (watching) return printChanges(call, wanted[0]!);
@@ -54,7 +54,7 @@ function check(call: GetCall): void {
     return;
   }
   if (args.length === 0 && !isGivenFiles(flags) && !watching) {
-    call.complain(
+    call.printErr(
       'You must specify the type of resource to get. Use "kubectl api-resources" for a complete list of supported resources.\n\n',
     );
     throw usageError(

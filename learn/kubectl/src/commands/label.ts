@@ -21,9 +21,9 @@ export const label = command({
     const changes = parseLabels(pairs);
     checkMetadataFlags(call, resources, changes, "label");
     await changeMetadata(call, resources, changes, {
-      place: "labels",
+      field: "labels",
       outcome: (added, removed) => (added && removed ? "modified" : added ? "labeled" : removed ? "unlabeled" : "not labeled"),
-      refuse: (taken) =>
+      conflictError: (taken) =>
         new CommandError(listed(taken.map(([key, value]) => `'${key}' already has a value (${value}), and --overwrite is false`))),
     });
   },

@@ -68,13 +68,13 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
     const wanted = await select(kinds, readArguments(["pods"]), { namespace, selector: flags.selector });
     const { found, errors } = await readAll(server, wanted);
     throwAll(errors);
-    if (found.length === 0) call.complain(`No resources found in ${namespace} namespace.\n`);
+    if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     return found.map(({ object }) => object as Pod);
   }
   const object = await namedObject(call, name).catch((error) => Promise.reject(inNamespace(error, namespace)));
   const pods = await podsOf(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
-  if (hasAtLeast(pods, 2)) call.complain(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
+  if (hasAtLeast(pods, 2)) call.printErr(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
   return pods.slice(0, 1);
 }
 
@@ -102,14 +102,14 @@ function queryOf({ flags, given }: LogsCall): Query {
   };
 }
 
-function containersOf({ flags, args, complain }: LogsCall, pod: Pod): string[] {
+function containersOf({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   if (flags["all-containers"]) return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
-  return [containerOf(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : complain)];
+  return [containerOf(pod, flags.container || args[1] || "", flags["all-pods"] ? () => {} : printErr)];
 }
 
 async function printLog(call: LogsCall, { metadata }: Pod, container: string, query: Query): Promise<void> {
-  const { flags, server, env, complain } = call;
+  const { flags, server, env, printErr } = call;
   const prefix = flags.prefix || flags["all-pods"] ? `[pod/${metadata.name}/${container}] ` : "";
   try {
     const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
@@ -118,7 +118,7 @@ async function printLog(call: LogsCall, { metadata }: Pod, container: string, qu
     else await printLines(body, (line) => env.print(prefix + line));
   } catch (error) {
     if (!flags["ignore-errors"]) throw error;
-    complain(`error: ${(error as Error).message}\n`);
+    printErr(`error: ${(error as Error).message}\n`);
   }
 }
 

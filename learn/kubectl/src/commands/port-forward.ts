@@ -33,7 +33,7 @@ export const portForward = command({
 
 /** Forwards ports until the command is interrupted. @throws CommandError if the connection to the pod is lost */
 async function forward(
-  { env, print, complain }: Call,
+  { env, print, printErr }: Call,
   listen: NonNullable<Call["env"]["forward"]>,
   pod: Pod,
   ports: readonly PortPair[],
@@ -44,11 +44,11 @@ async function forward(
     for (const { local, remote } of ports) {
       try {
         const used = () => print(`Handling connection for ${forwarding.port}\n`);
-        const forwarding = listen(pod, { local, remote, used, lost });
+        const forwarding = listen(pod, { local, remote, onConnection: used, onLost: lost });
         open.push(forwarding);
         for (const address of ["127.0.0.1", "[::1]"]) print(`Forwarding from ${address}:${forwarding.port} -> ${remote}\n`);
       } catch (error) {
-        complain(`Unable to listen on port ${local}: ${(error as Error).message}\n`);
+        printErr(`Unable to listen on port ${local}: ${(error as Error).message}\n`);
       }
     }
     env.signal.addEventListener("abort", () => resolve());

@@ -73,5 +73,5 @@ async function replaceOne(call: ReplaceCall, found: Found): Promise<KubeObject> 
   const { metadata } = found.object;
   const resourceVersion = metadata.resourceVersion ?? (await readOne(server, found, { subresource })).metadata.resourceVersion;
   const body = { ...found.object, metadata: { ...metadata, resourceVersion } };
-  return server.ask(pathOf(found, subresource), { method: "PUT", body, query: writeQuery(call) });
+  return server.request(pathOf(found, subresource), { method: "PUT", body, query: writeQuery(call) });
 }

@@ -62,7 +62,7 @@ export const run = command({
     if (flags.expose) report(await send(call, "services", serviceFor(call, name)), "created");
     if (!attach) return report(pod, "created");
     try {
-      await follow(call, pod as Stored<Pod>);
+      await attachUntilExit(call, pod as Stored<Pod>);
     } finally {
       if (flags.rm) await remove(call);
     }
@@ -123,7 +123,7 @@ async function send(call: RunCall, resource: string, object: KubeObject): Promis
     return context.explicitNamespace ? { ...object, metadata: { name, namespace, ...rest } as KubeObject["metadata"] } : object;
   }
   const body = flags["save-config"] ? lastApplied(object) : object;
-  return server.ask(`/api/v1/namespaces/${namespace}/${resource}`, { method: "POST", body, query: writeQuery(call) });
+  return server.request(`/api/v1/namespaces/${namespace}/${resource}`, { method: "POST", body, query: writeQuery(call) });
 }
 
 const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wanted> => ({
@@ -133,7 +133,7 @@ const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wa
 });
 
 /** Streams the container's output until it exits. @throws PlainError with its exit code */
-async function follow(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
+async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
   const wanted = await wantedOf(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
@@ -145,22 +145,22 @@ async function follow(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   if (!started) throw new CommandError("timed out waiting for the condition");
   if (started !== "Running") for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body) env.print(chunk);
   else {
-    if (!flags.quiet && flags.stdin) call.complain("If you don't see a command prompt, try pressing enter.\n");
+    if (!flags.quiet && flags.stdin) call.printErr("If you don't see a command prompt, try pressing enter.\n");
     const query = { container: metadata.name, tty: flags.tty || undefined };
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;
-  const ended = await until(call, wanted, flags["pod-running-timeout"], (object) => {
+  const terminated = await until(call, wanted, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
     return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never") ? (object as Pod) : undefined;
   });
-  if (!ended) throw new CommandError("timed out waiting for the condition");
-  const { exitCode = 0, reason = "", message = "" } = ended.status?.containerStatuses?.[0]?.state?.terminated ?? {};
+  if (!terminated) throw new CommandError("timed out waiting for the condition");
+  const { exitCode = 0, reason = "", message = "" } = terminated.status?.containerStatuses?.[0]?.state?.terminated ?? {};
   if (exitCode !== 0) throw new PlainError(`pod ${namespace}/${metadata.name} terminated (${reason})\n${message}`, exitCode);
 }
 
 async function remove({ args, flags, server, namespace, print }: RunCall): Promise<void> {
   const options = { kind: "DeleteOptions", apiVersion: "v1", propagationPolicy: "Background" };
-  await server.ask(`/api/v1/namespaces/${namespace}/pods/${args[0]}`, { method: "DELETE", body: options });
+  await server.request(`/api/v1/namespaces/${namespace}/pods/${args[0]}`, { method: "DELETE", body: options });
   if (!flags.quiet) print(`pod ${JSON.stringify(args[0])} deleted from ${namespace} namespace\n`);
 }

@@ -46,7 +46,7 @@ export const scale = command({
     const { flags } = call;
     if (flags.replicas < 0) throw new CommandError("The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0");
     if (flags["current-replicas"] < -1) throw new CommandError("The --current-replicas must specify an integer of -1 or greater");
-    const { found, errors } = await findTargets(call, call.args, { typeAlone: flags.all, selector: flags.selector });
+    const { found, errors } = await findTargets(call, call.args, { selectAllByDefault: flags.all, selector: flags.selector });
     if (flags["resource-version"] !== "" && found.length > 1)
       throw new CommandError("cannot use --resource-version with multiple resources");
     if (found.length === 0) {
@@ -74,9 +74,9 @@ async function scaleOne(call: ScaleCall, found: Found): Promise<number> {
     try {
       const body = conditional ? await checked(call, path) : { spec: { replicas: flags.replicas } };
       const type = conditional ? {} : { contentType: "application/merge-patch+json" };
-      const answer = await server.ask<Scale>(path, { method: conditional ? "PUT" : "PATCH", body, query, ...type });
+      const response = await server.request<Scale>(path, { method: conditional ? "PUT" : "PATCH", body, query, ...type });
       if (flags.timeout > 0 && flags["dry-run"] === "none") await reached(call, path);
-      return answer.spec?.replicas ?? 0;
+      return response.spec?.replicas ?? 0;
     } catch (error) {
       if (!isConflict(error) || left_ms() < 0) throw error;
       await sleep(env.clock, POLL_MS, env.signal);
@@ -86,7 +86,7 @@ async function scaleOne(call: ScaleCall, found: Found): Promise<number> {
 
 /** Checks the preconditions against the current Scale, and returns the updated one. */
 async function checked({ flags, server }: ScaleCall, path: string): Promise<Scale> {
-  const now = await server.ask<Scale>(path);
+  const now = await server.request<Scale>(path);
   const replicas = now.spec?.replicas ?? 0;
   if (flags["current-replicas"] !== -1 && replicas !== flags["current-replicas"])
     throw new CommandError(`Expected replicas to be ${flags["current-replicas"]}, was ${replicas}`);
@@ -99,7 +99,7 @@ async function checked({ flags, server }: ScaleCall, path: string): Promise<Scal
 async function reached({ flags, server, env }: ScaleCall, path: string): Promise<void> {
   const left_ms = deadline(env, flags.timeout);
   for (;;) {
-    const { spec, status } = await server.ask<Scale>(path);
+    const { spec, status } = await server.request<Scale>(path);
     if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas) return;
     if (left_ms() < 0) throw new CommandError("timed out waiting for the condition");
     await sleep(env.clock, POLL_MS, env.signal);

@@ -8,7 +8,7 @@ import type { Query } from "../server/server.ts";
 
 const API = "/apis/metrics.k8s.io/v1beta1";
 /** Younger pods may not have metrics yet. */
-const YOUNG_MS = 120_000;
+const METRICS_DELAY_MS = 120_000;
 const BYTES_PER_MI = 1 << 20;
 
 const FLAGS = {
@@ -47,8 +47,8 @@ function printRows({ flags, print }: TopCall, head: readonly string[], rows: rea
 
 /** Reads one object, or all that match. */
 async function read<T>({ server }: TopCall, path: string, name: string | undefined, query: Query): Promise<T[]> {
-  if (name !== undefined) return [await server.ask<T>(`${path}/${name}`)];
-  return (await server.ask<{ items?: T[] }>(path, { query })).items ?? [];
+  if (name !== undefined) return [await server.request<T>(`${path}/${name}`)];
+  return (await server.request<{ items?: T[] }>(path, { query })).items ?? [];
 }
 
 const node = command({
@@ -97,7 +97,7 @@ const pod = command({
   usage: "[NAME | -l label]",
   flags: POD_FLAGS,
   async run(call) {
-    const { args, flags, namespace, complain } = call;
+    const { args, flags, namespace, printErr } = call;
     check(call, "pod [NAME | -l label]");
     const everywhere = flags["all-namespaces"];
     const within = everywhere ? "" : `/namespaces/${namespace}`;
@@ -105,7 +105,7 @@ const pod = command({
     const metrics = await read<Stored<PodMetrics>>(call, `${API}${within}/pods`, args[0], query);
     if (metrics.length === 0) {
       checkAge(await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query), call.env.clock.now());
-      return complain(everywhere ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
+      return printErr(everywhere ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
     }
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
       const names = [...(everywhere ? [metadata.namespace!] : []), metadata.name];
@@ -130,7 +130,7 @@ function checkAge(pods: readonly Stored<Pod>[], now_ms: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {
     const age_ms = now_ms - Date.parse(metadata.creationTimestamp);
-    if (age_ms > YOUNG_MS)
+    if (age_ms > METRICS_DELAY_MS)
       throw new CommandError(`Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(age_ms / 1000)}s`);
   }
   throw new CommandError("metrics not available yet");

@@ -23,16 +23,16 @@ export const version = command({
     client: bool("Only print the client version."),
     output: text("json or yaml.", "o"),
   },
-  async run({ args, flags, server, print, complain }) {
+  async run({ args, flags, server, print, printErr }) {
     if (args.length > 0) throw new CommandError(`extra arguments: [${args.join(" ")}]`);
     if (!["", "json", "yaml"].includes(flags.output)) throw new CommandError("--output must be 'yaml' or 'json'");
-    const other = flags.client ? undefined : await server.ask<Version>("/version");
+    const other = flags.client ? undefined : await server.request<Version>("/version");
     const all = { clientVersion: CLIENT, ...(other && { serverVersion: other }) };
     if (flags.output === "json") print(`${indentJson(jsonText(all))}\n`);
     else if (flags.output === "yaml") print(`${yamlText(all)}\n`);
     else print(`Client Version: ${CLIENT.gitVersion}\n${other ? `Server Version: ${other.gitVersion}\n` : ""}`);
     if (!other || Math.abs(Number.parseInt(other.minor, 10) - Number(CLIENT.minor)) <= SKEW_MAX) return;
     const difference = `client (${CLIENT.major}.${CLIENT.minor}) and server (${other.major}.${other.minor})`;
-    complain(`Warning: version difference between ${difference} exceeds the supported minor version skew of +/-${SKEW_MAX}\n`);
+    printErr(`Warning: version difference between ${difference} exceeds the supported minor version skew of +/-${SKEW_MAX}\n`);
   },
 });

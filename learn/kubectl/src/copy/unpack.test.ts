@@ -20,9 +20,9 @@ async function unpacked(entries: readonly TarEntry[], from: string, to: string):
     read: async () => undefined,
     list: async () => undefined,
     write: async (path) => void written.push(path),
-    folder: async () => {},
+    mkdirAll: async () => {},
   };
-  await unpack(files, [await writeTar(entries)], { from, to, instead: "tar", complain: (text) => (warnings += text) });
+  await unpack(files, [await writeTar(entries)], { from, to, instead: "tar", printErr: (text) => (warnings += text) });
   return { written, warnings };
 }
 

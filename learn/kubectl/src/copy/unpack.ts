@@ -9,11 +9,11 @@ export interface UnpackOptions {
   readonly to: string;
   /** The alternative command to suggest, which also copies symlinks. */
   readonly instead: string;
-  complain(text: string): void;
+  printErr(text: string): void;
 }
 
 /** Extracts an archive. Nothing is written outside `to`, whatever names a malicious container uses. @throws CommandError */
-export async function unpack(files: Files, pieces: readonly Uint8Array[], { from, to, instead, complain }: UnpackOptions): Promise<void> {
+export async function unpack(files: Files, pieces: readonly Uint8Array[], { from, to, instead, printErr }: UnpackOptions): Promise<void> {
   const prefix = partsOf(from).join("/");
   let hasLink = false;
   for (const { name, type, content, target } of await readTar(concatBytes(pieces))) {
@@ -21,16 +21,16 @@ export async function unpack(files: Files, pieces: readonly Uint8Array[], { from
     const inner = name.slice(prefix.length).split("/");
     const path = [to, ...inner.filter((part) => part !== "" && part !== ".")].join("/");
     if (inner.includes("..")) {
-      complain(`warning: file ${JSON.stringify(path)} is outside target destination, skipping\n`);
+      printErr(`warning: file ${JSON.stringify(path)} is outside target destination, skipping\n`);
       continue;
     }
     const slash = path.lastIndexOf("/");
-    if (slash > 0) await files.folder(path.slice(0, slash));
-    if (type === "directory") await files.folder(path);
+    if (slash > 0) await files.mkdirAll(path.slice(0, slash));
+    if (type === "directory") await files.mkdirAll(path);
     else if (type === "symlink") {
       const hint = hasLink ? "" : ` (consider using "${instead}")`;
       hasLink = true;
-      complain(`warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`);
+      printErr(`warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`);
     } else if (await files.list(path)) throw new CommandError(`open ${path}: is a directory`);
     else await files.write(path, content);
   }

@@ -29,11 +29,11 @@ export async function describe({ server, env }: Pick<Call, "server" | "env">, fo
 
 export const reader = (server: Server): Reader => ({
   get: <T>(path: string) =>
-    server.ask<T>(path).catch((error) => {
+    server.request<T>(path).catch((error) => {
       if (isNotFound(error)) return undefined;
       throw error;
     }),
-  list: async <T>(path: string, query: Query = {}) => (await server.ask<{ items?: T[] | null }>(path, { query })).items ?? [],
+  list: async <T>(path: string, query: Query = {}) => (await server.request<{ items?: T[] | null }>(path, { query })).items ?? [],
 });
 
 async function eventsOf(read: Reader, { kind, namespace, name, object }: Found): Promise<Event[]> {

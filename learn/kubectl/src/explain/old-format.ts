@@ -59,7 +59,7 @@ function fieldAt(schema: Schema, path: readonly string[], document: Document): S
 }
 
 /** @returns undefined if there is no such field */
-export function explainedAsBefore(
+export function explainOpenApiV2(
   schema: Schema,
   path: readonly string[],
   document: Document,

@@ -33,7 +33,7 @@ export async function printTables(call: GetCall, wanted: readonly Wanted[]): Pro
   if (blocks.length > 0) call.print(blocks.join(flags["no-headers"] ? "" : "\n"));
   else if (!flags["ignore-not-found"] && errors.length === 0) {
     const inOne = !flags["all-namespaces"] && tables.every(({ kind }) => kind.namespaced);
-    call.complain(inOne ? `No resources found in ${namespace} namespace.\n` : "No resources found\n");
+    call.printErr(inOne ? `No resources found in ${namespace} namespace.\n` : "No resources found\n");
   }
   throwAll(errors);
 }
@@ -99,10 +99,10 @@ export const tableRequest = ({ flags }: GetCall) => ({
 });
 
 /** Without a table from the server, only the names and ages are known. */
-export function asTable({ env }: GetCall, kind: Kind, answer: unknown): KindTable {
-  if (isObject(answer) && answer["kind"] === "Table") return { kind, table: answer as unknown as Table }; // the server's own type
-  const { items } = answer as { items?: KubeObject[] };
-  const objects = items ? items.map((item) => ofList(kind, item).object) : [answer as KubeObject];
+export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTable {
+  if (isObject(response) && response["kind"] === "Table") return { kind, table: response as unknown as Table }; // the server's own type
+  const { items } = response as { items?: KubeObject[] };
+  const objects = items ? items.map((item) => ofList(kind, item).object) : [response as KubeObject];
   const columnDefinitions = [
     { name: "Name", type: "string", format: "name" },
     { name: "Age", type: "string" },

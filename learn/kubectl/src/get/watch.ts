@@ -14,7 +14,7 @@ type Show = (object: unknown, event: string) => string;
 /** Prints the current objects, then every change until the command is interrupted. */
 export async function printChanges(call: GetCall, wanted: Wanted): Promise<void> {
   const { flags, server } = call;
-  const show = await shower(call, wanted);
+  const show = await eventPrinter(call, wanted);
   const request: ReadOptions = isTable(call) ? tableRequest(call) : {};
   const print = (object: unknown, event: string) => call.print(show(object, event));
   const quiet = flags["watch-only"];
@@ -54,7 +54,7 @@ interface Page {
   items?: KubeObject[];
 }
 
-async function shower(call: GetCall, { kind }: Wanted): Promise<Show> {
+async function eventPrinter(call: GetCall, { kind }: Wanted): Promise<Show> {
   const withEvents = call.flags["output-watch-events"];
   if (isTable(call)) {
     const printer = tablePrinter(call, kind, false);

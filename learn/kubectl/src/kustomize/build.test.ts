@@ -5,7 +5,7 @@ import { yamlText } from "../print/yaml.ts";
 import { build } from "./build.ts";
 
 /** Builds a kustomization from in-memory files. */
-async function built(files: Record<string, string>, folder = "over"): Promise<{ text: string; warnings: string }> {
+async function built(files: Record<string, string>, dir = "over"): Promise<{ text: string; warnings: string }> {
   let warnings = "";
   const list = (path: string) => {
     const inside = Object.keys(files).filter((name) => name.startsWith(`${path}/`));
@@ -18,7 +18,7 @@ async function built(files: Record<string, string>, folder = "over"): Promise<{ 
     },
     complain: (text: string) => void (warnings += text),
   } as unknown as Environment; // it uses nothing else
-  return { text: (await build(env, folder)).map(yamlText).join("---\n"), warnings };
+  return { text: (await build(env, dir)).map(yamlText).join("---\n"), warnings };
 }
 
 const BASE = {

@@ -6,7 +6,7 @@ import type { Environment } from "../environment.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { readDocuments } from "./documents.ts";
 import { addGenerated, generate, hashOf } from "./generate.ts";
-import { type Kustomization, outdated, type Patch, type Replacement, readKustomization } from "./kustomization.ts";
+import { deprecationWarnings, type Kustomization, type Patch, type Replacement, readKustomization } from "./kustomization.ts";
 import { addAnnotations, addLabels } from "./labels.ts";
 import { patched } from "./patches.ts";
 import { fixReferences } from "./references.ts";
@@ -18,8 +18,8 @@ import { addAffixes, setImage, setNamespace, setReplicas } from "./transform.ts"
 const FILES = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 /** Returns the objects of a kustomization. @param dir the kustomization root. @throws CommandError */
-export async function build(env: Environment, folder: string): Promise<KubeObject[]> {
-  const target = new Target(env, folder.replace(/(?<=.)\/+$/, ""));
+export async function build(env: Environment, dir: string): Promise<KubeObject[]> {
+  const target = new Target(env, dir.replace(/(?<=.)\/+$/, ""));
   const kustomization = await target.read();
   const resources = await target.build(kustomization, []);
   for (const one of resources) if (one.needsHash) one.rename(`${one.now.name}-${hashOf(one)}`);
@@ -49,33 +49,33 @@ function notLoaded(why: string, path: string, what: "file" | "nothing"): Command
 /** A kustomization root, like upstream's KustTarget. */
 class Target {
   private readonly env: Environment;
-  private readonly folder: string;
+  private readonly dir: string;
   /** The roots that include this one, for cycle detection. */
   private readonly above: readonly string[];
 
-  constructor(env: Environment, folder: string, above: readonly string[] = []) {
+  constructor(env: Environment, dir: string, above: readonly string[] = []) {
     this.env = env;
-    this.folder = normalized(folder);
+    this.dir = normalized(dir);
     this.above = above;
   }
 
   async read(): Promise<Kustomization> {
-    const { folder, env } = this;
+    const { dir, env } = this;
     const found: { path: string; text: string }[] = [];
     for (const name of FILES) {
-      const path = `${folder}/${name}`;
+      const path = `${dir}/${name}`;
       const bytes = await env.files.read(path);
       if (bytes) found.push({ path, text: new TextDecoder().decode(bytes) });
     }
-    if (found.length > 1) throw new CommandError(`Found multiple kustomization files under: ${folder}\n`);
-    if (found.length === 0 && !(await env.files.list(folder)))
+    if (found.length > 1) throw new CommandError(`Found multiple kustomization files under: ${dir}\n`);
+    if (found.length === 0 && !(await env.files.list(dir)))
       throw new CommandError(
-        `must build at directory: not a valid directory: evalsymlink failure on '${folder}' : lstat ${folder}: no such file or directory`,
+        `must build at directory: not a valid directory: evalsymlink failure on '${dir}' : lstat ${dir}: no such file or directory`,
       );
     if (!isNonEmpty(found))
-      throw new CommandError(`unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${folder}'`);
+      throw new CommandError(`unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${dir}'`);
     const kustomization = readKustomization(found[0].text, found[0].path);
-    for (const warning of outdated(kustomization)) env.complain(warning);
+    for (const warning of deprecationWarnings(kustomization)) env.printErr(warning);
     return kustomization;
   }
 
@@ -87,24 +87,24 @@ class Target {
         if (all.some((other) => other.isNamed(one.object) && other.now.name === one.now.name))
           throw notLoaded(
             `merging resources from '${path}': may not add resource with an already registered id: ${one.id}`,
-            normalized(`${this.folder}/${path}`),
+            normalized(`${this.dir}/${path}`),
             "file",
           );
         all.push(one);
       }
     }
     const common = kustomization.generatorOptions ?? {};
-    const ports = { env: this.env, at: (path: string) => this.inside(path) };
+    const deps = { env: this.env, at: (path: string) => this.inside(path) };
     for (const one of kustomization.configMapGenerator ?? [])
-      addGenerated(all, await generate("ConfigMap", one, common, ports), one.behavior);
-    for (const one of kustomization.secretGenerator ?? []) addGenerated(all, await generate("Secret", one, common, ports), one.behavior);
+      addGenerated(all, await generate("ConfigMap", one, common, deps), one.behavior);
+    for (const one of kustomization.secretGenerator ?? []) addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
     let now = all;
     for (const path of kustomization.components ?? []) {
       const component = this.below(path);
       const read = await component.read();
       if (read.kind !== "Component")
         throw new CommandError(
-          `accumulating components: accumulateDirectory: "expected kind 'Component' for path '${component.folder}' but got '${read.kind ?? "Kustomization"}'"`,
+          `accumulating components: accumulateDirectory: "expected kind 'Component' for path '${component.dir}' but got '${read.kind ?? "Kustomization"}'"`,
         );
       now = await component.build(read, now);
     }
@@ -151,9 +151,9 @@ class Target {
   private async load(path: string): Promise<Resource[]> {
     if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path))
       throw new CommandError(`accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`);
-    const { env, folder } = this;
-    const whole = normalized(path.startsWith("/") ? path : `${folder}/${path}`);
-    if (await env.files.list(whole)) {
+    const { env, dir } = this;
+    const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
+    if (await env.files.list(fullPath)) {
       const target = this.below(path);
       const kustomization = await target.read().catch((error) => {
         throw new CommandError(`accumulating resources: accumulation err='accumulating resources from '${path}'': ${messageOf(error)}`, 1, {
@@ -161,14 +161,14 @@ class Target {
         });
       });
       if (kustomization.kind === "Component")
-        throw new CommandError(`accumulating resources: expected kind != 'Component' for path '${target.folder}'`);
+        throw new CommandError(`accumulating resources: expected kind != 'Component' for path '${target.dir}'`);
       return target.build(kustomization, []);
     }
     const text = await this.text(path).catch(async (error) => {
       throw notLoaded(
         `accumulating resources from '${path}': ${messageOf(error)}`,
-        whole,
-        (await env.files.read(whole)) ? "file" : "nothing",
+        fullPath,
+        (await env.files.read(fullPath)) ? "file" : "nothing",
       );
     });
     return readDocuments(text, path).flatMap((tree) => {
@@ -183,27 +183,25 @@ class Target {
   }
 
   private below(path: string): Target {
-    const target = new Target(this.env, path.startsWith("/") ? path : `${this.folder}/${path}`, [...this.above, this.folder]);
-    if (target.above.includes(target.folder))
-      throw new CommandError(
-        `accumulating resources: cycle detected: candidate root '${target.folder}' contains visited root '${this.folder}'`,
-      );
+    const target = new Target(this.env, path.startsWith("/") ? path : `${this.dir}/${path}`, [...this.above, this.dir]);
+    if (target.above.includes(target.dir))
+      throw new CommandError(`accumulating resources: cycle detected: candidate root '${target.dir}' contains visited root '${this.dir}'`);
     return target;
   }
 
   /** Resolves a file's path. A kustomization may only read files in or below its root. @throws CommandError */
   private inside(path: string): string {
-    const whole = normalized(path.startsWith("/") ? path : `${this.folder}/${path}`);
-    if (this.folder !== "." && !whole.startsWith(`${this.folder}/`))
-      throw new CommandError(`security; file '${whole}' is not in or below '${this.folder}'`);
-    if (whole.startsWith("../") && this.folder === ".") throw new CommandError(`security; file '${whole}' is not in or below '.'`);
-    return whole;
+    const fullPath = normalized(path.startsWith("/") ? path : `${this.dir}/${path}`);
+    if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`))
+      throw new CommandError(`security; file '${fullPath}' is not in or below '${this.dir}'`);
+    if (fullPath.startsWith("../") && this.dir === ".") throw new CommandError(`security; file '${fullPath}' is not in or below '.'`);
+    return fullPath;
   }
 
   private async text(path: string): Promise<string> {
-    const whole = this.inside(path);
-    const bytes = await this.env.files.read(whole);
-    if (!bytes) throw new CommandError(`evalsymlink failure on '${whole}' : lstat ${whole}: no such file or directory`);
+    const fullPath = this.inside(path);
+    const bytes = await this.env.files.read(fullPath);
+    if (!bytes) throw new CommandError(`evalsymlink failure on '${fullPath}' : lstat ${fullPath}: no such file or directory`);
     return new TextDecoder().decode(bytes);
   }
 }

@@ -22,7 +22,7 @@ export async function generate(
   kind: "ConfigMap" | "Secret",
   { name, namespace, literals = [], files = [], envs = [], env, type = "Opaque", options = {} }: Generator,
   common: GeneratorOptions,
-  ports: { env: Environment; at(path: string): string },
+  deps: { env: Environment; at(path: string): string },
 ): Promise<Resource> {
   if (!name) throw new CommandError("a configmap must have a name");
   const check = (key: string, taken: ReadonlyMap<string, Uint8Array>) => {
@@ -30,11 +30,11 @@ export async function generate(
   };
   const values = new Map<string, Uint8Array>();
   const sources = [
-    { "from-env-file": [...envs, ...(env ? [env] : [])].map(ports.at), "from-literal": [], "from-file": [] },
-    { "from-env-file": [], "from-literal": literals, "from-file": files.map((source) => withPath(source, ports.at)) },
+    { "from-env-file": [...envs, ...(env ? [env] : [])].map(deps.at), "from-literal": [], "from-file": [] },
+    { "from-env-file": [], "from-literal": literals, "from-file": files.map((source) => withPath(source, deps.at)) },
   ];
   for (const source of sources)
-    for (const [key, value] of await readValues(ports.env, source, check)) {
+    for (const [key, value] of await readValues(deps.env, source, check)) {
       check(key, values);
       values.set(key, value);
     }

@@ -127,10 +127,10 @@ const CONFIG_MAP = {
   options: OPTIONS,
 } as const;
 const SECRET: Record<keyof Generator, true | Fields> = { ...CONFIG_MAP, type: true };
-const PLACE: Record<keyof FieldOptions, true> = { delimiter: true, index: true, create: true };
+const FIELD_OPTIONS: Record<keyof FieldOptions, true> = { delimiter: true, index: true, create: true };
 const REPLACEMENT: Record<keyof Replacement, true | Fields> = {
-  ...{ path: true, source: { ...SELECTOR, fieldPath: true, options: PLACE }, sourceValue: true },
-  targets: { select: SELECTOR, reject: SELECTOR, fieldPaths: true, options: PLACE },
+  ...{ path: true, source: { ...SELECTOR, fieldPath: true, options: FIELD_OPTIONS }, sourceValue: true },
+  targets: { select: SELECTOR, reject: SELECTOR, fieldPaths: true, options: FIELD_OPTIONS },
 };
 const LABELS: Record<keyof Labels, true | Fields> = {
   ...{ pairs: true, includeSelectors: true, includeTemplates: true },
@@ -168,7 +168,7 @@ const REPLACED: Partial<Record<keyof Kustomization, string>> = {
 };
 
 /** Returns kustomize's warnings about deprecated fields. */
-export const outdated = (kustomization: Kustomization): string[] =>
+export const deprecationWarnings = (kustomization: Kustomization): string[] =>
   Object.entries(REPLACED)
     .filter(([field]) => field in kustomization)
     .map(

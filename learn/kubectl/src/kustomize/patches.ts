@@ -29,12 +29,12 @@ export function patched(resources: readonly Resource[], text: string, { target, 
   for (const tree of trees) {
     if (!isObject(tree)) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
     const patch = tree as unknown as KubeObject; // a patch without these fields matches nothing
-    const meant = target ? left.filter((one) => isSelected(one, target)) : left.filter((one) => one.isNamed(patch));
-    if (!target && meant.length === 0)
+    const matched = target ? left.filter((one) => isSelected(one, target)) : left.filter((one) => one.isNamed(patch));
+    if (!target && matched.length === 0)
       throw new CommandError(
         `no resource matches strategic merge patch ${quoted(idText(patch))}: no matches for Id ${idText(patch)}; failed to find unique target for patch ${idText(patch)}`,
       );
-    left = left.filter((one) => !meant.includes(one) || change(one, patch, options));
+    left = left.filter((one) => !matched.includes(one) || change(one, patch, options));
   }
   return left;
 }

@@ -92,8 +92,8 @@ function findReferral(
   resources: readonly Resource[],
 ): Resource | undefined {
   const isNear = (one: Resource) =>
-    referrer.isClusterWide ||
-    one.isClusterWide ||
+    referrer.isClusterScoped ||
+    one.isClusterScoped ||
     target === "ServiceAccount" ||
     (one.now.namespace ?? "default") === (referrer.now.namespace ?? "default");
   const found = resources.filter(

@@ -14,12 +14,12 @@ const partsOf = (path: string): string[] =>
   (path.match(/(?:\[[^\]]*\]|\\\.|[^.])+/g) ?? []).map((part) => part.replaceAll("\\.", ".").replace(/^\[([^=\]]*)\]$/, "$1"));
 
 /** A reference to a field that can be read and set. */
-interface Place {
+interface FieldRef {
   readonly parent: Record<string | number, unknown>;
   readonly key: string | number;
 }
 
-function placesOf(from: unknown, [part, ...rest]: readonly string[], create: boolean): Place[] {
+function findFields(from: unknown, [part, ...rest]: readonly string[], create: boolean): FieldRef[] {
   if (part === undefined || typeof from !== "object" || from === null) return [];
   const parent = from as Record<string | number, unknown>;
   const [, name, value] = /^\[([^=]+)=(.*)\]$/.exec(part) ?? [];
@@ -35,7 +35,7 @@ function placesOf(from: unknown, [part, ...rest]: readonly string[], create: boo
   if (rest.length === 0) return keys.map((key) => ({ parent, key }));
   return keys.flatMap((key) => {
     if (parent[key] === undefined) parent[key] = {};
-    return placesOf(parent[key], rest, create);
+    return findFields(parent[key], rest, create);
   });
 }
 
@@ -49,8 +49,8 @@ function sourceValue(resources: readonly Resource[], { source, sourceValue: give
   if (!isNonEmpty(found)) throw new CommandError(`nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
   if (found.length > 1) throw new CommandError(`multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`);
   const path = source.fieldPath || DEFAULT_PATH;
-  const [place] = placesOf(found[0].object, partsOf(path), false);
-  const value = place?.parent[place.key];
+  const [field] = findFields(found[0].object, partsOf(path), false);
+  const value = field?.parent[field.key];
   if (value === undefined || value === null)
     throw new CommandError(`fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`);
   const { delimiter, index = 0 } = source.options ?? {};
@@ -68,10 +68,10 @@ export function replaceValues(resources: readonly Resource[], replacement: Repla
     for (const one of resources) {
       if (!isSelected(one, select) || reject.some((selector) => isSelected(one, selector))) continue;
       for (const path of fieldPaths) {
-        const places = placesOf(one.object, partsOf(path), options.create ?? false);
+        const fields = findFields(one.object, partsOf(path), options.create ?? false);
         const verb = options.create ? "find or create" : "find";
-        if (places.length === 0) throw new CommandError(`unable to ${verb} field ${JSON.stringify(path)} in replacement target`);
-        for (const { parent, key } of places) parent[key] = inPlace(parent[key], value, options);
+        if (fields.length === 0) throw new CommandError(`unable to ${verb} field ${JSON.stringify(path)} in replacement target`);
+        for (const { parent, key } of fields) parent[key] = inPlace(parent[key], value, options);
       }
     }
 }

@@ -5,7 +5,7 @@ interface Name {
   readonly namespace: string | undefined;
 }
 
-const CLUSTER_WIDE = new Set(BUILTIN_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ group, kind }) => `${group}/${kind}`));
+const CLUSTER_SCOPED = new Set(BUILTIN_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ group, kind }) => `${group}/${kind}`));
 
 /** An object being transformed. It keeps its previous names, by which other objects may refer to it. */
 export class Resource {
@@ -38,8 +38,8 @@ export class Resource {
     return this.object.apiVersion?.split("/").at(-1) ?? "";
   }
 
-  get isClusterWide(): boolean {
-    return CLUSTER_WIDE.has(`${this.group}/${this.kind}`);
+  get isClusterScoped(): boolean {
+    return CLUSTER_SCOPED.has(`${this.group}/${this.kind}`);
   }
 
   /** Whether `other` identifies this object, by its current or a previous name. */

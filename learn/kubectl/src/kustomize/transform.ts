@@ -9,7 +9,7 @@ export function setNamespace(resource: Resource, namespace: string): void {
   const { object, kind, names, now } = resource;
   names.push(now);
   if (kind === "Namespace") object.metadata.name = namespace;
-  else if (!resource.isClusterWide) object.metadata.namespace = namespace;
+  else if (!resource.isClusterScoped) object.metadata.namespace = namespace;
   if (kind === "APIService") changeFields(object, "spec/service/namespace", () => namespace, true);
   if (kind === "CustomResourceDefinition") changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
   // Only the default service account is known to exist in this namespace.

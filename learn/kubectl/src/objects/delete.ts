@@ -39,6 +39,6 @@ export async function deleteObject(
     ...(grace_s < 0 ? {} : { gracePeriodSeconds: grace_s }),
     ...(dryRun === "server" ? { dryRun: ["All"] } : {}),
   };
-  const answer = await server.ask(pathOf(found), { method: "DELETE", body: options });
-  return answer.kind === "Status" ? answer.details?.uid : answer.metadata?.uid;
+  const response = await server.request(pathOf(found), { method: "DELETE", body: options });
+  return response.kind === "Status" ? response.details?.uid : response.metadata?.uid;
 }

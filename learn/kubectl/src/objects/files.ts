@@ -25,7 +25,7 @@ export interface FileOptions {
 export const isGivenFiles = ({ filename, kustomize }: Pick<FileOptions, "filename" | "kustomize">): boolean =>
   filename.length > 0 || Boolean(kustomize);
 
-const ENDINGS = [".json", ".yaml", ".yml"];
+const EXTENSIONS = [".json", ".yaml", ".yml"];
 
 interface Text {
   readonly source: string;
@@ -69,23 +69,23 @@ export async function textsOf(env: Environment, { filename, kustomize, recursive
     const bytes = await files.read(path);
     return bytes && [{ source: path, text: new TextDecoder().decode(bytes) }];
   };
-  const readFolder = async (path: string): Promise<Text[] | undefined> => {
+  const readDirectory = async (path: string): Promise<Text[] | undefined> => {
     const names = await files.list(path);
     if (!names) return undefined;
     const texts: Text[] = [];
     for (const name of names.sort()) {
       const inner = `${path.replace(/\/$/, "")}/${name}`;
-      const wanted = ENDINGS.some((ending) => name.endsWith(ending));
-      texts.push(...((wanted ? await read(inner) : undefined) ?? (recursive ? await readFolder(inner) : undefined) ?? []));
+      const wanted = EXTENSIONS.some((ending) => name.endsWith(ending));
+      texts.push(...((wanted ? await read(inner) : undefined) ?? (recursive ? await readDirectory(inner) : undefined) ?? []));
     }
     return texts;
   };
   const texts: Text[] = [];
   if (filename.filter((path) => path === "-").length > 1) throw new CommandError("standard input cannot be used for multiple arguments");
   for (const path of filename) {
-    const found = path === "-" ? [{ source: "STDIN", text: await input() }] : ((await readFolder(path)) ?? (await read(path)));
+    const found = path === "-" ? [{ source: "STDIN", text: await input() }] : ((await readDirectory(path)) ?? (await read(path)));
     if (!found) throw new CommandError(`the path ${JSON.stringify(path)} does not exist`);
-    if (found.length === 0) throw new CommandError(`error reading [${path}]: recognized file extensions are [${ENDINGS.join(" ")}]`);
+    if (found.length === 0) throw new CommandError(`error reading [${path}]: recognized file extensions are [${EXTENSIONS.join(" ")}]`);
     texts.push(...found);
   }
   return texts;

@@ -39,10 +39,10 @@ export async function readOne<T = KubeObject>(
   { accept, query = {}, subresource }: ReadOptions = {},
 ): Promise<T> {
   try {
-    return await server.ask<T>(resourcePath(kind, namespace, name, subresource), { query, ...(accept ? { accept } : {}) });
+    return await server.request<T>(resourcePath(kind, namespace, name, subresource), { query, ...(accept ? { accept } : {}) });
   } catch (error) {
     if (isNotFound(error) && namespace && namespace !== "default") {
-      const missing = await server.ask(`/api/v1/namespaces/${namespace}`).catch((other) => other);
+      const missing = await server.request(`/api/v1/namespaces/${namespace}`).catch((other) => other);
       if (isNotFound(missing)) throw missing;
     }
     throw error;
@@ -59,7 +59,7 @@ export async function* readPages<T extends { metadata?: { continue?: string } }>
   do {
     const search = { ...selection, ...query, limit: chunk || undefined, continue: next };
     const page = await server
-      .ask<T>(resourcePath(kind, namespace), { query: search, ...(accept ? { accept } : {}) })
+      .request<T>(resourcePath(kind, namespace), { query: search, ...(accept ? { accept } : {}) })
       .catch((error) => Promise.reject(listError(error, kind, search)));
     yield page;
     next = page.metadata?.continue;

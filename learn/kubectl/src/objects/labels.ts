@@ -23,7 +23,7 @@ export const metadataFlags = (manager: string) => ({
 });
 export type MetadataCall = Call<ReturnType<typeof metadataFlags>>;
 
-export type Place = "labels" | "annotations";
+export type MetadataField = "labels" | "annotations";
 
 /** Returns the operation to report, such as "labeled". */
 export type Outcome = (added: number, removed: number) => string;
@@ -43,7 +43,11 @@ export async function changeMetadata(
   call: MetadataCall,
   resources: readonly string[],
   pairs: Pairs,
-  { place, outcome, refuse }: { place: Place; outcome: Outcome; refuse(taken: readonly [string, string][]): CommandError },
+  {
+    field,
+    outcome,
+    conflictError,
+  }: { field: MetadataField; outcome: Outcome; conflictError(taken: readonly [string, string][]): CommandError },
 ): Promise<void> {
   const { flags, server } = call;
   const targets = await findTargets(call, resources, {
@@ -54,38 +58,38 @@ export async function changeMetadata(
     throw new CommandError("--resource-version may only be used with a single resource");
   const report = await resultPrinter(call);
   await forEach(targets, async (found) => {
-    const before = found.object.metadata[place] ?? {};
+    const before = found.object.metadata[field] ?? {};
     const taken = Object.entries(pairs.set).flatMap(([key, value]): [string, string][] => {
       const current = before[key];
       return current === undefined || current === value ? [] : [[key, current]];
     });
-    if (taken.length > 0 && !flags.overwrite) throw refuse(taken);
-    if (flags.list) return list(call, found, targets.single, place);
-    const object = changed(found.object, place, pairs);
+    if (taken.length > 0 && !flags.overwrite) throw conflictError(taken);
+    if (flags.list) return list(call, found, targets.single, field);
+    const object = changed(found.object, field, pairs);
     const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;
     const removed = pairs.remove.filter((key) => before[key] !== undefined);
-    if (place === "labels")
+    if (field === "labels")
       for (const key of pairs.remove) if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
-    if (flags["dry-run"] !== "client" && (place === "annotations" || added + removed.length > 0)) {
+    if (flags["dry-run"] !== "client" && (field === "annotations" || added + removed.length > 0)) {
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       const patch: Record<string, any> = createMergePatch(found.object, object);
       if (flags["resource-version"] !== "") patch["metadata"] = { ...patch["metadata"], resourceVersion: flags["resource-version"] };
       const written = await patchObject(server, found, "merge", patch, writeQuery(call));
-      return report(place === "annotations" ? written : object, outcome(added, removed.length));
+      return report(field === "annotations" ? written : object, outcome(added, removed.length));
     }
     report(object, outcome(added, removed.length));
   });
 }
 
-function changed(object: KubeObject, place: Place, { set, remove }: Pairs): KubeObject {
+function changed(object: KubeObject, field: MetadataField, { set, remove }: Pairs): KubeObject {
   const copy = cloneJson(object);
-  const values: Record<string, string> = { ...copy.metadata[place], ...set };
+  const values: Record<string, string> = { ...copy.metadata[field], ...set };
   for (const key of remove) delete values[key];
-  copy.metadata[place] = values;
+  copy.metadata[field] = values;
   return copy;
 }
 
-function list({ print }: MetadataCall, { object, kind, name }: Found, single: boolean, place: Place): void {
-  if (!single) print(`Listing ${place} for ${kind.kind}.${kind.group}/${name}:\n`);
-  for (const [key, value] of Object.entries(object.metadata[place] ?? {})) print(`${single ? "" : " "}${key}=${value}\n`);
+function list({ print }: MetadataCall, { object, kind, name }: Found, single: boolean, field: MetadataField): void {
+  if (!single) print(`Listing ${field} for ${kind.kind}.${kind.group}/${name}:\n`);
+  for (const [key, value] of Object.entries(object.metadata[field] ?? {})) print(`${single ? "" : " "}${key}=${value}\n`);
 }

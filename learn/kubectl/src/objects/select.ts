@@ -21,7 +21,7 @@ export interface SelectOptions {
   /** --all */
   readonly all?: boolean | undefined;
   /** Whether a type without names selects all of its objects, as in `kubectl get`. */
-  readonly typeAlone?: boolean;
+  readonly selectAllByDefault?: boolean;
   readonly oneType?: boolean;
   readonly subresource?: string | undefined;
 }
@@ -33,11 +33,11 @@ export async function select(kinds: Kinds, named: Named, options: SelectOptions)
   const [selector, fieldSelector] = [options.selector?.trim(), options.fieldSelector?.trim()];
   if (all && (selector || fieldSelector)) throw new CommandError("setting 'all' parameter but found a non empty selector. ");
   const types = (await Promise.all(given.map(async (type) => (await kinds.category(type)) ?? [type]))).flat();
-  const alone = options.typeAlone && types.length > 0 && names.length === 0;
+  const selectsAll = options.selectAllByDefault && types.length > 0 && names.length === 0;
   const { namespace } = options;
   const scope = (kind: Kind) => (kind.namespaced && !options.allNamespaces ? namespace : undefined);
 
-  if (selector || fieldSelector || all || alone) {
+  if (selector || fieldSelector || all || selectsAll) {
     if (names.length > 0) throw new CommandError("name cannot be provided when a selector is specified");
     if (pairs.length > 0) throw new CommandError("selectors and the all flag cannot be used when passing resource/name arguments");
     if (types.length === 0) throw new CommandError("at least one resource must be specified to use a selector");

@@ -90,7 +90,7 @@ export function withSource(error: unknown, verb: string, source: string | undefi
 }
 
 export const createObject = (server: Server, { kind, namespace, object }: Found, query: Query): Promise<KubeObject> =>
-  server.ask(resourcePath(kind, namespace), { method: "POST", body: object, query });
+  server.request(resourcePath(kind, namespace), { method: "POST", body: object, query });
 
 export type PatchType = "strategic" | "merge" | "json" | "apply";
 const PATCH_TYPES: Record<PatchType, string> = {
@@ -107,4 +107,5 @@ export const patchObject = (
   patch: unknown,
   query: Query,
   subresource?: string,
-): Promise<KubeObject> => server.ask(pathOf(found, subresource), { method: "PATCH", body: patch, contentType: PATCH_TYPES[type], query });
+): Promise<KubeObject> =>
+  server.request(pathOf(found, subresource), { method: "PATCH", body: patch, contentType: PATCH_TYPES[type], query });

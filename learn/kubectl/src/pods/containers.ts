@@ -20,12 +20,12 @@ const listOf = ({ spec }: Pod): string =>
  * @param notify called with a message if one of several containers was chosen by default
  * @throws CommandError if there is no such container
  */
-export function containerOf(pod: Pod, asked: string, tell: (text: string) => void): string {
+export function containerOf(pod: Pod, requested: string, notify: (text: string) => void): string {
   const { spec, metadata } = pod;
-  const name = asked || metadata.annotations?.[DEFAULT_CONTAINER] || "";
+  const name = requested || metadata.annotations?.[DEFAULT_CONTAINER] || "";
   if (name === "") {
     const first = spec.containers[0]!.name;
-    if (hasSeveral(pod)) tell(`Defaulted container ${quoted(first)} out of: ${listOf(pod)}\n`);
+    if (hasSeveral(pod)) notify(`Defaulted container ${quoted(first)} out of: ${listOf(pod)}\n`);
     return first;
   }
   const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap((containers) => namesOf(containers));

@@ -34,7 +34,7 @@ export async function podsOf(call: FindCall, { kind, object }: Found, timeout_ms
   const left_ms = deadline(call.env, timeout_ms);
   for (;;) {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
-    const { items = [] } = await call.server.ask<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
+    const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
     if (isNonEmpty(items)) return items.sort(byUse);
     if (left_ms() <= 0) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);

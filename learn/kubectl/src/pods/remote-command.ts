@@ -35,15 +35,15 @@ export async function runRemote(
   const channel = await server.upgrade(path + repeated, { ...query, stdin: stdin || undefined, stdout: true, stderr: true }, PROTOCOLS);
   const stop = () => channel.close();
   env.signal.addEventListener("abort", stop);
-  const release = stdin && query["tty"] ? env.terminal?.takeKeys() : undefined;
-  const keys = release && detachKeys ? untilDetached(env.keys, detachKeys, stop) : env.keys;
+  const release = stdin && query["tty"] ? env.terminal?.enterRawMode() : undefined;
+  const keys = release && detachKeys ? untilDetached(env.stdin, detachKeys, stop) : env.stdin;
   if (stdin) void sendInput(keys, channel);
   let result: Status | undefined;
   try {
     for await (const message of channel.messages) {
       const content = message.subarray(1);
       if (message[0] === STDOUT && content.length > 0) env.print(content);
-      else if (message[0] === STDERR && content.length > 0) env.complain(new TextDecoder().decode(content));
+      else if (message[0] === STDERR && content.length > 0) env.printErr(new TextDecoder().decode(content));
       else if (message[0] === RESULT && content.length > 0) result = readJson<Status>(new TextDecoder().decode(content));
     }
   } finally {
@@ -57,18 +57,18 @@ export async function runRemote(
 /** Forwards keys until the detach sequence is typed. As upstream, a partial match is buffered until the next key. */
 async function* untilDetached(
   keys: AsyncIterable<Uint8Array> | undefined,
-  ending: Uint8Array,
+  sequence: Uint8Array,
   detach: () => void,
 ): AsyncGenerator<Uint8Array> {
   let held = 0;
   for await (const chunk of keys ?? []) {
     const passed: number[] = [];
     for (const key of chunk) {
-      if (key !== ending[held]) {
-        passed.push(...ending.subarray(0, held));
-        held = key === ending[0] ? 1 : 0;
+      if (key !== sequence[held]) {
+        passed.push(...sequence.subarray(0, held));
+        held = key === sequence[0] ? 1 : 0;
         if (held === 0) passed.push(key);
-      } else if (++held === ending.length) return detach();
+      } else if (++held === sequence.length) return detach();
     }
     if (passed.length > 0) yield Uint8Array.from(passed);
   }

@@ -50,7 +50,7 @@ export async function printerOf(
 ): Promise<Print> {
   const output = flags.output === "" && flags.template !== "" ? "go-template" : flags.output;
   const ordered = { sorted: deeplySorted, declared: asDeclared, given: (object: object) => object }[order] as (object: object) => object;
-  const shown = (object: object) => ordered(withoutOwners(object, flags));
+  const shown = (object: object) => ordered(withoutManagedFields(object, flags));
   switch (output.toLowerCase()) {
     case "json":
       return (object) => `${prettyJson(shown(object), false)}\n`;
@@ -98,7 +98,7 @@ export function nameOf({ apiVersion = "", kind = "", metadata }: KubeObject): st
 }
 
 /** Leaves out metadata.managedFields, unless the user wants to see it. */
-function withoutOwners(object: object, flags: OutputFlags): object {
+function withoutManagedFields(object: object, flags: OutputFlags): object {
   if (flags["show-managed-fields"]) return object;
   const without = (item: KubeObject): KubeObject => {
     if (!isObject(item.metadata) || !("managedFields" in item.metadata)) return item;

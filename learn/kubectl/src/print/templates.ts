@@ -62,11 +62,11 @@ function pathPrinter(format: string, template: string, strict: boolean): Print {
 function goPrinter(text: string, strict: boolean): Print {
   const template = parsed("template", text, parseGoTemplate);
   return (object) => {
-    const { text: done, mistake } = executeGoTemplate(template, object, strict);
-    if (mistake === undefined) return done;
-    const reason = `Error executing template: ${mistake}. Printing more information for debugging the template:`;
+    const { text: done, failure } = executeGoTemplate(template, object, strict);
+    if (failure === undefined) return done;
+    const reason = `Error executing template: ${failure}. Printing more information for debugging the template:`;
     const details = `\ttemplate was:\n\t\t${text}\n\traw data was:\n\t\t${compactJson(object)}\n\tobject given to template engine was:\n\t\t${goText(object)}`;
-    throw new PartlyPrintedError(`error executing template ${quoted(text)}: ${mistake}`, `${done}${reason}\n${details}\n\n`);
+    throw new PartlyPrintedError(`error executing template ${quoted(text)}: ${failure}`, `${done}${reason}\n${details}\n\n`);
   };
 }
 

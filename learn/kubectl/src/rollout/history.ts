@@ -22,7 +22,7 @@ export interface Revision {
   readonly template: PodTemplateSpec;
   readonly current: boolean;
   /** The ReplicaSet or ControllerRevision that stores the revision. */
-  readonly keeper: KubeObject;
+  readonly source: KubeObject;
 }
 
 /** Returns all revisions that still exist, oldest first. @throws CommandError if this kind has none */

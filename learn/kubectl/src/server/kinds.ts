@@ -8,7 +8,7 @@ export type Kind = ServedKind;
 
 /** Fetches the served kinds through aggregated discovery. */
 export async function discover(server: Server): Promise<Kind[]> {
-  const read = async (path: string) => servedKinds(await server.ask<GroupDiscoveryList>(path, { accept: ALL_GROUPS }));
+  const read = async (path: string) => servedKinds(await server.request<GroupDiscoveryList>(path, { accept: ALL_GROUPS }));
   return (await Promise.all([read("/api"), read("/apis")])).flat();
 }
 

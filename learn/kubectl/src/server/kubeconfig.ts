@@ -52,7 +52,7 @@ export interface Overrides {
   readonly "insecure-skip-tls-verify": boolean;
 }
 
-export interface Chosen extends Context {
+export interface ResolvedContext extends Context {
   readonly namespace: string;
   /** Whether --namespace was given, so that objects from files must belong to it. */
   readonly explicitNamespace: boolean;
@@ -61,7 +61,7 @@ export interface Chosen extends Context {
 const DEFAULT_SERVER = "http://localhost:8080";
 
 /** Finds the cluster, the user and the namespace for a command. @throws CommandError if the context doesn't exist */
-export function choose(config: Kubeconfig, flags: Overrides): Chosen {
+export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedContext {
   const name = flags.context || config["current-context"] || "";
   const context = entryOf(config.contexts, "context", name);
   if (!context && flags.context !== "") throw new CommandError(`context ${JSON.stringify(name)} does not exist`);

@@ -6,7 +6,7 @@ import type { Connection } from "../environment.ts";
 import { ConnectionError } from "../errors.ts";
 import type { Headers } from "./settings.ts";
 
-export interface Ask {
+export interface RequestOptions {
   readonly method?: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly query?: Query;
   readonly body?: unknown;
@@ -45,17 +45,17 @@ export class Server {
 
   /** Sends a request and parses the JSON response. @throws ApiError */
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
-  async ask<T = any>(path: string, request: Ask = {}): Promise<T> {
-    return readJson<T>(await this.askText(path, request));
+  async request<T = any>(path: string, request: RequestOptions = {}): Promise<T> {
+    return readJson<T>(await this.requestText(path, request));
   }
 
   /** Sends a request and returns the response as text. @throws ApiError */
-  async askText(path: string, request: Ask = {}): Promise<string> {
+  async requestText(path: string, request: RequestOptions = {}): Promise<string> {
     return textOf(await this.open(path, request));
   }
 
   /** Sends a request. The caller reads the response body. @throws ApiError; ConnectionError */
-  async open(path: string, { method = "GET", query = {}, body, contentType, accept, signal: own }: Ask): Promise<HttpResponse> {
+  async open(path: string, { method = "GET", query = {}, body, contentType, accept, signal: own }: RequestOptions): Promise<HttpResponse> {
     const { headers, timeout_ms, signal } = this.options;
     const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
     const response = await this.connected(() =>

@@ -1,6 +1,6 @@
 import { CommandError } from "../errors.ts";
 import { durationOf } from "../flags/flag.ts";
-import type { Chosen } from "./kubeconfig.ts";
+import type { ResolvedContext } from "./kubeconfig.ts";
 
 export interface Identity {
   readonly as: string;
@@ -13,7 +13,7 @@ export interface Identity {
 export type Headers = Record<string, string | string[]>;
 
 /** Returns the authentication and impersonation headers. */
-export function headersOf({ user }: Pick<Chosen, "user">, flags: Identity): Headers {
+export function headersOf({ user }: Pick<ResolvedContext, "user">, flags: Identity): Headers {
   const headers: Headers = { "user-agent": "kubectl/v1.36" };
   if (user["token"]) headers["authorization"] = `Bearer ${user["token"]}`;
   if (flags.as !== "") headers["impersonate-user"] = flags.as;

@@ -2,7 +2,7 @@ import { ApiError, type Status } from "@flotilla/api";
 import { afterLast, readJson } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Kind } from "./kinds.ts";
-import type { Ask, Query, Server } from "./server.ts";
+import type { Query, RequestOptions, Server } from "./server.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
 export interface WatchEvent<T = any> {
@@ -21,7 +21,7 @@ export async function* watch<T = any>(
   server: Server,
   watched: Watched,
   query: Query,
-  options: Pick<Ask, "accept" | "signal"> = {},
+  options: Pick<RequestOptions, "accept" | "signal"> = {},
 ): AsyncGenerator<WatchEvent<T>> {
   const selection = watched.type === "one" ? { fieldSelector: `metadata.name=${watched.name}` } : watched.selection;
   const { body } = await server.open(resourcePath(watched.kind, watched.namespace), {

@@ -5,7 +5,7 @@ import { deadline } from "./deadline.ts";
 import { until } from "./until.ts";
 
 /** Waits until all objects are deleted. A re-created object with a new UID counts as deleted. @throws CommandError on timeout */
-export async function waitForEnd(
+export async function waitForDeletion(
   call: Pick<Call, "env" | "server">,
   deleted: readonly { found: Omit<Found, "object">; uid: string | undefined }[],
   timeout_ms: number,

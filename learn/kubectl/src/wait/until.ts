@@ -9,7 +9,7 @@ import { deadline } from "./deadline.ts";
 export type Wanted = Omit<Found, "object">;
 
 /** The delay before a closed watch is reopened. */
-const AGAIN_MS = 100;
+const REWATCH_DELAY_MS = 100;
 
 /**
  * Watches an object until `test` returns a value. The object is undefined while it doesn't exist.
@@ -24,7 +24,7 @@ export async function until<T>(
   const left_ms = deadline(env, timeout_ms);
   const selection = { fieldSelector: `metadata.name=${name}` };
   while (left_ms() > 0) {
-    const list = await server.ask<{ metadata: { resourceVersion: string }; items?: KubeObject[] }>(resourcePath(kind, namespace), {
+    const list = await server.request<{ metadata: { resourceVersion: string }; items?: KubeObject[] }>(resourcePath(kind, namespace), {
       query: selection,
     });
     const [present] = list.items ?? [];
@@ -49,7 +49,7 @@ export async function until<T>(
     } finally {
       stop.abort();
     }
-    await sleep(env.clock, AGAIN_MS, env.signal);
+    await sleep(env.clock, REWATCH_DELAY_MS, env.signal);
   }
   return undefined;
 }

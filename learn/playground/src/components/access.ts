@@ -38,7 +38,7 @@ export const accessOfNode = (node: string, servers: readonly string[]): Access =
 
 /** Connects a process to the API servers, in the same way as a component's kubeconfig does. */
 export function connect(process: SimProcess, { user, servers }: Access): ApiClient {
-  return createClient(portsOf(process), configOf(user, servers));
+  return createClient(depsOf(process), configOf(user, servers));
 }
 
 /**
@@ -46,17 +46,17 @@ export function connect(process: SimProcess, { user, servers }: Access): ApiClie
  * @param isUsable whether the server at this index may receive new requests and watches
  */
 export function connectFromOutside(process: SimProcess, { user, servers }: Access, isUsable: (index: number) => boolean): ApiClient {
-  const ports = portsOf(process);
+  const deps = depsOf(process);
   const config = configOf(user, servers);
-  return createClient({ ...ports, servers: new CheckedServers(ports, config, isUsable) }, config);
+  return createClient({ ...deps, servers: new CheckedServers(deps, config, isUsable) }, config);
 }
 
 /** Skips unusable servers, unless all are unusable. */
 class CheckedServers extends ServerPool {
   private readonly isUsable: (index: number) => boolean;
 
-  constructor(ports: ReturnType<typeof portsOf>, config: ClientConfig, isUsable: (index: number) => boolean) {
-    super(ports, config);
+  constructor(deps: ReturnType<typeof depsOf>, config: ClientConfig, isUsable: (index: number) => boolean) {
+    super(deps, config);
     this.isUsable = isUsable;
   }
 
@@ -68,11 +68,11 @@ class CheckedServers extends ServerPool {
 
 /** Connects the controllers of a process. Each acts as its own service account, and all share one connection. */
 export function connectAccounts(process: SimProcess, servers: readonly string[]): (account: string) => ApiClient {
-  const ports = portsOf(process);
-  const shared = new ServerPool(ports, configOf("", servers));
+  const deps = depsOf(process);
+  const shared = new ServerPool(deps, configOf("", servers));
   return (account) => {
     const config = { ...configOf(accountUser(account), servers), userAgent: `kube-controller-manager/${account}` };
-    return createClient({ ...ports, servers: shared }, config);
+    return createClient({ ...deps, servers: shared }, config);
   };
 }
 
@@ -84,7 +84,7 @@ const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
   userAgent: user.split(":")[1] ?? user,
 });
 
-const portsOf = ({ clock, random, log, dial }: SimProcess) => ({
+const depsOf = ({ clock, random, log, dial }: SimProcess) => ({
   ...{ clock, random, log, dial },
   readFile: (path: string): never => {
     throw new Error(`the simulation has no file ${path}`);

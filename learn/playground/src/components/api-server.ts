@@ -5,10 +5,10 @@ import { ZPages } from "@flotilla/process";
 import type { SimProcess } from "../virtual/process.ts";
 import type { Program } from "../virtual/supervisor.ts";
 import { tokensOf } from "./access.ts";
-import type { KubeletPorts } from "./kubelet/port.ts";
-import { PretendedKubelets } from "./kubelet-client.ts";
+import type { KubeletLookup } from "./kubelet/kubelet-server.ts";
+import { SimulatedKubeletClient } from "./kubelet-client.ts";
 
-export interface KeptPast {
+export interface Retention {
   /** How many events per resource the watch cache retains for watches that reconnect. */
   readonly history_max: number;
   /** The etcd compaction interval. Old revisions are retained for one to two intervals. */
@@ -17,22 +17,22 @@ export interface KeptPast {
 }
 
 /** Upstream's defaults. */
-const KEPT = { compaction_ms: 300_000, eventTtl_seconds: 3600 };
+const RETENTION = { compaction_ms: 300_000, eventTtl_seconds: 3600 };
 
 export interface ApiServerOptions {
   /** The address that the server advertises. */
   readonly address: string;
   /** The etcd endpoints. */
-  readonly store: readonly string[];
+  readonly etcdServers: readonly string[];
   readonly nodes: readonly string[];
   /** History retention. Defaults to that of a real API server. */
-  readonly kept?: KeptPast;
+  readonly retention?: Retention;
   /** Intercepts each request before the server handles it. Injected bugs use this to modify it. */
   readonly tamper: (call: Call) => void;
   /** Called when a component's request is denied by the authorizer. */
   readonly onWrong: (what: string) => void;
   /** Finds kubelets for logs, exec and attach. Without it, the server can't reach any. */
-  readonly kubelets?: KubeletPorts;
+  readonly kubelets?: KubeletLookup;
   /** Called when the server starts, so that the caller can also serve it over other transports than gRPC. */
   readonly started?: (server: RunningServer) => void;
 }
@@ -56,7 +56,7 @@ export function apiServer(options: ApiServerOptions): Program {
         log,
         zPages: new ZPages(clock, "kube-apiserver", {}),
         dial: process.dial,
-        ...(kubelets && { kubelets: (store, config) => new PretendedKubelets(process, kubelets, store, config) }),
+        ...(kubelets && { kubelets: (etcdServers, config) => new SimulatedKubeletClient(process, kubelets, etcdServers, config) }),
         certificates: { current: config.tls.texts, onRenewed() {} },
       },
       config,
@@ -77,11 +77,11 @@ export function apiServer(options: ApiServerOptions): Program {
 }
 
 /** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
-function configOf({ address, store, nodes, kept }: ApiServerOptions): Config {
-  const { compaction_ms, eventTtl_seconds } = kept ?? KEPT;
+function configOf({ address, etcdServers, nodes, retention }: ApiServerOptions): Config {
+  const { compaction_ms, eventTtl_seconds } = retention ?? RETENTION;
   const issuer = "https://kubernetes.default.svc.cluster.local";
   return {
-    etcd: { servers: [...store], tls: {}, ...(kept && { history_max: kept.history_max }) },
+    etcd: { servers: [...etcdServers], tls: {}, ...(retention && { history_max: retention.history_max }) },
     compaction_ms,
     tolerations: { notReady_seconds: 300, unreachable_seconds: 300 },
     bindAddress: address,

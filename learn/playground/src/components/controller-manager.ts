@@ -13,6 +13,6 @@ export function controllerManager(servers: readonly string[], machine: string, n
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
     const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, defaultConfig);
     const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random)));
-    void running.then(() => process.end("leaderelection lost"));
+    void running.then(() => process.kill("leaderelection lost"));
   };
 }

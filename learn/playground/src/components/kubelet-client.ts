@@ -5,44 +5,44 @@ import { apiError } from "@flotilla/api";
 import { type EtcdStore, KubeletClient, type KubeletConfig, type KubeletRequest, type RemoteCommand } from "@flotilla/apiserver/embedded";
 import { Queue } from "@flotilla/base";
 import { type CommandClient, WebSocketCommand } from "@flotilla/streaming";
-import type { PretendedSocket } from "../virtual/channels.ts";
-import { PretendedResponse } from "../virtual/http.ts";
+import type { FakeSocket } from "../virtual/channels.ts";
+import { FakeResponse } from "../virtual/http.ts";
 import type { SimProcess } from "../virtual/process.ts";
-import type { KubeletPort, KubeletPorts } from "./kubelet/port.ts";
+import type { KubeletLookup, KubeletServer } from "./kubelet/kubelet-server.ts";
 
 /** The API server's kubelet client on the simulated network. */
-export class PretendedKubelets extends KubeletClient {
+export class SimulatedKubeletClient extends KubeletClient {
   private readonly process: SimProcess;
-  private readonly ports: KubeletPorts;
+  private readonly ports: KubeletLookup;
 
-  constructor(process: SimProcess, ports: KubeletPorts, store: EtcdStore, config: KubeletConfig) {
+  constructor(process: SimProcess, findKubelet: KubeletLookup, store: EtcdStore, config: KubeletConfig) {
     super(store, config);
     this.process = process;
-    this.ports = ports;
+    this.ports = findKubelet;
   }
 
   override async request(node: string, { path, signal }: KubeletRequest): Promise<IncomingMessage> {
     const kubelet = this.find(node, "Get", path);
     return new Promise((resolve, reject) => {
-      const answer = new Answer();
+      const message = new FakeKubeletResponse();
       const lost = () => {
-        answer.end();
+        message.end();
         reject(apiError("InternalError", `Get "https://${node}:10250${path}": EOF`));
       };
       const wire = this.process.wireTo(kubelet.process, lost);
-      kubelet.process.ended.addEventListener("abort", lost, { once: true });
-      const response = new PretendedResponse(async ({ status, body }) => {
+      kubelet.process.exited.addEventListener("abort", lost, { once: true });
+      const response = new FakeResponse(async ({ status, body }) => {
         wire.back(() => {
-          answer.statusCode = status;
-          resolve(answer as unknown as IncomingMessage); // the API server only uses these members
+          message.statusCode = status;
+          resolve(message as unknown as IncomingMessage); // the API server only uses these members
         });
-        for await (const chunk of body) wire.back(() => answer.chunks.push(Buffer.from(chunk)));
-        kubelet.process.ended.removeEventListener("abort", lost);
-        wire.back(() => answer.end());
+        for await (const chunk of body) wire.back(() => message.chunks.push(Buffer.from(chunk)));
+        kubelet.process.exited.removeEventListener("abort", lost);
+        wire.back(() => message.end());
       });
       const leave = () => wire.forth(() => response.destroy());
       signal?.addEventListener("abort", leave, { once: true });
-      answer.once("destroy", leave);
+      message.once("destroy", leave);
       wire.forth(() => kubelet.request(path, response));
     });
   }
@@ -50,10 +50,10 @@ export class PretendedKubelets extends KubeletClient {
   override async command({ node, path }: RemoteCommand, _request: IncomingMessage, socket: Duplex): Promise<void> {
     const kubelet = this.find(node, "Post", path);
     // Only the dashboard opens such connections, and its sockets are simulated.
-    const client = new WebSocketCommand((socket as unknown as PretendedSocket).accept());
+    const client = new WebSocketCommand((socket as unknown as FakeSocket).accept());
     const lost = () => client.finish({ status: "Failure", message: "error reading from error stream: unexpected EOF" });
     const wire = this.process.wireTo(kubelet.process, lost);
-    kubelet.process.ended.addEventListener("abort", lost, { once: true });
+    kubelet.process.exited.addEventListener("abort", lost, { once: true });
     const remote: CommandClient = {
       stdout: (data) => {
         wire.back(() => client.stdout(data));
@@ -64,7 +64,7 @@ export class PretendedKubelets extends KubeletClient {
         return true;
       },
       finish: (status) => {
-        kubelet.process.ended.removeEventListener("abort", lost);
+        kubelet.process.exited.removeEventListener("abort", lost);
         wire.back(() => client.finish(status));
       },
       onStdin: (listener) => client.onStdin((data) => wire.forth(() => listener(data))),
@@ -79,7 +79,7 @@ export class PretendedKubelets extends KubeletClient {
   }
 
   /** @throws ApiError if no kubelet runs there */
-  private find(node: string, verb: string, path: string): KubeletPort {
+  private find(node: string, verb: string, path: string): KubeletServer {
     const { host, port } = this.addressOf(node);
     const found = this.ports(host);
     if (found && found.process.kind !== "ended") return found;
@@ -89,7 +89,7 @@ export class PretendedKubelets extends KubeletClient {
 }
 
 /** A fake IncomingMessage for a kubelet's response. It buffers the body until it is read. */
-class Answer extends EventEmitter {
+class FakeKubeletResponse extends EventEmitter {
   statusCode = 0;
   readonly chunks = new Queue<Buffer>();
 

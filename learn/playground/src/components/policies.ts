@@ -5,17 +5,17 @@ import { namespaceLabels, PolicyModel, parsePolicy, podInfoOf } from "@flotilla/
 import type { SimProcess } from "../virtual/process.ts";
 
 /** Enforces the cluster's NetworkPolicies on connections between pods, as kube-proxy does. */
-export class PolicyJudge {
+export class PolicyEnforcer {
   private model: (() => PolicyModel) | undefined;
 
   /** Watches NetworkPolicies. The pod and namespace informers start only when the first policy exists. */
   start({ clock, random, log }: SimProcess, client: ApiClient): void {
-    const ports = { clock, random, log, client };
-    const first = createInformerFactory(ports);
+    const deps = { clock, random, log, client };
+    const first = createInformerFactory(deps);
     const policies = first.informer(NetworkPolicies);
-    const follow = () => {
+    const onPolicyAdded = () => {
       if (this.model) return changed();
-      const factory = createInformerFactory(ports);
+      const factory = createInformerFactory(deps);
       const [pods, namespaces] = [factory.informer(Pods), factory.informer(Namespaces)];
       this.model = () => {
         known ??= new PolicyModel({
@@ -32,7 +32,7 @@ export class PolicyJudge {
     const changed = () => {
       known = undefined;
     };
-    policies.subscribe({ add: follow, update: changed, delete: changed });
+    policies.subscribe({ add: onPolicyAdded, update: changed, delete: changed });
     first.start(new AbortController().signal);
   }
 

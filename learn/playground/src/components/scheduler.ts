@@ -9,14 +9,14 @@ export function scheduler(servers: readonly string[], machine: string, nameOf = 
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-scheduler", servers });
-    const ports = { clock, random, log, client };
-    const informers = createInformerFactory(ports);
-    const recorder = (component: string) => createEventRecorder(ports, { component, instance: `${component}-${machine}` });
+    const deps = { clock, random, log, client };
+    const informers = createInformerFactory(deps);
+    const recorder = (component: string) => createEventRecorder(deps, { component, instance: `${component}-${machine}` });
     const profiles = [plainProfile("default-scheduler", DEFAULT_PLUGINS)];
-    const running = createScheduler({ ...ports, informers, recorder }, { profiles });
+    const running = createScheduler({ ...deps, informers, recorder }, { profiles });
     const { signal } = new AbortController();
     informers.start(signal);
-    const elector = new LeaderElector(ports, electionOf("kube-scheduler", nameOf(random)));
-    void elector.run(signal, (term) => running.lead(term)).then(() => process.end("leaderelection lost"));
+    const elector = new LeaderElector(deps, electionOf("kube-scheduler", nameOf(random)));
+    void elector.run(signal, (term) => running.lead(term)).then(() => process.kill("leaderelection lost"));
   };
 }

@@ -3,10 +3,10 @@ import { createInformerFactory } from "@flotilla/client";
 import { answerZone, type ClusterState, clusterInformers, createClusterState } from "@flotilla/dns/cluster-zone";
 import { type NodeInfo, planRules } from "@flotilla/kube-proxy/rules";
 import { DOMAIN } from "../network/names.ts";
-import type { Place, ServiceRoutes } from "../network/pod-network.ts";
+import type { PodEndpoint, ServiceRoutes } from "../network/pod-network.ts";
 import type { Program } from "../virtual/supervisor.ts";
 import { connect } from "./access.ts";
-import { PolicyJudge } from "./policies.ts";
+import { PolicyEnforcer } from "./policies.ts";
 
 const TTL_S = 30;
 const POD_RANGES = ["10.244.0.0/16"];
@@ -25,7 +25,7 @@ export class ServiceNetwork implements ServiceRoutes {
   private readonly nodes: readonly Node[];
   private readonly servers: readonly string[];
   private read = (): [readonly Service[], readonly EndpointSlice[]] => [[], []];
-  private readonly policies = new PolicyJudge();
+  private readonly policies = new PolicyEnforcer();
   private facts: ClusterState | undefined;
   private readonly rules = new Map<string, Rules>();
   private readonly turns = new Map<string, number>();
@@ -49,13 +49,13 @@ export class ServiceNetwork implements ServiceRoutes {
     this.policies.start(process, client);
   };
 
-  allows({ address }: Place, endpoint: string): boolean {
+  allows({ address }: PodEndpoint, endpoint: string): boolean {
     const [server = "", port] = endpoint.split(":");
     // A pod can always reach itself.
     return address === server || this.policies.allows(address, server, Number(port));
   }
 
-  endpointOf({ node }: Place, address: string, port: number): string | "none" | undefined {
+  endpointOf({ node }: PodEndpoint, address: string, port: number): string | "none" | undefined {
     // A NodePort is served by the node that owns the address.
     const answering = this.nodes.find((each) => each.address === address)?.name ?? node;
     const rule = this.rulesOf(answering).get(`TCP ${address}:${port}`);

@@ -11,9 +11,16 @@ import {
   type Streams,
   type System,
 } from "@flotilla/shell";
-import { type HttpAnswer, type HttpRequest, NetworkError, type Place, type PodNetwork, type Server } from "../network/pod-network.ts";
+import {
+  type HttpRequest,
+  type HttpResponse,
+  NetworkError,
+  type PodEndpoint,
+  type PodNetwork,
+  type Server,
+} from "../network/pod-network.ts";
 import type { Exit } from "../runtime/backend.ts";
-import type { Image, Inside } from "./image.ts";
+import type { ContainerApi, Image } from "./image.ts";
 import { ContainerLog } from "./log.ts";
 import { CONTAINER_PROGRAMS } from "./programs/index.ts";
 
@@ -21,13 +28,13 @@ export interface ContainerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly image: Image;
-  readonly folder: string;
+  readonly dir: string;
   readonly variables: ReadonlyMap<string, string>;
   readonly hostname: string;
   /** Volume mounts, by mount path. */
   readonly volumes: ReadonlyMap<string, Mount>;
   readonly files: Readonly<Record<string, string>>;
-  readonly place: Place;
+  readonly endpoint: PodEndpoint;
   readonly network: PodNetwork;
   /** Resolves a host name. */
   readonly lookUp: (name: string) => readonly string[];
@@ -45,7 +52,7 @@ export class Container {
   readonly log: ContainerLog;
   readonly system: System;
   private readonly options: ContainerOptions;
-  private readonly inside: Inside;
+  private readonly api: ContainerApi;
   private readonly memory = new Map<Process, number>();
   private readonly computing = new Map<Process, number>();
   memoryLimit_bytes: number;
@@ -57,7 +64,7 @@ export class Container {
     this.options = options;
     this.memoryLimit_bytes = options.memoryLimit_bytes;
     this.log = new ContainerLog(clock);
-    this.inside = this.makeInside();
+    this.api = this.createApi();
     this.system = { clock, random, hostname, files: this.makeFiles(), processes: new Processes(), program: (name) => this.program(name) };
   }
 
@@ -66,7 +73,7 @@ export class Container {
     const exitCode = await this.options.first(this, (process) => {
       this.first = process;
     });
-    for (const process of this.system.processes.values()) process.end(KILLED);
+    for (const process of this.system.processes.values()) process.kill(KILLED);
     this.log.end();
     return { exitCode, reason: this.isOutOfMemory ? "OOMKilled" : exitCode === 0 ? "Completed" : "Error" };
   }
@@ -81,13 +88,13 @@ export class Container {
 
   /** Runs a function as a new process. */
   open(words: readonly string[], streams: Streams, work: (process: Process) => number | Promise<number>): Promise<number> {
-    const { variables, folder } = this.options;
-    const process = new Process({ ...streams, system: this.system, words, variables, folder });
+    const { variables, dir } = this.options;
+    const process = new Process({ ...streams, system: this.system, words, variables, dir });
     return process.run(() => work(process));
   }
 
   /** Returns why a program can't be started, or undefined if it can. */
-  whyNot(name = ""): string | undefined {
+  startError(name = ""): string | undefined {
     return this.program(name) ? undefined : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
   }
 
@@ -97,7 +104,7 @@ export class Container {
   }
 
   kill(): void {
-    this.first?.end(KILLED);
+    this.first?.kill(KILLED);
   }
 
   get memory_bytes(): number {
@@ -112,8 +119,8 @@ export class Container {
   private program(name: string): Program | undefined {
     const { image } = this.options;
     const plain = name.replace(/^\/(usr\/)?(local\/)?s?bin\//, "");
-    const inside = [...(image.programs ?? []), ...(image.isBare ? [] : CONTAINER_PROGRAMS)].find(({ names }) => names.includes(plain));
-    if (inside) return { names: inside.names, run: (process) => inside.run(process, this.inside) };
+    const api = [...(image.programs ?? []), ...(image.isBare ? [] : CONTAINER_PROGRAMS)].find(({ names }) => names.includes(plain));
+    if (api) return { names: api.names, run: (process) => api.run(process, this.api) };
     if (image.isBare) return undefined;
     const known = PROGRAMS.find(({ names }) => names.includes(plain));
     const script = this.system?.files.find(absolute(name));
@@ -133,7 +140,8 @@ export class Container {
   private makeFiles(): FileTree {
     const { image, volumes, files } = this.options;
     const tree = new FileTree();
-    for (const path of ["/bin", "/dev", "/etc", "/proc", "/root", "/tmp", "/var", "/www", ...(image.folders ?? [])]) tree.folder(path);
+    for (const path of ["/bin", "/dev", "/etc", "/proc", "/root", "/tmp", "/var", "/www", ...(image.directories ?? [])])
+      tree.mkdirAll(path);
     for (const [path, text] of Object.entries({ ...image.files, ...files })) tree.put(path, new File(text));
     const names = image.isBare ? [] : [...PROGRAMS, ...CONTAINER_PROGRAMS].flatMap((program) => program.names);
     for (const name of [...names, ...(image.programs ?? []).flatMap((program) => program.names)])
@@ -142,7 +150,7 @@ export class Container {
     return tree;
   }
 
-  private makeInside(): Inside {
+  private createApi(): ContainerApi {
     const resolve = (name: string): Readonly<NonEmpty<string>> => {
       if (name === "localhost" || name === "[::1]") return ["127.0.0.1"];
       if (/^\d+(\.\d+){3}$/.test(name)) return [name];
@@ -151,31 +159,31 @@ export class Container {
       return found;
     };
     const reach = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> => {
-      const { network, place } = this.options;
-      return network.reach(place, resolve(host)[0], port, use);
+      const { network, endpoint } = this.options;
+      return network.reach(endpoint, resolve(host)[0], port, use);
     };
     return {
       resolve,
-      address: this.options.place.address,
+      address: this.options.endpoint.address,
       listen: (process, port, server) => {
-        const close = this.options.network.listen(this.options.place, port, server);
-        process.whenOver(close);
+        const close = this.options.network.listen(this.options.endpoint, port, server);
+        process.onExit(close);
       },
-      http: async (host, port, { method = "GET", path = "/", headers = {}, body = "" }: Partial<HttpRequest>): Promise<HttpAnswer> =>
+      http: async (host, port, { method = "GET", path = "/", headers = {}, body = "" }: Partial<HttpRequest>): Promise<HttpResponse> =>
         reach(host, port, (server, client) => {
           if (!server.http) throw new NetworkError("Connection reset by peer");
           return server.http({ method, path, headers, body }, client);
         }),
       words: async (host, port, words) =>
         reach(host, port, (server, client) => {
-          if (!server.words) throw new NetworkError("Connection reset by peer");
-          return server.words(words, client);
+          if (!server.command) throw new NetworkError("Connection reset by peer");
+          return server.command(words, client);
         }),
       connect: async (host, port) => reach(host, port, () => {}),
       components: this.options.network.components,
       dial: (target, _tls, events) => {
         const { hostname, port } = new URL(target);
-        return this.options.network.dial(this.options.place, resolve(hostname)[0], Number(port), events);
+        return this.options.network.dial(this.options.endpoint, resolve(hostname)[0], Number(port), events);
       },
       needs: (process, memory_bytes) => {
         this.memory.set(process, memory_bytes);

@@ -4,13 +4,13 @@ import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { Input, type Process, type System, shellOf } from "@flotilla/shell";
 import { forwardFrom } from "../dashboard/control/forward.ts";
 import { webPrograms } from "../dashboard/control/node-shell.ts";
-import { Site } from "../dashboard/site.ts";
+import { Playground } from "../dashboard/playground.ts";
 import { LoggingSimulator } from "../nodes/logs.ts";
-import { laptop, loginOn } from "../terminal/host.ts";
+import { hostSystem, loginOn } from "../terminal/host.ts";
 
 /** One cluster for all tests, whose time only passes while a command runs. */
 const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
-const site = new Site(simulator);
+const playground = new Playground(simulator);
 let system: System;
 
 /** Runs a script on the simulated host. Returns its output, followed by the exit code if that isn't 0. */
@@ -21,16 +21,23 @@ async function run(script: string, typed = "", limit_ms = 120_000): Promise<stri
   let code: number | undefined;
   void process.run(() => shellOf(process, "sh").main(script)).then((result) => (code = result));
   for (let waited_ms = 0; code === undefined; waited_ms += 50) {
-    if (waited_ms > limit_ms) process.end(124);
+    if (waited_ms > limit_ms) process.kill(124);
     await simulator.run(50, () => {});
   }
   return code === 0 ? text : `${text}(${code})`;
 }
 
 before(async () => {
-  site.start();
-  const { clock, http: connection, home: files } = site;
-  system = laptop({ clock, random: simulator.random, connection, files, forward: forwardFrom(site), programs: webPrograms(site) });
+  playground.start();
+  const { clock, http: connection, home: files } = playground;
+  system = hostSystem({
+    clock,
+    random: simulator.random,
+    connection,
+    files,
+    forward: forwardFrom(playground),
+    programs: webPrograms(playground),
+  });
   await run("until [ $(kubectl get nodes --no-headers 2>/dev/null | grep -c ' Ready') = 6 ]; do sleep 0.2; done");
 });
 after(() => {});

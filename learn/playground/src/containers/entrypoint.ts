@@ -6,10 +6,10 @@ import { inTerminal } from "./terminal-session.ts";
 type Start = (container: Container, words: readonly string[], typed: Queue<string>, started: (process: Process) => void) => Promise<number>;
 
 /** Starts a container's main process, with its output going to the container's log. */
-export const plainly: Start = (container, words, typed, started) => {
+export const withoutTerminal: Start = (container, words, typed, started) => {
   const { log } = container;
   const [output, errors] = [log.output("stdout"), log.output("stderr")];
-  const why = container.whyNot(words[0]);
+  const why = container.startError(words[0]);
   if (why === undefined) return container.start(words, { input: new Input(typed), output, errors }, started);
   errors.write(`${why}\n`);
   return Promise.resolve(CANNOT_START);

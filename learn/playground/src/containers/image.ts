@@ -2,10 +2,10 @@ import type { NonEmpty } from "@flotilla/base";
 import type { SimNetwork } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
 import type { Process, Program } from "@flotilla/shell";
-import type { HttpAnswer, HttpRequest, Server } from "../network/pod-network.ts";
+import type { HttpRequest, HttpResponse, Server } from "../network/pod-network.ts";
 
 /** What a container offers its processes beyond the shell's `System`: networking and resource accounting. */
-export interface Inside {
+export interface ContainerApi {
   /** The pod's address. */
   readonly address: string;
   /** Listens on a port until the process exits. @throws NetworkError if the port is in use */
@@ -13,7 +13,7 @@ export interface Inside {
   /** Resolves a host name. @throws NetworkError if it has no addresses */
   resolve(name: string): Readonly<NonEmpty<string>>;
   /** @throws NetworkError */
-  http(host: string, port: number, request: Partial<HttpRequest>): Promise<HttpAnswer>;
+  http(host: string, port: number, request: Partial<HttpRequest>): Promise<HttpResponse>;
   /** @throws NetworkError if nothing listens on the port */
   connect(host: string, port: number): Promise<void>;
   /** Sends a command such as GET to a server like Redis. @throws NetworkError */
@@ -31,7 +31,7 @@ export interface Inside {
 /** A program that uses the network or reports its resource usage. */
 export interface ContainerProgram {
   readonly names: readonly string[];
-  run(process: Process, inside: Inside): ReturnType<Program["run"]>;
+  run(process: Process, api: ContainerApi): ReturnType<Program["run"]>;
 }
 
 /** A simulated image: its files and programs. */
@@ -48,7 +48,7 @@ export interface Image {
   readonly variables?: Readonly<Record<string, string>>;
   /** File contents by path. */
   readonly files?: Readonly<Record<string, string>>;
-  readonly folders?: readonly string[];
+  readonly directories?: readonly string[];
   readonly programs?: readonly ContainerProgram[];
   /** Whether the image is distroless: no shell and no standard utilities. */
   readonly isBare?: boolean;

@@ -48,7 +48,7 @@ export class ContainerLog implements LogSource {
   private file = new Text();
   private readonly clock: Clock;
   /** The incomplete last line of each stream. */
-  private readonly begun = { stdout: "", stderr: "" };
+  private readonly partial = { stdout: "", stderr: "" };
   private readonly readers = new Set<() => void>();
   private readonly listeners = new Set<Listener>();
 
@@ -66,8 +66,8 @@ export class ContainerLog implements LogSource {
     return {
       write: (text) => {
         for (const listener of this.listeners) listener.write(stream, text);
-        const buffered = this.begun[stream] + text;
-        this.begun[stream] = afterLast(buffered, "\n");
+        const buffered = this.partial[stream] + text;
+        this.partial[stream] = afterLast(buffered, "\n");
         for (const line of buffered.split("\n").slice(0, -1)) this.add(stream, "F", line);
       },
     };
@@ -75,9 +75,9 @@ export class ContainerLog implements LogSource {
 
   /** Flushes incomplete lines and notifies the listeners that the log is closed. */
   end(): void {
-    for (const stream of ["stdout", "stderr"] as const) if (this.begun[stream] !== "") this.add(stream, "P", this.begun[stream]);
-    this.begun.stdout = this.begun.stderr = "";
-    this.tell();
+    for (const stream of ["stdout", "stderr"] as const) if (this.partial[stream] !== "") this.add(stream, "P", this.partial[stream]);
+    this.partial.stdout = this.partial.stderr = "";
+    this.notifyReaders();
     for (const listener of this.listeners) listener.ended();
   }
 
@@ -110,10 +110,10 @@ export class ContainerLog implements LogSource {
     if (this.file.length > BYTES_MAX) this.file = new Text();
     const time = new Date(this.clock.now()).toISOString().replace("Z", "000000Z");
     this.file.add(`${time} ${stream} ${tag} ${line}\n`);
-    this.tell();
+    this.notifyReaders();
   }
 
-  private tell(): void {
+  private notifyReaders(): void {
     for (const done of [...this.readers]) done();
   }
 }

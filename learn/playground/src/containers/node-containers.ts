@@ -3,14 +3,14 @@ import { Gate, type Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, ExecSyncResponse, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { type FileTree, Input, type Mount, type Process } from "@flotilla/shell";
-import type { Place, PodNetwork } from "../network/pod-network.ts";
+import type { PodEndpoint, PodNetwork } from "../network/pod-network.ts";
 import type { ContainerBackend, ContainerSpec, Exit, Task } from "../runtime/backend.ts";
 import { Container } from "./container.ts";
-import { plainly, withTerminal } from "./entrypoint.ts";
+import { withoutTerminal, withTerminal } from "./entrypoint.ts";
 import { imageOf } from "./images/index.ts";
 import { ImageStore } from "./registry.ts";
 
-export interface NodePorts {
+export interface NodeDeps {
   readonly simulator: Simulator;
   readonly node: string;
   /** The node's IP address, which pods on the host network share. */
@@ -37,18 +37,18 @@ export class NodeContainers implements ContainerBackend {
   readonly disk: FileTree;
   readonly images: ImageStore;
   readonly clock: Clock;
-  private readonly ports: NodePorts;
+  private readonly deps: NodeDeps;
   private readonly random: Random;
   private readonly gate: Gate;
-  private readonly places = new Map<string, Place>();
+  private readonly endpoints = new Map<string, PodEndpoint>();
   private readonly all = new Map<string, { readonly container: Container; readonly typed: Queue<string> }>();
 
-  constructor(ports: NodePorts) {
-    this.ports = ports;
-    this.disk = ports.disk;
-    this.gate = new Gate(ports.simulator);
+  constructor(deps: NodeDeps) {
+    this.deps = deps;
+    this.disk = deps.disk;
+    this.gate = new Gate(deps.simulator);
     this.clock = new SimulatorClock(this.gate.timeline);
-    this.random = ports.simulator.random;
+    this.random = deps.simulator.random;
     this.images = new ImageStore(this.clock);
   }
 
@@ -78,7 +78,7 @@ export class NodeContainers implements ContainerBackend {
     const { command, args, envs, tty } = config;
     // The pod's `command` also overrides the image's default arguments.
     const words = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
-    const hostname = sandbox.hostname || this.ports.node;
+    const hostname = sandbox.hostname || this.deps.node;
     const container = new Container({
       clock: this.clock,
       random: this.random,
@@ -93,12 +93,12 @@ export class NodeContainers implements ContainerBackend {
       ]),
       volumes: this.mountsOf(config),
       files: { "/etc/hostname": `${hostname}\n`, "/etc/resolv.conf": resolvConf(sandbox) },
-      folder: config.workingDir || "/",
-      network: this.ports.network,
-      place: this.placeOf(address ?? this.ports.address),
+      dir: config.workingDir || "/",
+      network: this.deps.network,
+      endpoint: this.endpointOf(address ?? this.deps.address),
       lookUp: (host) => this.lookUp(host, sandbox.dnsConfig?.searches ?? []),
       memoryLimit_bytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
-      first: (one, started) => (tty ? withTerminal : plainly)(one, words, typed, started),
+      first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, words, typed, started),
     });
     this.all.set(id, { container, typed });
     void container.run().then(exited);
@@ -115,9 +115,9 @@ export class NodeContainers implements ContainerBackend {
   }
 
   released(address: string): void {
-    const place = this.places.get(address);
-    if (place) this.ports.network.leave(place);
-    this.places.delete(address);
+    const endpoint = this.endpoints.get(address);
+    if (endpoint) this.deps.network.leave(endpoint);
+    this.endpoints.delete(address);
   }
 
   removed(id: string): void {
@@ -137,7 +137,7 @@ export class NodeContainers implements ContainerBackend {
   }
 
   private async exec(container: Container, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
-    const why = container.whyNot(command[0]);
+    const why = container.startError(command[0]);
     if (why) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${why}`);
     let text = "";
     let process: Process | undefined;
@@ -150,16 +150,16 @@ export class NodeContainers implements ContainerBackend {
       return ExecSyncResponse.create({ stdout: Buffer.from(text), exitCode });
     } catch (error) {
       if ((error as Error).name !== "TimeoutError") throw error;
-      process?.end(KILLED);
+      process?.kill(KILLED);
       throw new RpcError(Code.DEADLINE_EXCEEDED, "command timed out", {}, { cause: error });
     }
   }
 
-  private placeOf(address: string): Place {
-    const place = this.places.get(address) ?? { address, node: this.ports.node, enter: this.gate.enter };
-    this.places.set(address, place);
-    this.ports.network.join(place);
-    return place;
+  private endpointOf(address: string): PodEndpoint {
+    const endpoint = this.endpoints.get(address) ?? { address, node: this.deps.node, enter: this.gate.enter };
+    this.endpoints.set(address, endpoint);
+    this.deps.network.join(endpoint);
+    return endpoint;
   }
 
   /** Applies the search domains of resolv.conf. They are tried first if the name has fewer than NDOTS dots. */
@@ -168,7 +168,7 @@ export class NodeContainers implements ContainerBackend {
     const more = searches.map((domain) => `${plain}.${domain}`);
     const names = name.endsWith(".") ? [plain] : plain.split(".").length > NDOTS ? [plain, ...more] : [...more, plain];
     for (const each of names) {
-      const found = this.ports.lookUp(each);
+      const found = this.deps.lookUp(each);
       if (found.length > 0) return found;
     }
     return [];

@@ -5,7 +5,7 @@ import { Image as Pulled, type PullImageRequest } from "@flotilla/rpc/cri";
 import { IMAGES, imageOf } from "./images/index.ts";
 
 /** The registry's latency and throughput. */
-const ANSWER_MS = 300;
+const LATENCY_MS = 300;
 const MB_PER_S = 50;
 
 const BYTES_PER_MB = 1_000_000;
@@ -34,7 +34,7 @@ export class ImageStore {
   /** @throws RpcError with containerd's message */
   async pullImage({ image }: PullImageRequest): Promise<string> {
     const name = image!.image;
-    await sleep(this.clock, ANSWER_MS);
+    await sleep(this.clock, LATENCY_MS);
     const found = imageOf(name);
     if (!found) throw new RpcError(Code.NOT_FOUND, notFound(name));
     await sleep(this.clock, (found.size_mb / MB_PER_S) * 1000);

@@ -22,7 +22,7 @@ export function inTerminal(container: Container, { words, show, typed, started }
       started(process);
       return new Promise((left) => {
         const shell = shellOf(process, words[0]);
-        const interactive = new InteractiveShell({ shell, show, left, prompt: () => `${process.folder} # ` });
+        const interactive = new InteractiveShell({ shell, show, onExit: left, prompt: () => `${process.dir} # ` });
         interactive.begin();
         typed((text) => interactive.type(text));
       });

@@ -12,23 +12,23 @@ import {
 } from "@flotilla/dashboard-server/core.ts";
 import type { Key, MachineEntry, MemberEntry } from "@flotilla/recording";
 import type { RunningServer } from "../components/api-server.ts";
-import { partsOf, statusOf } from "../nodes/targets.ts";
-import type { Site } from "./site.ts";
+import { componentsOf, statusOf } from "../nodes/targets.ts";
+import type { Playground } from "./playground.ts";
 
 /** The dashboard's collectors. Node state is read directly from the simulation, and everything else is collected as in a real cluster. */
-export const collectors = (sources: Sources, site: Site): Collector<Site>[] => [
+export const collectors = (sources: Sources, playground: Playground): Collector<Playground>[] => [
   clusterState(sources),
   processes(sources),
   members(sources),
   leaders(sources),
-  faultList({ ...sources, faults: site.faults }),
+  faultList({ ...sources, faults: playground.faults }),
   apiProbe(sources),
   objects(sources),
   traffic(sources),
   writeProbe(sources),
 ];
 
-function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
+function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playground> {
   const known = new Map<string, { pid: number; state: string; startedAt: number }>();
   return {
     name: "processes",
@@ -36,7 +36,7 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
     idle_ms: 50,
     poll({ cluster }) {
       const now = clock.now();
-      for (const [at, part] of partsOf(cluster).entries()) {
+      for (const [at, part] of componentsOf(cluster).entries()) {
         const { pid, state, restarts, machine, component } = statusOf(part, at);
         const key: Key<"process"> = `process/${machine}/${component}`;
         const before = known.get(key);
@@ -60,7 +60,7 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Site> {
 }
 
 /** Collects the status of the etcd members. */
-function members({ clock, live, unknown }: Sources): Collector<Site> {
+function members({ clock, live, unknown }: Sources): Collector<Playground> {
   return {
     name: "members",
     watched_ms: 20,
@@ -87,7 +87,7 @@ function members({ clock, live, unknown }: Sources): Collector<Site> {
 }
 
 /** Collects the request rate of each API server. */
-function traffic({ clock, live }: Sources): Collector<Site> {
+function traffic({ clock, live }: Sources): Collector<Playground> {
   const before = new Map<string, { reads: number; writes: number; errors: number; at_ms: number }>();
   return {
     name: "traffic",

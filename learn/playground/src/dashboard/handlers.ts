@@ -1,53 +1,53 @@
 import { apiServerOver, commandFormatter, commandRoutes, editorRoutes, recordingRoutes } from "@flotilla/dashboard-server/core.ts";
 import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import type { LogLine } from "@flotilla/recording";
-import { onlyAtHome } from "../nodes/actions.ts";
+import { needsRealCluster } from "../nodes/actions.ts";
 import { podLines } from "../nodes/pod-log.ts";
 import { findTarget } from "../nodes/targets.ts";
 import { makeScenario } from "../scenario/make.ts";
 import { pack } from "../scenario/packed.ts";
 import { writeScenario } from "../scenario/scenario.ts";
 import { controlBackend } from "./control/backend.ts";
-import { saveSite } from "./save.ts";
-import type { Site } from "./site.ts";
-import { whyAnswer } from "./why.ts";
+import type { Playground } from "./playground.ts";
+import { savePlayground } from "./save.ts";
+import { whyHandler } from "./why.ts";
 
 /** The handlers of the dashboard's requests. Most are shared with flotillad. @param speed returns the simulation speed */
-export function answersOf(site: Site, speed: () => number): Record<string, RouteHandler> {
-  const { clock, cluster, faults, observation, spec } = site;
+export function routeHandlers(playground: Playground, speed: () => number): Record<string, RouteHandler> {
+  const { clock, cluster, faults, observation, spec } = playground;
   const { live, recording } = observation;
   const machineOf = (text: string) => {
     const target = findTarget(cluster, live, text);
     const node = target.kind === "machine" && cluster.machine(target.name);
-    if (!node) throw onlyAtHome("Stopping a single component");
+    if (!node) throw needsRealCluster("Stopping a single component");
     return node;
   };
-  const api = apiServerOver(site.http, site.token);
+  const api = apiServerOver(playground.http, playground.token);
   const nothing = async () => [];
   const nowhere = async () => "";
-  const refuse = (what: string) => async () => {
-    throw onlyAtHome(what);
+  const unsupported = (what: string) => async () => {
+    throw needsRealCluster(what);
   };
   return {
     ...recordingRoutes({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
     ...commandRoutes(
       {
-        stop: async (target) => machineOf(target).switchOff(),
-        start: async (target) => machineOf(target).switchOn(),
+        stop: async (target) => machineOf(target).powerOff(),
+        start: async (target) => machineOf(target).powerOn(),
         faults,
-        act: controlBackend(site).act,
+        act: controlBackend(playground).act,
       },
       commandFormatter(() => "flotilla"),
     ),
     ...editorRoutes((work) => work(api)),
     "GET logs": async (query) =>
-      linesOf(site, query)
+      linesOf(playground, query)
         .map(({ text }) => text)
         .join("\n"),
-    "GET lines": async (query) => linesOf(site, query),
-    "GET why": whyAnswer(site),
+    "GET lines": async (query) => linesOf(playground, query),
+    "GET why": whyHandler(playground),
     // The dashboard embeds it in an HTML file.
-    "GET file": async () => pack(JSON.stringify(await saveSite(site, speed())), "gzip"),
+    "GET file": async () => pack(JSON.stringify(await savePlayground(playground, speed())), "gzip"),
     "POST scenario": async (_query, body) => {
       const { question } = body as { question?: string };
       return writeScenario(await makeScenario(api, live, question));
@@ -55,12 +55,12 @@ export function answersOf(site: Site, speed: () => number): Record<string, Route
     "GET experiments": nothing,
     "GET experiment": async () => ({ text: "" }),
     "GET reports": nothing,
-    "POST experiment": refuse("An experiment"),
+    "POST experiment": unsupported("An experiment"),
   };
 }
 
 /** @throws NotFoundError */
-function linesOf({ simulator, cluster }: Site, query: URLSearchParams): LogLine[] {
+function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
   const [type, machine, component] = key.split("/");
   if (machine === undefined || component === undefined) throw new NotFoundError(`there is no log for "${key}"`);

@@ -5,34 +5,34 @@ import { HttpHandler } from "@flotilla/apiserver/embedded";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { Channel, Connection } from "@flotilla/kubectl";
 import type { RunningServer } from "../components/api-server.ts";
-import { PretendedSocket } from "../virtual/channels.ts";
-import { PretendedRequest, PretendedResponse } from "../virtual/http.ts";
+import { FakeSocket } from "../virtual/channels.ts";
+import { FakeRequest, FakeResponse } from "../virtual/http.ts";
 
 const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
 
 /** @param server returns the API server for the next request, or undefined if none is running */
-export function httpPort(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
-  const fronts = new WeakMap<RunningServer, HttpHandler>();
-  const frontOf = (one: RunningServer): HttpHandler => {
+export function httpTransport(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
+  const httpHandlers = new WeakMap<RunningServer, HttpHandler>();
+  const httpHandlerOf = (one: RunningServer): HttpHandler => {
     const { clock, random, log } = one.process;
-    const front = fronts.get(one) ?? new HttpHandler({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
-    fronts.set(one, front);
-    return front;
+    const httpHandler = httpHandlers.get(one) ?? new HttpHandler({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
+    httpHandlers.set(one, httpHandler);
+    return httpHandler;
   };
   return {
     request: (request) =>
       new Promise((resolve, reject) => {
         const one = server();
         if (!one) return reject(new Error("no API server is running"));
-        const incoming = new PretendedRequest(request);
-        const response = new PretendedResponse(resolve);
+        const incoming = new FakeRequest(request);
+        const response = new FakeResponse(resolve);
         request.signal?.addEventListener("abort", () => {
           response.destroy();
           reject(request.signal?.reason);
         });
         one.process.enter(() => {
           // The handler only uses members that these fakes implement.
-          void frontOf(one).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
+          void httpHandlerOf(one).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
           incoming.send();
         });
       }),
@@ -40,12 +40,12 @@ export function httpPort(server: () => RunningServer | undefined): HttpTransport
       new Promise<Channel>((resolve, reject) => {
         const one = server();
         if (!one) return reject(new Error("no API server is running"));
-        const asking = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
-        const incoming = new PretendedRequest({ path, method: "GET", headers: { ...headers, ...asking } });
-        const socket = new PretendedSocket(protocols, resolve, reject);
+        const upgradeHeaders = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
+        const incoming = new FakeRequest({ path, method: "GET", headers: { ...headers, ...upgradeHeaders } });
+        const socket = new FakeSocket(protocols, resolve, reject);
         one.process.enter(() => {
           // As above. Only the simulated kubelet client uses the socket itself.
-          void frontOf(one).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
+          void httpHandlerOf(one).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
         });
       }),
     close() {},

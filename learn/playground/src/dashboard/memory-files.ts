@@ -1,29 +1,29 @@
 import type { SegmentFiles } from "@flotilla/recording";
 import { compress, decompress } from "../scenario/packed.ts";
 
-type Part = "frames" | "objects" | "events";
+type Stream = "frames" | "objects" | "events";
 /** A finished segment is compressed, to about a tenth of its size. */
 type Contents = string | Uint8Array<ArrayBuffer>;
 /** Plain text, or gzip data in base64. */
 type SavedContents = string | { readonly gzip: string };
 /** The segments of each stream of the recording, by start time. */
-export type SavedFiles = Readonly<Record<Part, readonly (readonly [number, SavedContents])[]>>;
+export type SavedFiles = Readonly<Record<Stream, readonly (readonly [number, SavedContents])[]>>;
 
 /** Keeps the recording in memory while the tab is open. */
 export class MemoryFiles {
-  private readonly parts: Record<Part, Map<number, Contents>>;
+  private readonly streams: Record<Stream, Map<number, Contents>>;
 
   constructor({ frames, objects, events }: SavedFiles = { frames: [], objects: [], events: [] }) {
-    this.parts = { frames: loaded(frames), objects: loaded(objects), events: loaded(events) };
+    this.streams = { frames: loaded(frames), objects: loaded(objects), events: loaded(events) };
   }
 
   save(): SavedFiles {
-    const { frames, objects, events } = this.parts;
+    const { frames, objects, events } = this.streams;
     return { frames: saved(frames), objects: saved(objects), events: saved(events) };
   }
 
-  readonly of = (part: Part): SegmentFiles => {
-    const files = this.parts[part];
+  readonly of = (stream: Stream): SegmentFiles => {
+    const files = this.streams[stream];
     return {
       list: () => [...files].map(([start, { length }]) => ({ start, bytes: length })),
       append: (start, text) => void files.set(start, `${files.get(start) ?? ""}${text}`),
@@ -49,7 +49,7 @@ const saved = (files: ReadonlyMap<number, Contents>) =>
     ([start, contents]) => [start, typeof contents === "string" ? contents : { gzip: Buffer.from(contents).toString("base64") }] as const,
   );
 
-const loaded = (files: SavedFiles[Part]) =>
+const loaded = (files: SavedFiles[Stream]) =>
   new Map(
     files.map(([start, contents]) => [
       start,

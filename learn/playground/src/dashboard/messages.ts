@@ -3,16 +3,16 @@ import { HtmlPage, NotFoundError, type RouteHandler } from "@flotilla/dashboard-
 import type { FromWorker, ToWorker } from "@flotilla/recording";
 
 /** Replaces one of the dashboard's WebSockets. */
-export interface PageSocket {
+export interface DashboardSocket {
   send(text: string): void;
   /** "read" acknowledges that the dashboard has processed a message. */
   on(event: "close" | "text" | "typed" | "read", listener: (text: string) => void): void;
 }
 
-export interface Parts {
+export interface Routes {
   /** By method and first path segment, as in flotillad: "GET history". */
-  readonly answers: Record<string, RouteHandler>;
-  readonly sockets: Record<string, (socket: PageSocket, query: URLSearchParams) => void>;
+  readonly handlers: Record<string, RouteHandler>;
+  readonly sockets: Record<string, (socket: DashboardSocket, query: URLSearchParams) => void>;
 }
 
 const typed = (type: string) => ({ "content-type": type });
@@ -20,18 +20,18 @@ const typed = (type: string) => ({ "content-type": type });
 type Request = Extract<ToWorker, { kind: "request" }>;
 
 /** Serves the dashboard's worker messages as flotillad serves its HTTP requests. Returns the message handler. */
-export function serve({ answers, sockets }: Parts, post: (message: FromWorker) => void): (message: ToWorker) => void {
+export function serve({ handlers, sockets }: Routes, post: (message: FromWorker) => void): (message: ToWorker) => void {
   const open = new Map<number, { event: string; listener: (text: string) => void }[]>();
-  const tell = (id: number, event: string, text = "") => {
+  const emit = (id: number, event: string, text = "") => {
     for (const one of open.get(id) ?? []) if (one.event === event) one.listener(text);
   };
   return (message) => {
     const { id } = message as { id: number };
-    if (message.kind === "request") void answerTo(message, answers).then((answer) => post({ kind: "answer", id, ...answer }));
-    else if (message.kind === "typed" || message.kind === "text") tell(id, message.kind, message.text);
-    else if (message.kind === "read") tell(id, "read");
+    if (message.kind === "request") void handleRequest(message, handlers).then((answer) => post({ kind: "answer", id, ...answer }));
+    else if (message.kind === "typed" || message.kind === "text") emit(id, message.kind, message.text);
+    else if (message.kind === "read") emit(id, "read");
     else if (message.kind === "close") {
-      tell(id, "close");
+      emit(id, "close");
       open.delete(id);
     } else if (message.kind === "open") {
       const [path = "", query] = message.path.split("?");
@@ -39,7 +39,7 @@ export function serve({ answers, sockets }: Parts, post: (message: FromWorker) =
       if (!accept) return post({ kind: "closed", id });
       const listeners: { event: string; listener: (text: string) => void }[] = [];
       open.set(id, listeners);
-      const socket: PageSocket = {
+      const socket: DashboardSocket = {
         send: (text) => post({ kind: "text", id, text }),
         on: (event, listener) => void listeners.push({ event, listener }),
       };
@@ -48,14 +48,14 @@ export function serve({ answers, sockets }: Parts, post: (message: FromWorker) =
   };
 }
 
-async function answerTo(
+async function handleRequest(
   { method, path: target, body }: Request,
-  answers: Record<string, RouteHandler>,
+  handlers: Record<string, RouteHandler>,
 ): Promise<Omit<Extract<FromWorker, { kind: "answer" }>, "kind" | "id">> {
   const [path = "", query] = target.split("?");
   const [first, ...rest] = path.split("/");
   try {
-    const answer = answers[`${method} ${first}`];
+    const answer = handlers[`${method} ${first}`];
     if (!answer) throw new NotFoundError(`there is no ${method} /${path}`);
     const found = await answer(
       new URLSearchParams(query),

@@ -27,13 +27,13 @@ async function until(what: string, { simulator }: Opened, isSo: () => boolean): 
 
 async function ask<T>(opened: Opened, request: string, body?: unknown, query = ""): Promise<T> {
   let found: { is: T } | undefined;
-  void opened.answers[request]!(new URLSearchParams(query), body, "").then((is) => (found = { is: is as T }));
+  void opened.handlers[request]!(new URLSearchParams(query), body, "").then((is) => (found = { is: is as T }));
   await until(`${request} is answered`, opened, () => found !== undefined);
   return found!.is;
 }
 
-const entries = <T extends Parameters<typeof entriesOf>[1]>({ site }: Opened, type: T) =>
-  new Map(entriesOf(site.observation.live.table, type));
+const entries = <T extends Parameters<typeof entriesOf>[1]>({ playground }: Opened, type: T) =>
+  new Map(entriesOf(playground.observation.live.table, type));
 const runningPods = (opened: Opened) =>
   [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready).length;
 
@@ -80,12 +80,12 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   await before.simulator.run(3000, () => {});
   const leaders = entries(before, "leader");
   // Compression runs in real time, not simulated time.
-  const file = (await before.answers["GET file"]!(new URLSearchParams(), undefined, "")) as string;
+  const file = (await before.handlers["GET file"]!(new URLSearchParams(), undefined, "")) as string;
   const saved = JSON.parse(await unpack(file, "gzip")) as SavedCluster;
   assert.equal(saved.speed, 2);
 
   const after = open({}, saved);
-  assert.ok(after.site.clock.now() >= saved.at, "time goes on");
+  assert.ok(after.playground.clock.now() >= saved.at, "time goes on");
   assert.equal(entries(after, "pod").size, 3, "its picture is there at once");
   await after.simulator.run(5000, () => {});
   await until("all pods run again", after, () => runningPods(after) >= 2);

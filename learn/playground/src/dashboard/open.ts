@@ -3,10 +3,10 @@ import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { runScenario } from "../scenario/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { answersOf } from "./handlers.ts";
+import { routeHandlers } from "./handlers.ts";
+import { Playground } from "./playground.ts";
 import type { SavedCluster } from "./saved.ts";
-import { Site } from "./site.ts";
-import { noteStates } from "./states.ts";
+import { recordStates } from "./states.ts";
 
 /** Up to this speed, every poll of the cluster can make a visible difference. */
 const SEEN_SPEED = 2;
@@ -23,8 +23,8 @@ export interface Wanted {
 
 export interface Opened {
   readonly simulator: LoggingSimulator;
-  readonly site: Site;
-  readonly answers: Record<string, RouteHandler>;
+  readonly playground: Playground;
+  readonly handlers: Record<string, RouteHandler>;
   /** Resolves when the scenario has finished, and rejects if it fails. */
   readonly happened: Promise<void>;
   /** The state of etcd every ten seconds, if the scenario has a seed. */
@@ -42,12 +42,12 @@ export function openCluster({ scenario, saved, seed, now_ms, speed }: Wanted): O
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // A seeded run must not depend on the speed, so its poll intervals are fixed.
   const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / SEEN_SPEED) : 1);
-  const site = new Site(simulator, saved, pace);
-  const states = scenario.seed === undefined ? [] : noteStates(simulator, site.cluster);
-  const answers = { ...answersOf(site, speed), "GET states": async () => states };
+  const playground = new Playground(simulator, saved, pace);
+  const states = scenario.seed === undefined ? [] : recordStates(simulator, playground.cluster);
+  const handlers = { ...routeHandlers(playground, speed), "GET states": async () => states };
   // A permanent subscriber keeps the poll intervals independent of when the dashboard connects.
-  site.observation.subscribe(() => {});
-  site.start();
-  const { clock, observation } = site;
-  return { simulator, site, answers, states, happened: runScenario({ clock, live: observation.live, answers }, scenario) };
+  playground.observation.subscribe(() => {});
+  playground.start();
+  const { clock, observation } = playground;
+  return { simulator, playground, handlers, states, happened: runScenario({ clock, live: observation.live, handlers }, scenario) };
 }

@@ -1,18 +1,18 @@
-import { saveFolder } from "@flotilla/shell";
+import { saveDirectory } from "@flotilla/shell";
 import { saveMachines } from "../nodes/save.ts";
+import type { Playground } from "./playground.ts";
 import type { SavedCluster } from "./saved.ts";
-import type { Site } from "./site.ts";
 
 /** @param speed the simulation speed */
-export async function saveSite(site: Site, speed: number): Promise<SavedCluster> {
-  const { clock, cluster, faults, observation, files, home } = site;
+export async function savePlayground(playground: Playground, speed: number): Promise<SavedCluster> {
+  const { clock, cluster, faults, observation, files, home } = playground;
   const active = await faults.leases.list();
   const at = clock.now();
-  const lab = site.lab();
+  const lab = playground.lab();
   return {
     ...{ at, speed },
     machines: saveMachines(cluster),
-    home: saveFolder(home.root),
+    home: saveDirectory(home.root),
     faults: active.flatMap(({ fault, owner, expiresMs }) => (fault ? [{ fault, owner, left_ms: expiresMs - at }] : [])),
     recording: files.save(),
     ...(lab && { lab }),

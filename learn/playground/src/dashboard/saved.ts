@@ -3,7 +3,7 @@ import type { ActiveLab } from "@flotilla/lab-runner/core";
 import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
-import type { SavedFolder } from "@flotilla/shell";
+import type { SavedDirectory } from "@flotilla/shell";
 import type { SavedMachines } from "../nodes/saved.ts";
 import type { SavedFiles } from "./memory-files.ts";
 
@@ -21,7 +21,7 @@ export interface SavedCluster {
   readonly speed: number;
   readonly machines: SavedMachines;
   /** The files of the simulated host. */
-  readonly home: SavedFolder;
+  readonly home: SavedDirectory;
   readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly left_ms: number }[];
   readonly recording: SavedFiles;
   readonly lab?: SavedLab;
@@ -38,6 +38,6 @@ export function showSaved(live: LiveTable, { entries }: SavedCluster): void {
 }
 
 /** Injects the saved faults again, for their remaining duration. */
-export async function breakAgain(leases: FaultLeases, { faults }: SavedCluster, note: (problem: string) => void): Promise<void> {
+export async function restoreFaults(leases: FaultLeases, { faults }: SavedCluster, note: (problem: string) => void): Promise<void> {
   for (const { fault, owner, left_ms } of faults) await leases.inject(fault, owner, left_ms).catch((error: Error) => note(error.message));
 }

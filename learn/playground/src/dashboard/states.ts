@@ -8,7 +8,7 @@ const EVERY_MS = 10_000;
  * Records etcd's revision and a checksum of its keys, values and history every ten seconds. Two runs of a scenario with the same seed
  * record the same states.
  */
-export function noteStates(simulator: LoggingSimulator, cluster: BrowserCluster): readonly string[] {
+export function recordStates(simulator: LoggingSimulator, cluster: BrowserCluster): readonly string[] {
   const states: string[] = [];
   const note = () => {
     const stores = [...cluster.members.values()].flatMap(({ running }) => running?.replica.machine.store ?? []);

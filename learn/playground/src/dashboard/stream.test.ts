@@ -10,19 +10,19 @@ const change = (at: number, state: "running" | "dead"): Frame => ({
   events: [{ type: "machine-changed", at, machine: "machine/worker1", state }],
 });
 /** Flushes pending microtasks. */
-const settle = () => new Promise((resolve) => setImmediate(resolve));
+const flush = () => new Promise((resolve) => setImmediate(resolve));
 
 test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   const frames: Frame[] = [];
   const listeners = new Map<string, () => void>();
   const pauses: (() => void)[] = [];
-  let tell: (frame: Frame) => void = () => {};
+  let emit: (frame: Frame) => void = () => {};
   let isFollowed = true;
   streamTo(
     { send: (text) => void frames.push(JSON.parse(text)), on: (event, listener) => void listeners.set(event, () => listener("")) },
     {
       subscribe(follower) {
-        tell = follower;
+        emit = follower;
         follower({
           at: 0,
           full: true,
@@ -36,23 +36,23 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   );
   const hasRead = async () => {
     listeners.get("read")!();
-    await settle();
+    await flush();
   };
   const timeHasPassed = async () => {
     for (const end of pauses.splice(0)) end();
-    await settle();
+    await flush();
   };
   assert.equal(frames.length, 1);
-  tell(change(50, "dead"));
+  emit(change(50, "dead"));
   await timeHasPassed();
-  tell(change(100, "running"));
+  emit(change(100, "running"));
   assert.equal(frames.length, 1, "the page hasn't read the first frame");
   await hasRead();
   assert.deepEqual(
     frames[1]!.events.map(({ at }) => at),
     [50, 100],
   );
-  tell({ at: 150, entries: { "machine/worker2": null }, events: [] });
+  emit({ at: 150, entries: { "machine/worker2": null }, events: [] });
   await hasRead();
   assert.equal(frames.length, 2, "the page gets time to draw");
   await timeHasPassed();

@@ -1,6 +1,6 @@
 import type { Observer } from "@flotilla/dashboard-server/core.ts";
 import { extendFrame, type Frame } from "@flotilla/recording";
-import type { PageSocket } from "./messages.ts";
+import type { DashboardSocket } from "./messages.ts";
 
 /** The minimum interval between frames in real time, at any simulation speed. More frames wouldn't be visible. */
 const FRAME_MS = 40;
@@ -10,25 +10,25 @@ const FRAME_MS = 40;
  * slow dashboard gets fewer frames but misses nothing.
  * @param pause resolves after this much real time
  */
-export function streamTo(socket: PageSocket, observation: Pick<Observer, "subscribe">, pause: (ms: number) => Promise<void>): void {
+export function streamTo(socket: DashboardSocket, observation: Pick<Observer, "subscribe">, pause: (ms: number) => Promise<void>): void {
   /** The changes that haven't been sent yet. */
-  let news: Frame | undefined;
+  let pending: Frame | undefined;
   let isBusy = false;
   let markRead = () => {};
   const send = async () => {
-    if (isBusy || !news) return;
+    if (isBusy || !pending) return;
     isBusy = true;
     const isRead = new Promise<void>((resolve) => (markRead = resolve));
-    socket.send(JSON.stringify(news));
-    news = undefined;
+    socket.send(JSON.stringify(pending));
+    pending = undefined;
     await Promise.all([pause(FRAME_MS), isRead]);
     isBusy = false;
     void send();
   };
   socket.on("read", () => markRead());
   const leave = observation.subscribe((frame) => {
-    if (news) extendFrame(news, frame);
-    else news = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
+    if (pending) extendFrame(pending, frame);
+    else pending = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
     void send();
   });
   socket.on("close", leave);

@@ -1,25 +1,25 @@
 import { Mutex } from "@flotilla/base";
 import type { ActiveLab } from "@flotilla/lab-runner/core";
-import type { Site } from "../dashboard/site.ts";
-import type { Shelf } from "./storage.ts";
+import type { Playground } from "../dashboard/playground.ts";
+import type { BrowserArchive } from "./storage.ts";
 
 /** The files of the `labs` directory, by path, such as "13-leader-election/lab.yaml". */
 export type LabFiles = Readonly<Record<string, string>>;
 
 /** The state that all lab environments of a tab share. There is one environment per language in which the dashboard has shown the labs. */
 export class Classroom {
-  readonly site: Site;
+  readonly playground: Playground;
   readonly files: LabFiles;
-  readonly shelf: Shelf;
+  readonly archive: BrowserArchive;
   current: ActiveLab | undefined;
   /** The environment that watches the lab. */
   watcher: object | undefined;
   /** Operations on the lab run one at a time. */
   readonly mutex = new Mutex();
 
-  constructor(site: Site, files: LabFiles, shelf: Shelf) {
-    this.site = site;
+  constructor(playground: Playground, files: LabFiles, archive: BrowserArchive) {
+    this.playground = playground;
     this.files = files;
-    this.shelf = shelf;
+    this.archive = archive;
   }
 }

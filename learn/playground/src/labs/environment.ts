@@ -21,80 +21,80 @@ import { KUBECONFIG } from "../terminal/kubectl.ts";
 import type { Classroom } from "./classroom.ts";
 import { labScripts } from "./scripts.ts";
 import { signerOf } from "./signing-key.ts";
-import type { Shelf } from "./storage.ts";
+import type { BrowserArchive } from "./storage.ts";
 
 /** The lab environment of a cluster in a browser tab. */
-export class TabDesk implements LabEnvironment {
+export class BrowserLabEnvironment implements LabEnvironment {
   readonly deps: LabEnvironmentDeps;
   readonly language: Language;
   readonly cluster = "flotilla";
   readonly control: Control;
-  readonly archive: Shelf;
+  readonly archive: BrowserArchive;
   readonly key: Signer;
   readonly self: ProcessId;
   readonly dirs: readonly string[];
-  private readonly room: Classroom;
+  private readonly classroom: Classroom;
   private readonly found = new Map<string, FoundLab>();
 
-  constructor(room: Classroom, language: Language) {
-    const { site, files, shelf } = room;
-    this.room = room;
+  constructor(classroom: Classroom, language: Language) {
+    const { playground, files, archive } = classroom;
+    this.classroom = classroom;
     this.language = language;
-    this.self = { pid: 1, start_ticks: String(site.simulator.epoch_ms) };
-    this.deps = { clock: site.clock, random: site.simulator.random, log: silentLogger };
-    this.control = controlOver(controlOf(site));
-    this.archive = shelf;
-    this.key = signerOf(Buffer.from(shelf.key, "base64"));
+    this.self = { pid: 1, start_ticks: String(playground.simulator.epoch_ms) };
+    this.deps = { clock: playground.clock, random: playground.simulator.random, log: silentLogger };
+    this.control = controlOver(controlOf(playground));
+    this.archive = archive;
+    this.key = signerOf(Buffer.from(archive.key, "base64"));
     this.dirs = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));
   }
 
   get student(): string {
-    return this.room.shelf.student;
+    return this.classroom.archive.student;
   }
 
   rememberStudent(name: string): void {
-    this.room.shelf.student = name;
+    this.classroom.archive.student = name;
   }
 
   get api(): ApiClient {
-    return this.room.site.apiClient();
+    return this.classroom.playground.apiClient();
   }
 
-  httpGet = (url: string): Promise<string> => visit(this.room.site, url);
+  httpGet = (url: string): Promise<string> => visit(this.classroom.playground, url);
 
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
-    return labScripts(this.room.site, namespace, values);
+    return labScripts(this.classroom.playground, namespace, values);
   }
 
   /** The simulated registry already has the labs' images. */
   async makeImages(): Promise<void> {}
 
   async namespaces(): Promise<Record<string, string>> {
-    return { [KUBECONFIG]: namespaceOf(this.room.site.home) };
+    return { [KUBECONFIG]: namespaceOf(this.classroom.playground.home) };
   }
 
   async useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void> {
-    const { home } = this.room.site;
+    const { home } = this.classroom.playground;
     for (const [path, namespace] of Object.entries(byKubeconfig)) home.write(path, kubeconfigFor(home, namespace));
   }
 
-  load(folder: string, language = this.language): FoundLab {
-    const key = `${folder} ${language}`;
-    const found = this.found.get(key) ?? readLabDir(folder, language, (path) => this.room.files[path] ?? "");
+  load(dir: string, language = this.language): FoundLab {
+    const key = `${dir} ${language}`;
+    const found = this.found.get(key) ?? readLabDir(dir, language, (path) => this.classroom.files[path] ?? "");
     this.found.set(key, found);
     return found;
   }
 
   ongoing(): ActiveLab | undefined {
-    return this.room.current;
+    return this.classroom.current;
   }
 
   setCurrent(current: ActiveLab | undefined): void {
-    this.room.current = current;
+    this.classroom.current = current;
   }
 
   withLock<T>(work: () => Promise<T>): Promise<T> {
-    return this.room.mutex.runExclusive(work);
+    return this.classroom.mutex.runExclusive(work);
   }
 
   /** A process that was preparing a lab when the cluster was saved has exited with its tab. */
@@ -103,12 +103,12 @@ export class TabDesk implements LabEnvironment {
   }
 
   claimWatch(): boolean {
-    this.room.watcher ??= this;
-    return this.room.watcher === this;
+    this.classroom.watcher ??= this;
+    return this.classroom.watcher === this;
   }
 
   releaseWatch(): void {
-    if (this.room.watcher === this) this.room.watcher = undefined;
+    if (this.classroom.watcher === this) this.classroom.watcher = undefined;
   }
 
   /** In a busy browser, simulated time slows down, so load never distorts timings. */

@@ -1,16 +1,16 @@
 import { zip } from "@flotilla/base";
-import type { Keeper } from "./storage.ts";
+import type { KeyValueStore } from "./storage.ts";
 
 /** The subset of IndexedDB that is used here. Node's types don't include it. */
-interface Asked<T> {
+interface DatabaseRequest<T> {
   result: T;
   onsuccess: (() => void) | null;
   onerror: (() => void) | null;
 }
 interface ObjectStore {
-  get(key: string): Asked<string | undefined>;
-  getAll(): Asked<string[]>;
-  getAllKeys(): Asked<string[]>;
+  get(key: string): DatabaseRequest<string | undefined>;
+  getAll(): DatabaseRequest<string[]>;
+  getAllKeys(): DatabaseRequest<string[]>;
   put(value: string, key: string): unknown;
   delete(key: string): unknown;
 }
@@ -19,25 +19,25 @@ interface Database {
   transaction(name: string, mode: "readonly" | "readwrite"): { objectStore(name: string): ObjectStore };
 }
 export interface DatabaseFactory {
-  open(name: string, version: number): Asked<Database> & { onupgradeneeded: (() => void) | null };
+  open(name: string, version: number): DatabaseRequest<Database> & { onupgradeneeded: (() => void) | null };
 }
 
 const NAME = "flotilla-labs";
 
-const answerTo = <T>(asked: Asked<T>): Promise<T> =>
+const resultOf = <T>(request: DatabaseRequest<T>): Promise<T> =>
   new Promise((resolve, reject) => {
-    asked.onsuccess = () => resolve(asked.result);
-    asked.onerror = () => reject(new Error("browser storage (IndexedDB) is unavailable"));
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(new Error("browser storage (IndexedDB) is unavailable"));
   });
 
 /**
  * Persists strings in IndexedDB. Each journal has its own key, so two tabs don't conflict. If the browser denies storage, as it may in a
  * private window, labs still work, but progress is lost with the tab.
  */
-export function browserKeeper(factory: DatabaseFactory): Keeper {
+export function indexedDbStorage(factory: DatabaseFactory): KeyValueStore {
   const opening = factory.open(NAME, 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(NAME);
-  const opened = answerTo(opening);
+  const opened = resultOf(opening);
   const inStore = async <T>(otherwise: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
     try {
       return await use((await opened).transaction(NAME, "readwrite").objectStore(NAME));
@@ -48,12 +48,12 @@ export function browserKeeper(factory: DatabaseFactory): Keeper {
   return {
     readAll: () =>
       inStore(new Map<string, string>(), async (store) => {
-        const [names, texts] = await Promise.all([answerTo(store.getAllKeys()), answerTo(store.getAll())]);
+        const [names, texts] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
         return new Map(zip(names, texts));
       }),
     first: (name, text) =>
       inStore(text, async (store) => {
-        const known = await answerTo(store.get(name));
+        const known = await resultOf(store.get(name));
         if (known === undefined) store.put(text, name);
         return known ?? text;
       }),

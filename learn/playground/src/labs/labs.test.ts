@@ -15,14 +15,14 @@ before(async () => {
 
 for (const lab of PLAYED) {
   test(`lab ${lab} works in a browser's tab`, async () => {
-    const [folder] = cluster.labs([lab]);
-    assert.equal(await cluster.play(folder!), undefined);
+    const [dir] = cluster.labs([lab]);
+    assert.equal(await cluster.play(dir!), undefined);
   });
 }
 
 test("at least 24 labs work in a browser tab, and the others name the command that starts real nodes", async () => {
-  const { desk } = cluster;
+  const { env } = cluster;
   assert.ok(cluster.labs([]).length >= 24);
-  const other = desk.dirs.find((folder) => desk.load(folder).lab.spec.needs.realMachines)!;
+  const other = env.dirs.find((dir) => env.load(dir).lab.spec.needs.realMachines)!;
   assert.match((await cluster.play(other)) ?? "", /this lab needs real nodes; .*npm start/);
 });

@@ -1,50 +1,53 @@
 import { LabError, LabServer } from "@flotilla/lab-runner/core";
 import type { ClassroomUpdate, LabCommand } from "@flotilla/labs";
-import type { PageSocket } from "../dashboard/messages.ts";
-import type { Site } from "../dashboard/site.ts";
+import type { DashboardSocket } from "../dashboard/messages.ts";
+import type { Playground } from "../dashboard/playground.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";
-import { TabDesk } from "./environment.ts";
+import { BrowserLabEnvironment } from "./environment.ts";
 import { resumeLab, saveLab } from "./saved-lab.ts";
-import { type Keeper, Shelf } from "./storage.ts";
+import { BrowserArchive, type KeyValueStore } from "./storage.ts";
 
-export interface LabPorts {
+export interface LabDeps {
   /** Loads the lab files when the labs are first opened. */
   readonly files: () => Promise<LabFiles>;
-  readonly keeper: Keeper;
+  readonly storage: KeyValueStore;
   /** Returns 32 random bytes. */
   readonly randomKey: () => Uint8Array;
 }
 
 /** Returns the handler of the dashboard's labs socket. */
-export function labsOf(site: Site, { files, keeper, randomKey }: LabPorts): (socket: PageSocket, query: URLSearchParams) => void {
+export function labsOf(
+  playground: Playground,
+  { files, storage, randomKey }: LabDeps,
+): (socket: DashboardSocket, query: URLSearchParams) => void {
   let opened: Promise<Classroom> | undefined;
   const open = async () => {
-    const [texts, shelf] = await Promise.all([files(), Shelf.open(keeper, Buffer.from(randomKey()).toString("base64"))]);
-    const room = new Classroom(site, texts, shelf);
-    const desk = new TabDesk(room, "en");
-    const saved = site.lab();
-    if (saved) resumeLab(desk, saved);
-    site.lab = () => saveLab(desk);
-    return room;
+    const [texts, archive] = await Promise.all([files(), BrowserArchive.open(storage, Buffer.from(randomKey()).toString("base64"))]);
+    const classroom = new Classroom(playground, texts, archive);
+    const env = new BrowserLabEnvironment(classroom, "en");
+    const saved = playground.lab();
+    if (saved) resumeLab(env, saved);
+    playground.lab = () => saveLab(env);
+    return classroom;
   };
   return (socket, query) => {
     opened ??= open();
-    void follow(opened, socket, query.get("language") === "es" ? "es" : "en");
+    void serveLabs(opened, socket, query.get("language") === "es" ? "es" : "en");
   };
 }
 
 /** Connects the dashboard to the tutor, as `flotilla lab follow` does on a real host. */
-async function follow(opened: Promise<Classroom>, socket: PageSocket, language: "en" | "es"): Promise<void> {
-  const tell = (news: ClassroomUpdate) => socket.send(JSON.stringify(news));
+async function serveLabs(opened: Promise<Classroom>, socket: DashboardSocket, language: "en" | "es"): Promise<void> {
+  const send = (news: ClassroomUpdate) => socket.send(JSON.stringify(news));
   const over = new AbortController();
   socket.on("close", () => over.abort());
   let execute = (_command: LabCommand) => {}; // the dashboard hasn't received any labs yet
   socket.on("text", (text) => execute(JSON.parse(text) as LabCommand));
   try {
-    const follower = new LabServer(new TabDesk(await opened, language), tell);
+    const follower = new LabServer(new BrowserLabEnvironment(await opened, language), send);
     execute = (command) => follower.execute(command);
     await follower.run(over.signal);
   } catch (error) {
-    tell({ problem: LabError.messageOf(error, language) });
+    send({ problem: LabError.messageOf(error, language) });
   }
 }

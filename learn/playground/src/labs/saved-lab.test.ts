@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs";
 import { type Opened, openCluster } from "../dashboard/open.ts";
-import { saveSite } from "../dashboard/save.ts";
+import { savePlayground } from "../dashboard/save.ts";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import { labFiles } from "../testing/lab-files.ts";
 import { labsOf } from "./open-labs.ts";
-import { FORGETFUL } from "./storage.ts";
+import { NO_STORAGE } from "./storage.ts";
 
 const STEP_MS = 100;
 const LIMIT_MS = 90_000;
-const isReady = ({ site }: Opened) => site.observation.live.get("machine/worker1")?.ready || undefined;
+const isReady = ({ playground: playground }: Opened) => playground.observation.live.get("machine/worker1")?.ready || undefined;
 
 const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
 
@@ -24,10 +24,10 @@ async function until<T>({ simulator }: Opened, find: () => T | undefined): Promi
 }
 
 /** Opens the labs as the dashboard does, in a browser with empty storage. */
-function openLabs({ site }: Opened, byte: number) {
+function openLabs({ playground }: Opened, byte: number) {
   let classroom: Classroom | undefined;
   let hear = (_text: string) => {};
-  const labs = labsOf(site, { files: async () => labFiles(), keeper: FORGETFUL, randomKey: () => new Uint8Array(32).fill(byte) });
+  const labs = labsOf(playground, { files: async () => labFiles(), storage: NO_STORAGE, randomKey: () => new Uint8Array(32).fill(byte) });
   const socket = {
     bufferedAmount: 0,
     send(text: string) {
@@ -52,19 +52,19 @@ function openLabs({ site }: Opened, byte: number) {
 
 test("a lab in progress is saved with its cluster, resumes in another browser, and can be finished there", async () => {
   const before = open();
-  const { site } = before;
+  const { playground } = before;
   await until(before, () => isReady(before));
   const first = openLabs(before, 1);
   await until(before, first.isOver);
   first.send({ action: "start", lab: "leader-election" });
   await until(before, first.after(0));
   const leader = await until(before, () =>
-    [...site.observation.live.table].find(([, entry]) => "term" in entry && entry.role === "leader"),
+    [...playground.observation.live.table].find(([, entry]) => "term" in entry && entry.role === "leader"),
   );
   first.send({ action: "answer", question: "leader", value: leader[0].slice("member/".length) });
   const lab = await until(before, first.after(1));
   let file: SavedCluster | undefined;
-  void saveSite(site, 1).then((saved) => (file = saved));
+  void savePlayground(playground, 1).then((saved) => (file = saved));
   const saved = JSON.parse(JSON.stringify(await until(before, () => file))) as SavedCluster;
 
   const after = open(saved);

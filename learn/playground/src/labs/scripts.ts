@@ -2,8 +2,8 @@ import type { Scripts } from "@flotilla/lab-runner/core";
 import { Input, Process, shellOf } from "@flotilla/shell";
 import { flotillaProgram } from "../dashboard/control/flotilla.ts";
 import { webPrograms } from "../dashboard/control/node-shell.ts";
-import type { Site } from "../dashboard/site.ts";
-import { laptop } from "../terminal/host.ts";
+import type { Playground } from "../dashboard/playground.ts";
+import { hostSystem } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
 
@@ -12,14 +12,14 @@ const TEXT_MAX = 100_000;
 const HOME = "/root";
 
 /** Runs a lab's shell scripts on the simulated host, with a separate kubeconfig. */
-export function labScripts(site: Site, namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
-  const { clock, simulator, http, home } = site;
-  const system = laptop({
+export function labScripts(playground: Playground, namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
+  const { clock, simulator, http, home } = playground;
+  const system = hostSystem({
     clock,
     random: simulator.random,
     connection: http,
     files: home,
-    programs: [flotillaProgram(site), ...webPrograms(site)],
+    programs: [flotillaProgram(playground), ...webPrograms(playground)],
   });
   const kubeconfig = `${KUBECONFIG}-${namespace}`;
   home.write(kubeconfig, kubeconfigFor(home, namespace));
@@ -30,10 +30,10 @@ export function labScripts(site: Site, namespace: string, values: Readonly<Recor
       const texts = { output: "", errors: "" };
       const into = (name: keyof typeof texts) => ({ write: (text: string) => void (texts[name] = (texts[name] + text).slice(-TEXT_MAX)) });
       const streams = { input: Input.of(""), output: into("output"), errors: into("errors") };
-      const process = new Process({ system, words: ["sh"], variables, folder: HOME, ...streams });
+      const process = new Process({ system, words: ["sh"], variables, dir: HOME, ...streams });
       const shell = shellOf(process, "sh");
       for (const option of ["errexit", "nounset"] as const) shell.options.add(option);
-      const stop = () => process.end(TERMINATED);
+      const stop = () => process.kill(TERMINATED);
       signal?.addEventListener("abort", stop, { once: true });
       if (signal?.aborted) stop();
       const code = await process.run(() => shell.main(script));

@@ -1,7 +1,7 @@
 import type { Archive } from "@flotilla/lab-runner/core";
 
 /** A key-value store that outlives the tab. */
-export interface Keeper {
+export interface KeyValueStore {
   readAll(): Promise<Map<string, string>>;
   /** Writes the value unless the key exists. Returns the stored value. */
   first(name: string, text: string): Promise<string>;
@@ -10,7 +10,7 @@ export interface Keeper {
 }
 
 /** Persists nothing. */
-export const FORGETFUL: Keeper = {
+export const NO_STORAGE: KeyValueStore = {
   readAll: async () => new Map(),
   first: async (_name, text) => text,
   write() {},
@@ -21,22 +21,22 @@ const STUDENT = "student";
 const KEY = "key";
 
 /** The learner's journals, name and signing key. They are cached in memory and written through to persistent storage. */
-export class Shelf implements Archive {
+export class BrowserArchive implements Archive {
   /** The private key that signs journals, in base64. */
   readonly key: string;
   private readonly texts: Map<string, string>;
-  private readonly keeper: Keeper;
+  private readonly storage: KeyValueStore;
 
-  private constructor(texts: Map<string, string>, keeper: Keeper, key: string) {
+  private constructor(texts: Map<string, string>, storage: KeyValueStore, key: string) {
     this.texts = texts;
-    this.keeper = keeper;
+    this.storage = storage;
     this.key = key;
   }
 
   /** @param newKey is used if the learner has none yet */
-  static async open(keeper: Keeper, newKey: string): Promise<Shelf> {
-    const key = await keeper.first(KEY, newKey);
-    return new Shelf(await keeper.readAll(), keeper, key);
+  static async open(storage: KeyValueStore, newKey: string): Promise<BrowserArchive> {
+    const key = await storage.first(KEY, newKey);
+    return new BrowserArchive(await storage.readAll(), storage, key);
   }
 
   /** Whether the learner has entered a name. */
@@ -60,11 +60,11 @@ export class Shelf implements Archive {
 
   remove(path: string): void {
     this.texts.delete(path);
-    this.keeper.remove(path);
+    this.storage.remove(path);
   }
 
   private set(name: string, text: string): void {
     this.texts.set(name, text);
-    this.keeper.write(name, text);
+    this.storage.write(name, text);
   }
 }

@@ -14,7 +14,7 @@ export interface HttpRequest {
   readonly body: string;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
@@ -22,15 +22,15 @@ export interface HttpAnswer {
 
 /** A server on a port. It implements at least one protocol. */
 export interface Server {
-  http?(request: HttpRequest, client: string): HttpAnswer | Promise<HttpAnswer>;
+  http?(request: HttpRequest, client: string): HttpResponse | Promise<HttpResponse>;
   /** A protocol whose requests are argument lists, such as that of Redis. */
-  words?(words: readonly string[], client: string): string | Promise<string>;
+  command?(words: readonly string[], client: string): string | Promise<string>;
   /** The URL on the components' network at which this server accepts gRPC calls. */
   readonly grpc?: string;
 }
 
 /** A pod's IP address and node. */
-export interface Place {
+export interface PodEndpoint {
   readonly address: string;
   readonly node: string;
   /** Runs code in the pod's containers. While the node is paused, the code is deferred. */
@@ -40,9 +40,9 @@ export interface Place {
 /** Routes connections to Services. */
 export interface ServiceRoutes {
   /** Returns an endpoint as "IP:PORT", "none" if the Service has no endpoints, or undefined if the address isn't a Service's. */
-  endpointOf(client: Place, address: string, port: number): string | "none" | undefined;
+  endpointOf(client: PodEndpoint, address: string, port: number): string | "none" | undefined;
   /** Whether the cluster's NetworkPolicies allow a connection to "IP:PORT". */
-  allows(client: Place, endpoint: string): boolean;
+  allows(client: PodEndpoint, endpoint: string): boolean;
 }
 
 /** The URL that identifies a node's pod traffic in network partitions. */
@@ -53,28 +53,28 @@ export class PodNetwork {
   /** The underlying network of the cluster's components. */
   readonly components: SimNetwork;
   private readonly services: ServiceRoutes;
-  private readonly places = new Map<string, Place>();
-  private readonly servers = new Map<string, { readonly place: Place; readonly server: Server }>();
+  private readonly endpoints = new Map<string, PodEndpoint>();
+  private readonly servers = new Map<string, { readonly pod: PodEndpoint; readonly server: Server }>();
 
   constructor(network: SimNetwork, services: ServiceRoutes) {
     this.components = network;
     this.services = services;
   }
 
-  join(place: Place): void {
-    this.places.set(place.address, place);
+  join(pod: PodEndpoint): void {
+    this.endpoints.set(pod.address, pod);
   }
 
-  leave({ address }: Place): void {
-    this.places.delete(address);
+  leave({ address }: PodEndpoint): void {
+    this.endpoints.delete(address);
     for (const key of this.servers.keys()) if (key.startsWith(`${address}:`)) this.servers.delete(key);
   }
 
   /** Listens on a port until the returned function is called. @throws NetworkError if the port is in use */
-  listen(place: Place, port: number, server: Server): () => void {
-    const key = `${place.address}:${port}`;
+  listen(pod: PodEndpoint, port: number, server: Server): () => void {
+    const key = `${pod.address}:${port}`;
     if (this.servers.has(key)) throw new NetworkError("Address already in use");
-    const entry = { place, server };
+    const entry = { place: pod, server };
     this.servers.set(key, entry);
     return () => {
       if (this.servers.get(key) === entry) this.servers.delete(key);
@@ -85,17 +85,17 @@ export class PodNetwork {
    * Connects to an address and calls `use` with the server there. The result travels back over the same connection.
    * @throws NetworkError if the connection is refused or times out
    */
-  async reach<T>(client: Place, address: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> {
+  async reach<T>(client: PodEndpoint, address: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> {
     const isOwn = address.startsWith("127.") || address === "localhost";
     const wanted = isOwn ? client.address : address;
     const endpoint = this.services.endpointOf(client, wanted, port) ?? `${wanted}:${port}`;
     const found = this.servers.get(endpoint);
-    const place = found?.place ?? this.places.get(beforeFirst(endpoint, ":"));
-    if (endpoint !== "none" && (!place || !this.services.allows(client, endpoint))) return this.silence();
+    const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
+    if (endpoint !== "none" && (!pod || !this.services.allows(client, endpoint))) return this.silence();
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));
-      const to = podsUrl(place?.node ?? client.node);
-      const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, place?.enter ?? runInline);
+      const to = podsUrl(pod?.node ?? client.node);
+      const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, pod?.enter ?? runInline);
       const refuse = () => reject(new NetworkError("Connection refused"));
       wire.forth(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.back(refuse);
@@ -110,7 +110,7 @@ export class PodNetwork {
   }
 
   /** Opens a connection for gRPC calls, as `reach` does. */
-  dial(client: Place, address: string, port: number, events: ConnectionEvents): Connection {
+  dial(client: PodEndpoint, address: string, port: number, events: ConnectionEvents): Connection {
     const wanted = address.startsWith("127.") ? client.address : address;
     const endpoint = this.services.endpointOf(client, wanted, port) ?? `${wanted}:${port}`;
     const url = this.servers.get(endpoint)?.server.grpc ?? `http://${endpoint}`;

@@ -2,8 +2,8 @@ import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Acted, Key, LiveTable } from "@flotilla/recording";
 import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
-import type { BrowserCluster, PretendedMachine } from "./cluster.ts";
-import { findTarget, partsOf } from "./targets.ts";
+import type { BrowserCluster, SimulatedNode } from "./cluster.ts";
+import { componentsOf, findTarget } from "./targets.ts";
 
 const NAMES = {
   [ActRequest_Action.KILL]: { now: "kill", past: "killed" },
@@ -12,7 +12,7 @@ const NAMES = {
   [ActRequest_Action.RESTART]: { now: "restart", past: "restarted" },
 } as const satisfies Record<ActRequest_Action, { now: Acted["action"]; past: string }>;
 
-export interface HandPorts {
+export interface ActionDeps {
   readonly clock: Clock;
   readonly cluster: BrowserCluster;
   readonly live: LiveTable;
@@ -21,13 +21,13 @@ export interface HandPorts {
 }
 
 /** Kills, pauses, resumes or restarts a component, a node or a pod. @param text a target of `flotilla kill` @throws UsageError */
-export async function act(ports: HandPorts, action: ActRequest_Action, text: string): Promise<ActReply> {
-  const { clock, cluster, live } = ports;
+export async function act(deps: ActionDeps, action: ActRequest_Action, text: string): Promise<ActReply> {
+  const { clock, cluster, live } = deps;
   const atMs = clock.now();
   const note = (targets: Key[]) => live.report({ type: "acted", at: atMs, action: NAMES[action].now, targets });
   if (text.startsWith("pod/")) {
     const pod = text as Key<"pod">;
-    const message = await actOnPod(ports, action, pod);
+    const message = await actOnPod(deps, action, pod);
     note([pod]);
     return { components: [], message, atMs };
   }
@@ -38,26 +38,26 @@ export async function act(ports: HandPorts, action: ActRequest_Action, text: str
     return { components: [], message: actOnMachine(cluster.machine(target.name)!, action), atMs };
   }
   const { components } = target;
-  const parts = components.flatMap(({ machine, component }) =>
-    partsOf(cluster).filter((one) => one.machine === machine && one.component === component),
+  const processes = components.flatMap(({ machine, component }) =>
+    componentsOf(cluster).filter((one) => one.machine === machine && one.component === component),
   );
   const dead = components.find(({ state }) => state === "exited");
   if (dead) throw new UsageError(`${dead.name} is not running; retry`);
   note(components.map(({ machine, component }): Key => `process/${machine}/${component}`));
-  for (const part of parts) {
-    if (action === ActRequest_Action.PAUSE) part.pause();
-    else if (action === ActRequest_Action.RESUME) part.resume();
-    else part.kill();
+  for (const process of processes) {
+    if (action === ActRequest_Action.PAUSE) process.pause();
+    else if (action === ActRequest_Action.RESUME) process.resume();
+    else process.kill();
   }
   const listed = components.map(({ name, pid }) => `${name} (pid ${pid})`).join(", ");
   return { components: components.map((one) => ({ ...one, leader: false })), message: `${NAMES[action].past} ${listed}`, atMs };
 }
 
 /** Returns a human-readable result. */
-function actOnMachine(machine: PretendedMachine, action: ActRequest_Action): string {
+function actOnMachine(machine: SimulatedNode, action: ActRequest_Action): string {
   const { name } = machine.facts;
   if (action === ActRequest_Action.KILL) {
-    machine.switchOff();
+    machine.powerOff();
     return `killed ${name} and all of its processes; start it with: flotilla start ${name}`;
   }
   if (action === ActRequest_Action.PAUSE) {
@@ -69,22 +69,22 @@ function actOnMachine(machine: PretendedMachine, action: ActRequest_Action): str
     machine.resume();
     return `resumed ${name}`;
   }
-  if (machine.state !== "dead") machine.switchOff();
-  machine.switchOn();
+  if (machine.state !== "dead") machine.powerOff();
+  machine.powerOn();
   return `started ${name}`;
 }
 
-async function actOnPod({ cluster, live, uidOf }: HandPorts, action: ActRequest_Action, pod: Key<"pod">): Promise<string> {
+async function actOnPod({ cluster, live, uidOf }: ActionDeps, action: ActRequest_Action, pod: Key<"pod">): Promise<string> {
   const uid = await uidOf(pod);
   const runtime = cluster.machine(live.get(pod)?.machine ?? "")?.runtime;
   const name = pod.slice("pod/".length);
   if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
-  if (action === ActRequest_Action.PAUSE || action === ActRequest_Action.RESUME) throw onlyAtHome("Pausing a pod");
+  if (action === ActRequest_Action.PAUSE || action === ActRequest_Action.RESUME) throw needsRealCluster("Pausing a pod");
   const killed = runtime.killPod(uid);
   if (killed.length === 0) throw new UsageError(`no container of ${name} is running`);
   return `killed ${killed.join(", ")} of ${name}`;
 }
 
 /** The error for operations that the playground doesn't support. It names the command that starts a real cluster. */
-export const onlyAtHome = (what: string): UsageError =>
+export const needsRealCluster = (what: string): UsageError =>
   new UsageError(`${what} needs a cluster with real nodes. On your own computer, this starts one: npm start`);

@@ -1,17 +1,17 @@
 import { SimMember, SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
-import { FileTree, loadFolder } from "@flotilla/shell";
+import { FileTree, loadDirectory } from "@flotilla/shell";
 import { apiServer, type RunningServer } from "../components/api-server.ts";
 import { controllerManager } from "../components/controller-manager.ts";
 import { type NameCandidate, newCandidate } from "../components/election.ts";
 import { type KubeletOptions, kubelet } from "../components/kubelet/kubelet.ts";
-import type { KubeletPort } from "../components/kubelet/port.ts";
+import type { KubeletServer } from "../components/kubelet/kubelet-server.ts";
 import { scheduler } from "../components/scheduler.ts";
 import { ServiceNetwork } from "../components/services.ts";
 import { NodeContainers } from "../containers/node-containers.ts";
 import { PodNetwork, podsUrl } from "../network/pod-network.ts";
 import { SimulatedRuntime } from "../runtime/runtime.ts";
-import { type Program, Machine as Supervised } from "../virtual/supervisor.ts";
-import { type Part, processPart, storePart } from "./component.ts";
+import { type Program, Supervisor as Supervised } from "../virtual/supervisor.ts";
+import { etcdComponent, type NodeComponent, processComponent } from "./component.ts";
 import type { SavedMachines } from "./saved.ts";
 
 export interface MachineFacts {
@@ -23,14 +23,14 @@ export interface MachineFacts {
 /** Lower than a real member's limits, because the files are in memory too. Snapshots and WAL rotation are still rare. */
 const LIMITS = { snapshotCount: 2000, logEntries_max: 1000, segment_bytes_max: 1 << 20 };
 /** Three control plane nodes share one tab's memory, so they retain less history than real ones. */
-const KEPT = { history_max: 200, compaction_ms: 60_000, eventTtl_seconds: 900 };
+const RETENTION = { history_max: 200, compaction_ms: 60_000, eventTtl_seconds: 900 };
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const WORKER = "node-role.kubernetes.io/worker";
 
 /** A simulated node and everything that runs on it. */
-export class PretendedMachine {
+export class SimulatedNode {
   readonly facts: MachineFacts;
-  readonly parts: Part[] = [];
+  readonly parts: NodeComponent[] = [];
   /** The network addresses of its processes. */
   readonly urls: string[] = [];
   readonly runtime: SimulatedRuntime;
@@ -52,31 +52,31 @@ export class PretendedMachine {
     return this.isPaused ? "paused" : "running";
   }
 
-  switchOff(): void {
+  powerOff(): void {
     this.isOn = this.isPaused = false;
-    for (const part of this.parts) part.switchOff();
+    for (const process of this.parts) process.powerOff();
     this.runtime.powerOff();
   }
 
-  switchOn(): void {
+  powerOn(): void {
     this.isOn = true;
-    for (const part of this.parts) part.switchOn();
+    for (const process of this.parts) process.powerOn();
   }
 
   pause(): void {
     this.isPaused = true;
-    for (const part of this.parts) part.pause();
+    for (const process of this.parts) process.pause();
     this.containers.pause();
   }
 
   resume(): void {
     this.isPaused = false;
-    for (const part of this.parts) part.resume();
+    for (const process of this.parts) process.resume();
     this.containers.resume();
   }
 }
 
-export interface ClusterPorts {
+export interface ClusterDeps {
   readonly simulator: Simulator;
   /** Called when an API server starts. */
   readonly serving: (machine: string, server: RunningServer) => void;
@@ -95,7 +95,7 @@ const PAUSE_AGAIN_MS = 5;
 /** A cluster of simulated nodes that run the real control plane components. */
 export class BrowserCluster {
   readonly network: SimNetwork;
-  readonly machines: readonly PretendedMachine[];
+  readonly machines: readonly SimulatedNode[];
   /** The etcd members, by node. */
   readonly members = new Map<string, SimMember>();
   /** The addresses of the API servers. */
@@ -106,10 +106,10 @@ export class BrowserCluster {
   readonly pods: PodNetwork;
   /** Replaces kube-proxy and DNS on all nodes. */
   private readonly services: Supervised;
-  private readonly kubelets = new Map<string, KubeletPort>();
+  private readonly kubelets = new Map<string, KubeletServer>();
   private readonly saved: SavedMachines | undefined;
 
-  constructor({ simulator, serving, saved }: ClusterPorts, controlPlanes = 3, workers = 3) {
+  constructor({ simulator, serving, saved }: ClusterDeps, controlPlanes = 3, workers = 3) {
     this.simulator = simulator;
     this.saved = saved;
     this.network = new SimNetwork(simulator);
@@ -118,21 +118,19 @@ export class BrowserCluster {
     const services = new ServiceNetwork(facts, this.servers);
     this.pods = new PodNetwork(this.network, services);
     this.services = new Supervised(simulator, this.network, "services", services.program);
-    this.machines = facts.map(
-      (one, at) => new PretendedMachine(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)),
-    );
+    this.machines = facts.map((one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)));
     const planes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
-    this.addStore(planes);
+    this.addEtcd(planes);
     for (const [at, machine] of planes.entries()) this.addControlPlane(machine, at, serving);
     for (const [at, machine] of this.machines.entries()) this.addKubelet(machine, at);
   }
 
-  machine(name: string): PretendedMachine | undefined {
+  machine(name: string): SimulatedNode | undefined {
     return this.machines.find(({ facts }) => facts.name === name);
   }
 
   /** Whether a control plane node can reach a quorum of etcd members. */
-  reachesMajority(name: string): boolean {
+  hasQuorum(name: string): boolean {
     const own = this.members.get(name)?.url;
     if (own === undefined) return false;
     const isReached = ({ url, running, isPaused }: SimMember) =>
@@ -145,25 +143,26 @@ export class BrowserCluster {
     const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
     for (const machine of this.machines) {
       const { name } = machine.facts;
-      for (const [path, entry] of loadFolder(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
-      if (off.includes(name)) machine.switchOff();
-      else for (const part of machine.parts) this.switchOn(part);
+      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
+      if (off.includes(name)) machine.powerOff();
+      else for (const process of machine.parts) this.powerOn(process);
       if (paused.includes(name)) machine.pause();
-      for (const part of machine.parts) if (paused.includes(name) || paused.includes(`${part.component}-${name}`)) this.pauseAgain(part);
+      for (const process of machine.parts)
+        if (paused.includes(name) || paused.includes(`${process.component}-${name}`)) this.pauseAgain(process);
     }
   }
 
-  private switchOn(part: Part): void {
-    const isFirst = part.component === "kubelet" || part.machine === this.machines[0]?.facts.name;
-    if (part.component === "etcd") return; // it starts by itself
-    if (isFirst) part.switchOn();
-    else this.simulator.after(OTHERS_MS, () => this.machine(part.machine)?.state !== "dead" && part.switchOn());
+  private powerOn(process: NodeComponent): void {
+    const isFirst = process.component === "kubelet" || process.machine === this.machines[0]?.facts.name;
+    if (process.component === "etcd") return; // it starts by itself
+    if (isFirst) process.powerOn();
+    else this.simulator.after(OTHERS_MS, () => this.machine(process.machine)?.state !== "dead" && process.powerOn());
   }
 
-  private pauseAgain(part: Part): void {
-    part.pause();
-    const isOver = part.state === "paused" || this.machine(part.machine)?.state === "dead";
-    if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(part));
+  private pauseAgain(process: NodeComponent): void {
+    process.pause();
+    const isOver = process.state === "paused" || this.machine(process.machine)?.state === "dead";
+    if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(process));
   }
 
   /**
@@ -181,65 +180,65 @@ export class BrowserCluster {
     };
   }
 
-  private addStore(planes: readonly PretendedMachine[]): void {
+  private addEtcd(planes: readonly SimulatedNode[]): void {
     const { simulator, network } = this;
     const initialCluster = planes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
-    for (const { facts, parts, urls } of planes) {
+    for (const { facts, parts: processes, urls } of planes) {
       const { name } = facts;
-      const onWrong = (what: string) => simulator.note(name, what);
+      const onViolation = (what: string) => simulator.note(name, what);
       const member = new SimMember(simulator, network, {
         name,
         initialCluster,
         state: "new",
         rules: {},
         plant() {},
-        onViolation: onWrong,
+        onViolation,
         limits: LIMITS,
       });
       member.disk.load(this.saved?.disks[name] ?? {});
       this.members.set(name, member);
       urls.push(member.url);
-      parts.push(storePart(name, member, simulator));
+      processes.push(etcdComponent(name, member, simulator));
     }
   }
 
-  private addControlPlane(machine: PretendedMachine, at: number, serving: ClusterPorts["serving"]): void {
+  private addControlPlane(machine: SimulatedNode, at: number, serving: ClusterDeps["serving"]): void {
     const { name, address } = machine.facts;
     const own = rotated(this.servers, at);
     const store = rotated([...this.members.values()], at).map(({ url }) => url);
     const nodes = this.machines.map(({ facts }) => facts.name);
-    const onWrong = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
+    const onViolation = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
     const started = (server: RunningServer) => serving(name, server);
     this.add(
       machine,
       "kube-apiserver",
       apiServer({
-        ...{ address, store, nodes, tamper() {}, onWrong, started },
+        ...{ address, etcdServers: store, nodes, tamper() {}, onWrong: onViolation, started },
         kubelets: (one) => this.kubelets.get(one),
-        kept: KEPT,
+        retention: RETENTION,
       }),
     );
     this.add(machine, "kube-controller-manager", controllerManager(own, name, this.candidate("kube-controller-manager", name)));
     this.add(machine, "kube-scheduler", scheduler(own, name, this.candidate("kube-scheduler", name)));
   }
 
-  private addKubelet(machine: PretendedMachine, at: number): void {
+  private addKubelet(machine: SimulatedNode, at: number): void {
     const { facts, runtime, containers } = machine;
     const { name, address, role } = facts;
     const config: KubeletOptions["config"] =
       role === "worker"
         ? { nodeLabels: { [WORKER]: "" } }
         : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
-    const listens = (port: KubeletPort) => void this.kubelets.set(address, port);
+    const listens = (port: KubeletServer) => void this.kubelets.set(address, port);
     const programs = { containers, network: this.pods, listens };
     this.add(machine, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));
   }
 
-  private add(machine: PretendedMachine, component: string, program: Program): void {
+  private add(machine: SimulatedNode, component: string, program: Program): void {
     const { name } = machine.facts;
     const process = new Supervised(this.simulator, this.network, `${component}-${name}`, program);
     machine.urls.push(process.url);
-    machine.parts.push(processPart({ machine: name, component }, process));
+    machine.parts.push(processComponent({ machine: name, component }, process));
   }
 
   private urlOf(component: string, machine: string): string {

@@ -1,8 +1,8 @@
 import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
-import type { Machine as Supervised } from "../virtual/supervisor.ts";
+import type { Supervisor as Supervised } from "../virtual/supervisor.ts";
 
 /** A component on one node. */
-export interface Part {
+export interface NodeComponent {
   readonly machine: string;
   readonly component: string;
   readonly state: "running" | "paused" | "exited";
@@ -11,15 +11,15 @@ export interface Part {
   kill(): void;
   pause(): void;
   resume(): void;
-  switchOff(): void;
-  switchOn(): void;
+  powerOff(): void;
+  powerOn(): void;
 }
 
-type Place = Pick<Part, "machine" | "component">;
+type ComponentId = Pick<NodeComponent, "machine" | "component">;
 
-export function processPart(place: Place, process: Supervised): Part {
+export function processComponent(id: ComponentId, process: Supervised): NodeComponent {
   return {
-    ...place,
+    ...id,
     get state() {
       const kind = process.running?.kind ?? "ended";
       return kind === "ended" ? "exited" : kind;
@@ -27,11 +27,11 @@ export function processPart(place: Place, process: Supervised): Part {
     get starts() {
       return process.starts;
     },
-    kill: () => process.running?.end("killed"),
+    kill: () => process.running?.kill("killed"),
     pause: () => process.running?.pause(),
     resume: () => process.running?.resume(),
-    switchOff: () => process.switchOff(),
-    switchOn: () => process.switchOn(),
+    powerOff: () => process.powerOff(),
+    powerOn: () => process.powerOn(),
   };
 }
 
@@ -43,7 +43,7 @@ export const POLL_INTERVAL_MS = 700;
  */
 const RESTART_DELAY_MS = 1000;
 
-export function storePart(machine: string, member: SimMember, simulator: Simulator): Part {
+export function etcdComponent(machine: string, member: SimMember, simulator: Simulator): NodeComponent {
   let isOn = true;
   let starts = 0;
   let restartAt_ms = 0;
@@ -52,11 +52,11 @@ export function storePart(machine: string, member: SimMember, simulator: Simulat
     starts++;
     member.start();
   };
-  const look = () => {
+  const poll = () => {
     if (simulator.now_ms >= restartAt_ms) start();
-    simulator.after(POLL_INTERVAL_MS, look);
+    simulator.after(POLL_INTERVAL_MS, poll);
   };
-  simulator.after(0, look);
+  simulator.after(0, poll);
   return {
     machine,
     component: "etcd",
@@ -73,11 +73,11 @@ export function storePart(machine: string, member: SimMember, simulator: Simulat
     },
     pause: () => member.pause(),
     resume: () => member.resume(),
-    switchOff() {
+    powerOff() {
       isOn = false;
       member.stop("the node is off", true);
     },
-    switchOn() {
+    powerOn() {
       isOn = true;
       start();
     },

@@ -2,9 +2,9 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { LiveTable } from "@flotilla/recording";
 import { type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
-import { onlyAtHome } from "./actions.ts";
+import { needsRealCluster } from "./actions.ts";
 import type { BrowserCluster } from "./cluster.ts";
-import { findTarget, partsOf } from "./targets.ts";
+import { componentsOf, findTarget } from "./targets.ts";
 
 /** Resolves the targets of a fault. @throws UsageError if there are none, or if the fault needs real nodes */
 export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }: Fault): InjectedFault {
@@ -14,7 +14,7 @@ export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }:
     const delay_ms = kind.value.faults?.disk?.syncDelayMs ?? 0;
     if (delay_ms > 0) return slowDisk(cluster, kind.value.machine, delay_ms);
   }
-  throw onlyAtHome("This fault");
+  throw needsRealCluster("This fault");
 }
 
 function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, state }: ProcessFault): InjectedFault {
@@ -28,30 +28,30 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
       async apply() {
         if (machine.state !== "running") return;
         if (isPause) machine.pause();
-        else machine.switchOff();
+        else machine.powerOff();
         hits.add(target.name);
       },
       effect: async () => effectOf(hits, isPause ? "paused" : "switched off"),
       async heal() {
         if (isPause) machine.resume();
-        else machine.switchOn();
+        else machine.powerOn();
       },
     };
   }
   const wanted = new Set(target.components.map(({ name }) => name));
-  const parts = partsOf(cluster).filter(({ component, machine }) => wanted.has(`${component}-${machine}`));
+  const processes = componentsOf(cluster).filter(({ component, machine }) => wanted.has(`${component}-${machine}`));
   return {
     async apply() {
-      for (const part of parts) {
-        if (part.state !== "running") continue;
-        hits.add(`${part.component}-${part.machine} (start ${part.starts})`);
-        if (isPause) part.pause();
-        else part.kill();
+      for (const process of processes) {
+        if (process.state !== "running") continue;
+        hits.add(`${process.component}-${process.machine} (start ${process.starts})`);
+        if (isPause) process.pause();
+        else process.kill();
       }
     },
     effect: async () => effectOf(hits, isPause ? "paused" : "killed"),
     async heal() {
-      if (isPause) for (const part of parts) part.resume();
+      if (isPause) for (const process of processes) process.resume();
     },
   };
 }
@@ -63,7 +63,7 @@ const effectOf = (hits: ReadonlySet<string>, did: string): Effect => ({
 
 /** Partitions the network between nodes. */
 function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): InjectedFault {
-  if (lossPermille < 1000 || podFlows.length > 0) throw onlyAtHome("A network that is only slow or loses some packets");
+  if (lossPermille < 1000 || podFlows.length > 0) throw needsRealCluster("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
     const machine = cluster.machine(name);
     if (!machine) throw new UsageError(`there is no node "${name}"`);

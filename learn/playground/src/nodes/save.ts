@@ -1,4 +1,4 @@
-import { saveFolder } from "@flotilla/shell";
+import { saveDirectory } from "@flotilla/shell";
 import type { BrowserCluster } from "./cluster.ts";
 import type { SavedMachines } from "./saved.ts";
 
@@ -7,10 +7,10 @@ export function saveMachines({ machines, members, candidates }: BrowserCluster):
     disks: Object.fromEntries([...members].map(([machine, { disk }]) => [machine, disk.save()])),
     candidates: Object.fromEntries(candidates),
     off: machines.filter(({ state }) => state === "dead").map(({ facts }) => facts.name),
-    paused: machines.flatMap(({ facts, state, parts }) => {
+    paused: machines.flatMap(({ facts, state, parts: processes }) => {
       if (state === "paused") return facts.name;
-      return parts.filter((part) => part.state === "paused").map(({ component }) => `${component}-${facts.name}`);
+      return processes.filter((process) => process.state === "paused").map(({ component }) => `${component}-${facts.name}`);
     }),
-    nodeDisks: Object.fromEntries(machines.map(({ facts, disk }) => [facts.name, saveFolder(disk.root)])),
+    nodeDisks: Object.fromEntries(machines.map(({ facts, disk }) => [facts.name, saveDirectory(disk.root)])),
   };
 }

@@ -1,4 +1,4 @@
-import type { SavedFolder } from "@flotilla/shell";
+import type { SavedDirectory } from "@flotilla/shell";
 
 /** A JSON snapshot of a cluster's nodes. Restoring it restarts everything, as after a power failure. */
 export interface SavedMachines {
@@ -11,5 +11,5 @@ export interface SavedMachines {
   /** What was paused: nodes by name, and components as `component-node`. */
   readonly paused: readonly string[];
   /** The kubelet's files and the volumes of pods, by node. */
-  readonly nodeDisks: Readonly<Record<string, SavedFolder>>;
+  readonly nodeDisks: Readonly<Record<string, SavedDirectory>>;
 }

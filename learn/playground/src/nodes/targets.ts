@@ -1,10 +1,10 @@
 import { resolveTarget, type Target } from "@flotilla/control";
 import type { LiveTable } from "@flotilla/recording";
 import type { BrowserCluster } from "./cluster.ts";
-import type { Part } from "./component.ts";
+import type { NodeComponent } from "./component.ts";
 
 /** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
-export const statusOf = ({ machine, component, state, starts }: Part, at: number) => ({
+export const statusOf = ({ machine, component, state, starts }: NodeComponent, at: number) => ({
   ...{ machine, component, state },
   name: `${component}-${machine}`,
   pid: 100 * (at + 1) + starts,
@@ -13,9 +13,9 @@ export const statusOf = ({ machine, component, state, starts }: Part, at: number
 
 export type Status = ReturnType<typeof statusOf>;
 
-export const partsOf = ({ machines }: BrowserCluster): Part[] => machines.flatMap(({ parts }) => parts);
+export const componentsOf = ({ machines }: BrowserCluster): NodeComponent[] => machines.flatMap(({ parts: processes }) => processes);
 
-export function leaderOfStore({ members }: BrowserCluster): string | undefined {
+export function etcdLeader({ members }: BrowserCluster): string | undefined {
   const leading = [...members].flatMap(([name, { node, isPaused }]) =>
     !isPaused && node?.status().role === "leader" ? [{ name, term: node.status().term }] : [],
   );
@@ -24,13 +24,13 @@ export function leaderOfStore({ members }: BrowserCluster): string | undefined {
 
 /** Resolves a target such as `etcd@cp1`, `worker1` or `etcd-leader`. */
 export function findTarget(cluster: BrowserCluster, live: LiveTable, text: string): Target<Status> {
-  const etcd = leaderOfStore(cluster);
+  const etcd = etcdLeader(cluster);
   const scheduler = live.get("leader/kube-scheduler")?.machine;
   const manager = live.get("leader/kube-controller-manager")?.machine;
   return resolveTarget(
     text,
     cluster.machines.map(({ facts }) => facts.name),
-    partsOf(cluster).map(statusOf),
+    componentsOf(cluster).map(statusOf),
     {
       ...(etcd && { etcd }),
       ...(scheduler && { "kube-scheduler": scheduler }),

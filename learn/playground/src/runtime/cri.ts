@@ -85,7 +85,7 @@ function watchExits(process: SimProcess, runtime: SimulatedRuntime, send: (event
   const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
   const listener = (containerId: string) => send(cri.ContainerEventResponse.create({ containerId, containerEventType }));
   runtime.exitListeners.add(listener);
-  process.ended.addEventListener("abort", () => runtime.exitListeners.delete(listener), { once: true });
+  process.exited.addEventListener("abort", () => runtime.exitListeners.delete(listener), { once: true });
   return new Promise(() => {});
 }
 

@@ -52,17 +52,17 @@ function withoutAssigned(object: KubeObject): void {
 /** Removes each field that defaulting would restore. */
 function withoutDefaults(object: KubeObject, defaults: (object: KubeObject) => void): void {
   const filled = () => {
-    const whole = cloneJson(object);
-    defaults(whole);
-    return whole;
+    const defaulted = cloneJson(object);
+    defaults(defaulted);
+    return defaulted;
   };
-  const whole = filled();
+  const defaulted = filled();
   const visit = (parent: Fields | unknown[]): void => {
     for (const [key, value] of Object.entries(parent)) {
       const fields = parent as Fields;
       if (!Array.isArray(parent)) {
         delete fields[key];
-        if (isEmpty(key, value) || jsonEqual(filled(), whole)) continue;
+        if (isEmpty(key, value) || jsonEqual(filled(), defaulted)) continue;
         fields[key] = value;
       }
       if (isObject(value) || Array.isArray(value)) visit(value);

@@ -5,30 +5,30 @@ import { stringify } from "yaml";
 import type { Scenario } from "./scenario.ts";
 import { readStep } from "./step.ts";
 
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
-export interface RunPorts {
+export interface RunDeps {
   readonly clock: Clock;
   readonly live: LiveTable;
   /** The handlers of the dashboard's requests, which scenarios use too. */
-  readonly answers: Readonly<Record<string, RouteHandler>>;
+  readonly handlers: Readonly<Record<string, RouteHandler>>;
 }
 
 /** Runs a scenario: creates its objects once all nodes are ready, then runs its steps. @throws Error if one fails */
-export async function runScenario({ clock, live, answers }: RunPorts, { objects = [], steps = [] }: Scenario): Promise<void> {
+export async function runScenario({ clock, live, handlers }: RunDeps, { objects = [], steps = [] }: Scenario): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {
     const machines = [...entriesOf(live.table, "machine")];
     return machines.length > 0 && machines.every(([, { ready }]) => ready);
   };
-  while (!isReady()) await sleep(clock, LOOK_MS);
-  const ask = (request: string, body: unknown) => answers[request]!(new URLSearchParams(), body, "");
+  while (!isReady()) await sleep(clock, POLL_INTERVAL_MS);
+  const send = (request: string, body: unknown) => handlers[request]!(new URLSearchParams(), body, "");
   if (objects.length > 0) {
-    const made = (await ask("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
+    const made = (await send("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
     if ("problem" in made) throw new Error(made.problem.message);
   }
   for (const { after_ms, path, request } of steps.map(readStep)) {
     await sleep(clock, after_ms);
-    await ask(`POST ${path}`, request);
+    await send(`POST ${path}`, request);
   }
 }

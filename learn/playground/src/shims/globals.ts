@@ -96,9 +96,9 @@ export { Bytes as Buffer };
 
 /** Pending callbacks. They run in FIFO order, each as a separate task, as in Node. */
 const waiting: (() => void)[] = [];
-let bell: { postMessage(value: number): void } | undefined;
+let channel: { postMessage(value: number): void } | undefined;
 
-function hangUpBell(): NonNullable<typeof bell> {
+function openChannel(): NonNullable<typeof channel> {
   const { port1, port2 } = new MessageChannel();
   port1.addEventListener("message", () => waiting.shift()?.());
   port1.start();
@@ -107,8 +107,8 @@ function hangUpBell(): NonNullable<typeof bell> {
 
 export function setImmediate(run: () => void): void {
   waiting.push(run);
-  bell ??= hangUpBell();
-  bell.postMessage(0);
+  channel ??= openChannel();
+  channel.postMessage(0);
 }
 
 export const process = {

@@ -1,16 +1,16 @@
 import type { Clock, Random } from "@flotilla/base";
 import type { Connection } from "@flotilla/kubectl";
 import { FileTree, PROGRAMS, Process, Processes, type Program, type Streams, type System } from "@flotilla/shell";
-import { KUBECONFIG, type KubectlPorts, kubectlProgram } from "./kubectl.ts";
+import { KUBECONFIG, type KubectlDeps, kubectlProgram } from "./kubectl.ts";
 
-export interface LaptopPorts {
+export interface HostDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly connection: Connection;
   /** The host's files, shared by all terminals. */
   readonly files: FileTree;
-  readonly terminal?: KubectlPorts["terminal"];
-  readonly forward?: KubectlPorts["forward"];
+  readonly terminal?: KubectlDeps["terminal"];
+  readonly forward?: KubectlDeps["forward"];
   /** Programs besides kubectl and those of every shell. */
   readonly programs?: readonly Program[];
 }
@@ -19,9 +19,9 @@ const HOME = "/root";
 const NAME = "in-your-browser";
 
 /** The initial files of the simulated host. @param token the admin's bearer token */
-export function laptopFiles(token: string): FileTree {
+export function hostFiles(token: string): FileTree {
   const files = new FileTree();
-  for (const folder of ["/tmp", HOME, `${HOME}/.kube`]) files.folder(folder);
+  for (const dir of ["/tmp", HOME, `${HOME}/.kube`]) files.mkdirAll(dir);
   const config = {
     apiVersion: "v1",
     kind: "Config",
@@ -35,7 +35,7 @@ export function laptopFiles(token: string): FileTree {
 }
 
 /** The simulated host: a shell with kubectl and an in-memory file system. */
-export function laptop({ clock, random, connection, files, terminal, forward, programs = [] }: LaptopPorts): System {
+export function hostSystem({ clock, random, connection, files, terminal, forward, programs = [] }: HostDeps): System {
   const ownKubectl = kubectlProgram({ clock, random, connection, ...(terminal && { terminal }), ...(forward && { forward }) });
   const all = [ownKubectl, ...programs, ...PROGRAMS];
   const program = (name: string) => all.find(({ names }) => names.includes(name.replace(/^\/(usr\/)?bin\//, "")));
@@ -45,7 +45,7 @@ export function laptop({ clock, random, connection, files, terminal, forward, pr
 /** Starts a shell on the simulated host. */
 export const loginOn = (system: System, streams: Streams): Process =>
   new Process({
-    ...{ system, ...streams, words: ["sh"], folder: HOME },
+    ...{ system, ...streams, words: ["sh"], dir: HOME },
     variables: new Map([
       ["HOME", HOME],
       ["PATH", "/usr/bin:/bin"],

@@ -1,8 +1,8 @@
 import type { Clock, Random } from "@flotilla/base";
 import { type Connection, type Environment, type Files, kubectl } from "@flotilla/kubectl";
-import { FileError, Folder, Process, type Program } from "@flotilla/shell";
+import { Directory, FileError, Process, type Program } from "@flotilla/shell";
 
-export interface KubectlPorts {
+export interface KubectlDeps {
   readonly clock: Clock;
   readonly random: Random;
   /** The connection to the API server. */
@@ -17,7 +17,7 @@ export interface KubectlPorts {
 export const KUBECONFIG = "/root/.kube/config";
 
 /** kubectl as a program of the shell. */
-export function kubectlProgram({ clock, random, connection, terminal, forward }: KubectlPorts): Program {
+export function kubectlProgram({ clock, random, connection, terminal, forward }: KubectlDeps): Program {
   const memory = new Map<string, unknown>();
   return {
     names: ["kubectl", "k"],
@@ -25,16 +25,16 @@ export function kubectlProgram({ clock, random, connection, terminal, forward }:
       const { signal, input, output, errors, variables } = process;
       const decoder = new TextDecoder();
       return kubectl(process.args, {
-        ...{ clock, random, signal, memory, files: filesOf(process), ...(terminal && { terminal }), ...(forward && { forward }) },
+        ...{ clock, random, signal, cache: memory, files: filesOf(process), ...(terminal && { terminal }), ...(forward && { forward }) },
         kubeconfig: variables.get("KUBECONFIG") || KUBECONFIG,
         connect: () => connection,
         edit: (text) => edited(process, text),
         input: () => input.all(),
-        keys: keysOf(process),
+        stdin: keysOf(process),
         print: (text) => {
           if (!signal.aborted) output.write(typeof text === "string" ? text : decoder.decode(text, { stream: true }));
         },
-        complain: (text) => {
+        printErr: (text) => {
           if (!signal.aborted) errors.write(text);
         },
       });
@@ -55,8 +55,8 @@ async function edited(process: Process, text: string): Promise<string> {
   const editor = variables.get("KUBE_EDITOR") || variables.get("EDITOR");
   if (!editor) throw new Error(NO_EDITOR);
   system.files.write(TEMPORARY, text);
-  const { folder, input, output, errors } = process;
-  const child = new Process({ system, variables, folder, input, output, errors, words: ["sh", "-c", `${editor} "$1"`, "sh", TEMPORARY] });
+  const { dir, input, output, errors } = process;
+  const child = new Process({ system, variables, dir: dir, input, output, errors, words: ["sh", "-c", `${editor} "$1"`, "sh", TEMPORARY] });
   const code = await child.run(() => system.program("sh")!.run(child));
   if (code !== 0) throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
   return system.files.read(TEMPORARY);
@@ -80,12 +80,12 @@ function filesOf(process: Process): Files {
     async write(name, content) {
       files.write(process.path(name), typeof content === "string" ? content : new TextDecoder().decode(content));
     },
-    async folder(name) {
-      files.folder(process.path(name));
+    async mkdirAll(name) {
+      files.mkdirAll(process.path(name));
     },
     async list(name) {
       const found = files.find(process.path(name));
-      return found instanceof Folder ? [...found.entries.keys()].sort() : undefined;
+      return found instanceof Directory ? [...found.entries.keys()].sort() : undefined;
     },
   };
 }

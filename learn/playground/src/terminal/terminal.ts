@@ -1,5 +1,5 @@
 import { Input, InteractiveShell, type Program, shellOf } from "@flotilla/shell";
-import { type LaptopPorts, laptop, loginOn } from "./host.ts";
+import { type HostDeps, hostSystem, loginOn } from "./host.ts";
 
 const WELCOME = `This terminal has kubectl. Try:
   kubectl get nodes
@@ -13,12 +13,12 @@ cat > FILE         writes a file, which ends with Ctrl-D, for \`kubectl apply -f
 ls, cat, grep, sed, sort, wc, sleep and others work as usual, also with pipes and loops
 `;
 
-export interface TerminalPorts extends Omit<LaptopPorts, "terminal"> {
+export interface TerminalDeps extends Omit<HostDeps, "terminal"> {
   show(text: string): void;
 }
 
 /** Opens a terminal with a shell on the simulated host. Returns the handler of keyboard input. */
-export function openShell({ show, programs = [], ...ports }: TerminalPorts): (text: string) => void {
+export function openShell({ show, programs = [], ...deps }: TerminalDeps): (text: string) => void {
   const print = (text: string) => show(text.replace(/\r?\n/g, "\r\n"));
   const shows = (name: string, text: string): Program => ({
     names: [name],
@@ -27,14 +27,14 @@ export function openShell({ show, programs = [], ...ports }: TerminalPorts): (te
       return 0;
     },
   });
-  const terminal = { takeKeys: () => interactive.takeKeys() };
+  const terminal = { takeKeys: () => interactive.enterRawMode() };
   const own = [shows("clear", "\x1b[2J\x1b[H"), shows("help", HELP)];
-  const system = laptop({ ...ports, terminal, programs: [...programs, ...own] });
+  const system = hostSystem({ ...deps, terminal, programs: [...programs, ...own] });
   const output = { write: print };
   const shell = shellOf(loginOn(system, { input: Input.of(""), output, errors: output }), "sh");
   // There is no parent shell to return to, so `exit` only shows a new prompt.
   const left = () => interactive.begin();
-  const interactive = new InteractiveShell({ shell, show, left, prompt: () => "$ " });
+  const interactive = new InteractiveShell({ shell, show, onExit: left, prompt: () => "$ " });
   print(WELCOME);
   interactive.begin();
   return (text) => interactive.type(text);

@@ -1,8 +1,8 @@
 import { Input, shellOf } from "@flotilla/shell";
-import { laptop, loginOn } from "../terminal/host.ts";
+import { hostSystem, loginOn } from "../terminal/host.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
-import { StartedSite } from "./started-site.ts";
+import { StartedPlayground } from "./started-playground.ts";
 
 /** A command's timeout, in simulated time. */
 const LIMIT_MS = 5 * 60_000;
@@ -20,22 +20,22 @@ export interface CommandOutput {
 
 /** Runs shell commands one at a time against a playground cluster. */
 export class CommandCluster {
-  private readonly started: StartedSite;
+  private readonly started: StartedPlayground;
 
-  private constructor(started: StartedSite) {
+  private constructor(started: StartedPlayground) {
     this.started = started;
   }
 
   static async start(): Promise<CommandCluster> {
-    return new CommandCluster(await StartedSite.start(1));
+    return new CommandCluster(await StartedPlayground.start(1));
   }
 
   async run({ command, namespace }: GivenCommand): Promise<CommandOutput> {
-    const { clock, simulator, http: connection, home: files } = this.started.site;
+    const { clock, simulator, http: connection, home: files } = this.started.playground;
     files.write(KUBECONFIG, kubeconfigFor(files, namespace));
     let output = "";
     const both = { write: (text: string) => void (output += text) };
-    const shell = loginOn(laptop({ clock, random: simulator.random, connection, files }), {
+    const shell = loginOn(hostSystem({ clock, random: simulator.random, connection, files }), {
       input: Input.of(""),
       output: both,
       errors: both,
@@ -44,7 +44,7 @@ export class CommandCluster {
       shell.run(() => shellOf(shell, "sh").main(command)),
       LIMIT_MS,
     );
-    if (code === undefined) shell.end(1);
+    if (code === undefined) shell.kill(1);
     return { output, code: code ?? Number.NaN };
   }
 }

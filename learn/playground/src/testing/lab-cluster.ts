@@ -1,8 +1,8 @@
 import { findLabDir, play } from "@flotilla/lab-runner/core";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
-import { TabDesk } from "../labs/environment.ts";
-import { FORGETFUL, Shelf } from "../labs/storage.ts";
-import { StartedSite } from "./started-site.ts";
+import { BrowserLabEnvironment } from "../labs/environment.ts";
+import { BrowserArchive, NO_STORAGE } from "../labs/storage.ts";
+import { StartedPlayground } from "./started-playground.ts";
 
 /** A lab's total timeout, in simulated time. */
 const LIMIT_MS = 10 * 60_000;
@@ -11,32 +11,32 @@ const STEP_LIMIT_MS = 90_000;
 
 /** A playground cluster that runs lab solutions. */
 export class LabCluster {
-  readonly desk: TabDesk;
-  private readonly started: StartedSite;
+  readonly env: BrowserLabEnvironment;
+  private readonly started: StartedPlayground;
 
-  private constructor(started: StartedSite, desk: TabDesk) {
+  private constructor(started: StartedPlayground, env: BrowserLabEnvironment) {
     this.started = started;
-    this.desk = desk;
+    this.env = env;
   }
 
   static async start(seed: number, files: LabFiles): Promise<LabCluster> {
-    const started = await StartedSite.start(seed);
-    const shelf = await Shelf.open(FORGETFUL, Buffer.alloc(32, 7).toString("base64"));
-    return new LabCluster(started, new TabDesk(new Classroom(started.site, files, shelf), "en"));
+    const started = await StartedPlayground.start(seed);
+    const archive = await BrowserArchive.open(NO_STORAGE, Buffer.alloc(32, 7).toString("base64"));
+    return new LabCluster(started, new BrowserLabEnvironment(new Classroom(started.playground, files, archive), "en"));
   }
 
   /** Returns the directories of the labs with these numbers, or of all labs that work without real nodes. */
   labs(numbers: readonly string[]): string[] {
-    const { desk } = this;
-    if (numbers.length === 0) return desk.dirs.filter((folder) => !desk.load(folder).lab.spec.needs.realMachines);
-    return numbers.map((number) => findLabDir(desk.dirs, number)!);
+    const { env } = this;
+    if (numbers.length === 0) return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realMachines);
+    return numbers.map((number) => findLabDir(env.dirs, number)!);
   }
 
   /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */
-  async play(folder: string): Promise<string | undefined> {
-    const { desk } = this;
-    const options = { archive: desk.archive, limit_ms: STEP_LIMIT_MS, signal: new AbortController().signal };
-    const played = play(desk, desk.load(folder), options)
+  async play(dir: string): Promise<string | undefined> {
+    const { env } = this;
+    const options = { archive: env.archive, limit_ms: STEP_LIMIT_MS, signal: new AbortController().signal };
+    const played = play(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));
     const result = await this.started.until(played, LIMIT_MS);

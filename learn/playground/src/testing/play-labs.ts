@@ -14,10 +14,10 @@ const program = join(import.meta.dirname, "lab-worker.ts");
 const tab = browser && (await openWorkerTab(browser, program, { "labs.json": JSON.stringify(files) }));
 let failed = 0;
 try {
-  for (const folder of cluster.labs(args.filter((arg) => !arg.startsWith("--")))) {
-    const problem = await (tab?.ask(folder) ?? cluster.play(folder));
+  for (const dir of cluster.labs(args.filter((arg) => !arg.startsWith("--")))) {
+    const problem = await (tab?.request(dir) ?? cluster.play(dir));
     if (problem) failed++;
-    console.log(`${problem ? "✗" : "✓"} ${folder}${problem ? `: ${problem}` : ""}`);
+    console.log(`${problem ? "✗" : "✓"} ${dir}${problem ? `: ${problem}` : ""}`);
   }
 } finally {
   await tab?.close();

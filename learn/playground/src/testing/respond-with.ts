@@ -7,6 +7,6 @@ interface WorkerScope {
 const scope = globalThis as unknown as WorkerScope;
 
 /** Handles a page's requests, which arrive one at a time. */
-export function answerWith(answer: (question: string) => Promise<string>): void {
+export function respondWith(answer: (question: string) => Promise<string>): void {
   scope.onmessage = ({ data }) => void answer(data).then((text) => scope.postMessage(text));
 }

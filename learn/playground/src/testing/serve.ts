@@ -12,10 +12,10 @@ const TYPES: Record<string, string> = {
 };
 
 /** Serves a directory as static files under a path prefix. Returns its URL. */
-export async function serveFolder(folder: string, below = "/"): Promise<{ address: string; close(): void }> {
+export async function serveDirectory(dir: string, below = "/"): Promise<{ address: string; close(): void }> {
   const server = createServer(({ url = "" }, response) => {
     const path = join(
-      folder,
+      dir,
       url
         .replace(/\?.*/, "")
         .slice(below.length)

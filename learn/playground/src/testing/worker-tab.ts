@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildForBrowser } from "@flotilla/testing/programs.ts";
-import { serveFolder } from "./serve.ts";
+import { serveDirectory } from "./serve.ts";
 import { type BrowserName, openTab } from "./tab.ts";
 
 const PAGE = `<!doctype html><script type="module">
@@ -16,7 +16,7 @@ window.ask = (question) => new Promise((resolve) => {
 
 export interface WorkerTab {
   /** Sends a message to the worker, and resolves to its response. */
-  ask(question: string): Promise<string>;
+  request(question: string): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -26,18 +26,18 @@ export interface WorkerTab {
  * @param files what the program can fetch, by name
  */
 export async function openWorkerTab(browser: BrowserName, program: string, files: Record<string, string> = {}): Promise<WorkerTab> {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-worker-tab-"));
-  buildForBrowser(program, join(folder, "worker.js"));
-  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE })) writeFileSync(join(folder, name), text);
-  const server = await serveFolder(folder);
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-worker-tab-"));
+  buildForBrowser(program, join(dir, "worker.js"));
+  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE })) writeFileSync(join(dir, name), text);
+  const server = await serveDirectory(dir);
   const tab = await openTab(browser);
   await tab.open(server.address);
   return {
-    ask: (question) => tab.evaluate(`window.ask(${JSON.stringify(question)})`),
+    request: (question) => tab.evaluate(`window.ask(${JSON.stringify(question)})`),
     async close() {
       await tab.close();
       server.close();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(dir, { recursive: true, force: true });
     },
   };
 }

@@ -65,7 +65,7 @@ class AcceptedChannels extends EventEmitter implements Channels {
 }
 
 /** A fake socket for a request to upgrade to a WebSocket with channels. */
-export class PretendedSocket extends EventEmitter {
+export class FakeSocket extends EventEmitter {
   private readonly protocols: readonly string[];
   private readonly accepted: (channel: Channel) => void;
   private readonly refused: (error: Error) => void;

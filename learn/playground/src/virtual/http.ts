@@ -6,7 +6,7 @@ import type { HttpRequest, HttpResponse } from "@flotilla/client/rest/http-trans
 type Headers = Record<string, string | string[] | undefined>;
 
 /** A fake of Node's IncomingMessage. */
-export class PretendedRequest extends EventEmitter {
+export class FakeRequest extends EventEmitter {
   readonly url: string;
   readonly method: string;
   readonly headers: Headers;
@@ -40,7 +40,7 @@ export class PretendedRequest extends EventEmitter {
 }
 
 /** A fake of Node's ServerResponse. */
-export class PretendedResponse extends EventEmitter {
+export class FakeResponse extends EventEmitter {
   statusCode = 200;
   headersSent = false;
   destroyed = false;
@@ -50,9 +50,9 @@ export class PretendedResponse extends EventEmitter {
   private readonly answer: (response: HttpResponse) => void;
   private readonly chunks = new Queue<Uint8Array>();
 
-  constructor(answer: (response: HttpResponse) => void) {
+  constructor(respond: (response: HttpResponse) => void) {
     super();
-    this.answer = answer;
+    this.answer = respond;
   }
 
   setHeader(name: string, value: string | string[]): void {

@@ -12,7 +12,7 @@ import {
 import type { Dial, ServiceBinding } from "@flotilla/rpc";
 import { routerOf } from "@flotilla/rpc";
 
-export interface ProcessPorts {
+export interface ProcessDeps {
   readonly simulator: Simulator;
   readonly network: SimNetwork;
   readonly name: string;
@@ -32,14 +32,14 @@ export class SimProcess {
   readonly random: Random;
   readonly log: Logger;
   readonly clock: SimulatorClock;
-  private readonly ports: ProcessPorts;
+  private readonly deps: ProcessDeps;
   private readonly connections = new Set<SimConnection>();
   private readonly gate: Gate;
-  private readonly ending = new AbortController();
+  private readonly exit = new AbortController();
 
-  constructor(ports: ProcessPorts) {
-    const { simulator, name } = ports;
-    this.ports = ports;
+  constructor(deps: ProcessDeps) {
+    const { simulator, name } = deps;
+    this.deps = deps;
     this.random = simulator.random;
     this.log = traceLogger((line) => simulator.note(name, line));
     this.gate = new Gate(simulator);
@@ -50,7 +50,7 @@ export class SimProcess {
 
   /** Opens connections of this process. */
   readonly dial: Dial = (target, _tls, events) => {
-    const { network, url } = this.ports;
+    const { network, url } = this.deps;
     const ended: typeof events.onShutdown = (cause) => {
       this.connections.delete(connection);
       events.onShutdown(cause);
@@ -64,18 +64,18 @@ export class SimProcess {
 
   /** Lets other processes call these services. */
   listen(services: readonly ServiceBinding[]): void {
-    const { network, url } = this.ports;
+    const { network, url } = this.deps;
     network.listen({ url, clients: routerOf(services), peers: NOTHING, receive: () => true, enter: this.enter });
   }
 
   /** Opens a non-gRPC connection to another process. @param broken called if a partition breaks it */
   wireTo(other: SimProcess, broken: () => void): Wire {
-    return this.ports.network.wire(this.ports.url, other.ports.url, broken, this.enter, other.enter);
+    return this.deps.network.wire(this.deps.url, other.deps.url, broken, this.enter, other.enter);
   }
 
   /** Aborts when peers notice that this process has exited. */
-  get ended(): AbortSignal {
-    return this.ending.signal;
+  get exited(): AbortSignal {
+    return this.exit.signal;
   }
 
   get kind(): Gate["kind"] {
@@ -91,9 +91,9 @@ export class SimProcess {
   }
 
   /** Kills the process. If its whole node fails (`silently`), its connections stay half-open. */
-  end(why: string, silently = false): void {
+  kill(why: string, silently = false): void {
     if (this.kind === "ended") return;
-    const { simulator, network, name, url, ended } = this.ports;
+    const { simulator, network, name, url, ended } = this.deps;
     this.gate.end();
     this.clock.stop();
     simulator.note(name, `ends: ${why}`);
@@ -101,7 +101,7 @@ export class SimProcess {
     simulator.after(silently ? HALF_OPEN_TIMEOUT_MS : CLOSE_DELAY_MS[0], () => {
       for (const connection of this.connections) connection.close();
       this.connections.clear();
-      this.ending.abort();
+      this.exit.abort();
     });
     ended();
   }

@@ -8,7 +8,7 @@ export type Program = (process: SimProcess) => void;
 const RESTART_MS = [200, 3000] as const;
 
 /** Runs one component and restarts it when it exits, as a kubelet does with a static pod. */
-export class Machine {
+export class Supervisor {
   readonly name: string;
   readonly url: string;
   private readonly simulator: Simulator;
@@ -47,12 +47,12 @@ export class Machine {
   }
 
   /** Powers off the component's node, which leaves its connections half-open. */
-  switchOff(): void {
+  powerOff(): void {
     this.isOn = false;
-    this.process?.end("the node is off", true);
+    this.process?.kill("the node is off", true);
   }
 
-  switchOn(): void {
+  powerOn(): void {
     this.isOn = true;
     this.start();
   }

@@ -1,5 +1,5 @@
 import { afterLast } from "@flotilla/base";
-import { type File, FileError, Folder } from "../files.ts";
+import { Directory, type File, FileError } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { globOf } from "../script/expand.ts";
 import { optionsOf, UsageError } from "./options.ts";
@@ -26,17 +26,17 @@ const ls: Program = {
   run(process) {
     const { given, rest } = optionsOf(process, "1alAdhR");
     const { files } = process.system;
-    const show = (name: string, entry: File | Folder) => {
-      const isFolder = entry instanceof Folder;
-      const size = isFolder ? 4096 : Buffer.byteLength(entry.text);
-      const rights = isFolder ? "drwxr-xr-x" : entry.isProgram ? "-rwxr-xr-x" : "-rw-r--r--";
-      process.output.write(given.has("l") ? `${rights}    1 root     root     ${String(size).padStart(9)} ${name}\n` : `${name}\n`);
+    const show = (name: string, entry: File | Directory) => {
+      const isDirectory = entry instanceof Directory;
+      const size = isDirectory ? 4096 : Buffer.byteLength(entry.text);
+      const permissions = isDirectory ? "drwxr-xr-x" : entry.isProgram ? "-rwxr-xr-x" : "-rw-r--r--";
+      process.output.write(given.has("l") ? `${permissions}    1 root     root     ${String(size).padStart(9)} ${name}\n` : `${name}\n`);
     };
     const names = rest.length === 0 ? ["."] : rest;
     return each(process, names, (name, path) => {
       const found = files.find(path);
       if (!found) throw missing(name);
-      if (!(found instanceof Folder) || given.has("d")) return show(name, found);
+      if (!(found instanceof Directory) || given.has("d")) return show(name, found);
       if (names.length > 1) process.output.write(`${name}:\n`);
       for (const [entry, content] of [...found.entries].sort(([a], [b]) => (a < b ? -1 : 1)))
         if (given.has("a") || given.has("A") || !entry.startsWith(".")) show(entry, content);
@@ -52,7 +52,7 @@ const mkdir: Program = {
     return each(process, rest, (name, path) => {
       if (!given.has("p") && files.find(path)) throw new FileError(name, "File exists");
       if (!given.has("p") && !files.find(`${path}/..`)) throw missing(name);
-      files.folder(path);
+      files.mkdirAll(path);
     });
   },
 };
@@ -66,8 +66,8 @@ const rm: Program = {
     return each(process, rest, (name, path) => {
       const found = files.find(path);
       if (!found && given.has("f")) return;
-      if (found instanceof Folder && !isForRecursion) throw new FileError(name, "Is a directory");
-      if (found instanceof Folder && process.words[0] === "rmdir" && found.entries.size > 0)
+      if (found instanceof Directory && !isForRecursion) throw new FileError(name, "Is a directory");
+      if (found instanceof Directory && process.words[0] === "rmdir" && found.entries.size > 0)
         throw new FileError(name, "Directory not empty");
       files.remove(path);
     });
@@ -84,9 +84,9 @@ const touch: Program = {
   },
 };
 
-const copyOf = (entry: File | Folder): File | Folder =>
-  entry instanceof Folder
-    ? new Folder(new Map([...entry.entries].map(([name, inner]) => [name, copyOf(inner)])))
+const copyOf = (entry: File | Directory): File | Directory =>
+  entry instanceof Directory
+    ? new Directory(new Map([...entry.entries].map(([name, inner]) => [name, copyOf(inner)])))
     : Object.assign(Object.create(Object.getPrototypeOf(entry)), entry);
 
 const cp: Program = {
@@ -100,12 +100,12 @@ const cp: Program = {
     return each(process, rest.slice(0, -1), (name, path) => {
       const found = files.find(path);
       if (!found) throw missing(name);
-      if (found instanceof Folder && !isMove && !["r", "R", "a"].some((flag) => given.has(flag)))
+      if (found instanceof Directory && !isMove && !["r", "R", "a"].some((flag) => given.has(flag)))
         throw new FileError(name, "omitting directory");
       const to = process.path(target);
-      const place = files.find(to) instanceof Folder ? `${to}/${path.split("/").at(-1)}` : to;
-      if (place === path || place.startsWith(`${path}/`)) throw new FileError(name, "can't be put into itself");
-      files.replace(place, isMove ? found : copyOf(found));
+      const destination = files.find(to) instanceof Directory ? `${to}/${path.split("/").at(-1)}` : to;
+      if (destination === path || destination.startsWith(`${path}/`)) throw new FileError(name, "can't be put into itself");
+      files.replace(destination, isMove ? found : copyOf(found));
       if (isMove) files.remove(path);
     });
   },
@@ -122,11 +122,11 @@ const find: Program = {
       tests.set(test, process.args[at + 1] ?? "");
     }
     const name = globOf(tests.get("-name") ?? "*");
-    const walk = (shown: string, entry: File | Folder) => {
-      const isFolder = entry instanceof Folder;
-      const isType = (tests.get("-type") ?? (isFolder ? "d" : "f")) === (isFolder ? "d" : "f");
+    const walk = (shown: string, entry: File | Directory) => {
+      const isDirectory = entry instanceof Directory;
+      const isType = (tests.get("-type") ?? (isDirectory ? "d" : "f")) === (isDirectory ? "d" : "f");
       if (isType && name.test(afterLast(shown, "/"))) process.output.write(`${shown}\n`);
-      if (isFolder) for (const [name, inner] of entry.entries) walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
+      if (isDirectory) for (const [name, inner] of entry.entries) walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
     };
     return each(process, names.length === 0 ? ["."] : names, (name, path) => {
       const found = process.system.files.find(path);
@@ -138,8 +138,8 @@ const find: Program = {
 
 const pwd: Program = {
   names: ["pwd"],
-  run({ folder, output }) {
-    output.write(`${folder}\n`);
+  run({ dir, output }) {
+    output.write(`${dir}\n`);
     return 0;
   },
 };

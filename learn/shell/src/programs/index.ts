@@ -23,7 +23,7 @@ const sh: Program = {
     const isText = others.includes("c");
     const shell = shellOf(process, isText ? (more[0] ?? name) : (first ?? name), isText ? more.slice(1) : more);
     for (const option of options) shell.options.add(option);
-    const text = isText ? first : first === undefined ? await process.unlessEnded(process.input.all()) : process.read(first);
+    const text = isText ? first : first === undefined ? await process.unlessKilled(process.input.all()) : process.read(first);
     return shell.main(text ?? "");
   },
 };

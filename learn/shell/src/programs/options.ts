@@ -27,10 +27,10 @@ export function optionsOf({ args }: Pick<Process, "args">, known: string): Optio
     }
     for (let letters = arg.slice(1); letters !== ""; ) {
       const letter = letters.charAt(0);
-      const place = known.indexOf(letter);
-      if (place < 0 || letter === ":") throw new UsageError(`unrecognized option: ${letter}`);
+      const index = known.indexOf(letter);
+      if (index < 0 || letter === ":") throw new UsageError(`unrecognized option: ${letter}`);
       letters = letters.slice(1);
-      if (known[place + 1] !== ":") {
+      if (known[index + 1] !== ":") {
         given.set(letter, "");
         continue;
       }

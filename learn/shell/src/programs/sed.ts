@@ -120,7 +120,7 @@ export const sed: Program = {
     const edits = editsOf(scripts.join("\n"), flags.has("E") || flags.has("r"));
     const { files } = process.system;
     const change = (text: string) => edited(text, edits, flags.has("n"));
-    if (names.length === 0) process.output.write(change(await process.unlessEnded(process.input.all())));
+    if (names.length === 0) process.output.write(change(await process.unlessKilled(process.input.all())));
     for (const name of names) {
       const text = change(process.read(name));
       if (flags.has("i")) files.write(process.path(name), text);

@@ -13,28 +13,28 @@ function durationOf(text: string): number {
 }
 
 /** The maximum timer delay. */
-const LONG_MS = 2 ** 31 - 1;
+const TIMER_MAX_MS = 2 ** 31 - 1;
 
 const sleep: Program = {
   names: ["sleep"],
   async run(process) {
     if (process.args.length === 0) throw new UsageError("missing operand");
-    for (let left_ms = process.args.reduce((sum, text) => sum + durationOf(text), 0); left_ms > 0; left_ms -= LONG_MS)
-      await process.sleep(Math.min(left_ms, LONG_MS));
+    for (let left_ms = process.args.reduce((sum, text) => sum + durationOf(text), 0); left_ms > 0; left_ms -= TIMER_MAX_MS)
+      await process.sleep(Math.min(left_ms, TIMER_MAX_MS));
     return 0;
   },
 };
 
 /** Creates a child process. Prints an error and returns undefined if the program doesn't exist. */
 function start(process: Process, words: readonly string[]): Process | undefined {
-  const { system, variables, folder, input, output, errors } = process;
-  if (system.program(words[0] ?? "")) return new Process({ system, variables, folder, input, output, errors, words });
+  const { system, variables, dir, input, output, errors } = process;
+  if (system.program(words[0] ?? "")) return new Process({ system, variables, dir, input, output, errors, words });
   errors.write(`${process.words[0]}: can't execute '${words[0]}': No such file or directory\n`);
   return undefined;
 }
 
 async function runIn(process: Process, child: Process): Promise<number> {
-  const stop = () => child.end(143);
+  const stop = () => child.kill(143);
   process.signal.addEventListener("abort", stop);
   try {
     return await child.run(() => process.system.program(child.words[0]!)!.run(child));
@@ -49,7 +49,7 @@ const timeout: Program = {
     const args = process.args[0] === "-t" ? process.args.slice(1) : process.args;
     const child = start(process, args.slice(1));
     if (!child) return 127;
-    const timer = process.system.clock.setTimeout(() => child.end(124), durationOf(args[0] ?? ""));
+    const timer = process.system.clock.setTimeout(() => child.kill(124), durationOf(args[0] ?? ""));
     return runIn(process, child).finally(() => timer.cancel());
   },
 };
@@ -83,7 +83,7 @@ const xargs: Program = {
     const { args } = process;
     const one = args[0] === "-n1" || (args[0] === "-n" && args[1] === "1");
     const words = args.slice(one ? (args[0] === "-n" ? 2 : 1) : 0);
-    const input = (await process.unlessEnded(process.input.all())).split(/\s+/).filter(Boolean);
+    const input = (await process.unlessKilled(process.input.all())).split(/\s+/).filter(Boolean);
     let code = 0;
     for (const more of one ? input.map((word) => [word]) : [input]) {
       const child = start(process, [...(words.length === 0 ? ["echo"] : words), ...more]);
@@ -191,8 +191,8 @@ const names: Program = {
     const trimmed = path.replace(/\/+$/, "");
     const parts = trimmed.split("/").slice(0, -1);
     const last = afterLast(trimmed, "/");
-    const folder = parts.join("/") || (path.startsWith("/") ? "/" : ".");
-    output.write(`${words[0] === "dirname" ? folder : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`);
+    const dir = parts.join("/") || (path.startsWith("/") ? "/" : ".");
+    output.write(`${words[0] === "dirname" ? dir : last.endsWith(suffix) ? last.slice(0, last.length - suffix.length) : last}\n`);
     return 0;
   },
 };

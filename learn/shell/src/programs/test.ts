@@ -1,4 +1,4 @@
-import { Folder } from "../files.ts";
+import { Directory } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { UsageError } from "./options.ts";
 
@@ -26,13 +26,13 @@ function check(process: Process, operator: string, value: string): boolean {
     case "-w":
       return found() !== undefined;
     case "-d":
-      return found() instanceof Folder;
+      return found() instanceof Directory;
     case "-f":
     case "-x":
-      return found() !== undefined && !(found() instanceof Folder);
+      return found() !== undefined && !(found() instanceof Directory);
     case "-s": {
       const file = found();
-      return file !== undefined && (file instanceof Folder || file.text !== "");
+      return file !== undefined && (file instanceof Directory || file.text !== "");
     }
     case "-t":
       return false;

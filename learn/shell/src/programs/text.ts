@@ -1,4 +1,4 @@
-import { Folder } from "../files.ts";
+import { Directory } from "../files.ts";
 import type { Process, Program } from "../process.ts";
 import { optionsOf, UsageError } from "./options.ts";
 import { patternOf } from "./pattern.ts";
@@ -7,7 +7,7 @@ import { patternOf } from "./pattern.ts";
 async function textOf(process: Process, names: readonly string[]): Promise<string> {
   let text = "";
   for (const name of names.length === 0 ? ["-"] : names)
-    text += name === "-" ? await process.unlessEnded(process.input.all()) : process.read(name);
+    text += name === "-" ? await process.unlessKilled(process.input.all()) : process.read(name);
   return text;
 }
 
@@ -31,7 +31,7 @@ const cat: Program = {
     if (rest.length > 0) process.output.write(await textOf(process, rest));
     else
       for (;;) {
-        const text = await process.unlessEnded(process.input.read());
+        const text = await process.unlessKilled(process.input.read());
         if (text === undefined) break;
         process.output.write(text);
       }
@@ -88,7 +88,7 @@ const head: Program = {
     }
     // Don't wait for EOF, so that an endless writer is terminated too.
     for (let at = 0; at < count; at++) {
-      const line = await process.unlessEnded(process.input.line());
+      const line = await process.unlessKilled(process.input.line());
       if (line === undefined) break;
       process.output.write(line);
     }
@@ -97,7 +97,7 @@ const head: Program = {
 };
 
 /** The poll interval of `tail -f`. */
-const FOLLOW_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 const tail: Program = {
   names: ["tail"],
@@ -109,7 +109,7 @@ const tail: Program = {
     const from = count.startsWith("+") ? Number(count) - 1 : Math.max(0, lines.length - Math.abs(Number(count)));
     process.output.write(given.has("c") ? text.slice(-Number(given.get("c"))) : joined(lines.slice(from)));
     while (given.has("f") || given.has("F")) {
-      await process.sleep(FOLLOW_MS);
+      await process.sleep(POLL_INTERVAL_MS);
       if (rest.length === 0) continue;
       const now = await textOf(process, rest);
       process.output.write(now.slice(text.length));
@@ -122,7 +122,7 @@ const tail: Program = {
 /** Returns a file's path, or the paths of all files below a directory. */
 function filesBelow(process: Process, name: string): string[] {
   const found = process.system.files.find(process.path(name));
-  return found instanceof Folder ? [...found.entries.keys()].sort().flatMap((each) => filesBelow(process, `${name}/${each}`)) : [name];
+  return found instanceof Directory ? [...found.entries.keys()].sort().flatMap((each) => filesBelow(process, `${name}/${each}`)) : [name];
 }
 
 const grep: Program = {
@@ -170,7 +170,7 @@ async function search({ process, given, pattern, most, before, after, prefix }: 
   let count = 0;
   let more = 0;
   for (let at = 1; count < most || more > 0; at++) {
-    const line = file ? file.shift() : (await process.unlessEnded(process.input.line()))?.replace(/\n$/, "");
+    const line = file ? file.shift() : (await process.unlessKilled(process.input.line()))?.replace(/\n$/, "");
     if (line === undefined) break;
     const matches = line.match(pattern);
     const isWanted = (matches !== null) !== given.has("v") && count < most;
@@ -278,7 +278,7 @@ const tee: Program = {
     const paths = rest.map((name) => process.path(name));
     if (!given.has("a")) for (const path of paths) files.write(path, "");
     for (;;) {
-      const text = await process.unlessEnded(process.input.read());
+      const text = await process.unlessKilled(process.input.read());
       if (text === undefined) return 0;
       process.output.write(text);
       for (const path of paths) files.append(path, text);

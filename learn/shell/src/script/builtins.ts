@@ -1,8 +1,8 @@
 import { beforeFirst, shellQuote } from "@flotilla/base";
-import { absolute, Folder } from "../files.ts";
+import { absolute, Directory } from "../files.ts";
 import { SIGNALS, type Streams } from "../process.ts";
 import { OPTIONS, takeOptions } from "./options.ts";
-import { Exit, Jump, type Session } from "./session.ts";
+import { ExitError, JumpError, type Session } from "./session.ts";
 
 type Builtin = (session: Session, args: readonly string[], streams: Streams) => number | Promise<number>;
 
@@ -19,25 +19,25 @@ function signalOf(text: string): string {
 export const BUILTINS: Readonly<Record<string, Builtin>> = {
   ":": () => 0,
   exit: (session, [code]) => {
-    throw new Exit(codeOf(session, code));
+    throw new ExitError(codeOf(session, code));
   },
   return: (session, [code]) => {
-    throw new Jump("return", codeOf(session, code));
+    throw new JumpError("return", codeOf(session, code));
   },
   break: (_, [levels = "1"]) => {
-    throw new Jump("break", Number(levels));
+    throw new JumpError("break", Number(levels));
   },
   continue: (_, [levels = "1"]) => {
-    throw new Jump("continue", Number(levels));
+    throw new JumpError("continue", Number(levels));
   },
   cd({ process, name, variables }, [target = variables.get("HOME") ?? "/"], { errors }) {
-    const path = absolute(target === "-" ? (variables.get("OLDPWD") ?? "/") : target, process.folder);
-    if (!(process.system.files.find(path) instanceof Folder)) {
+    const path = absolute(target === "-" ? (variables.get("OLDPWD") ?? "/") : target, process.dir);
+    if (!(process.system.files.find(path) instanceof Directory)) {
       errors.write(`${name}: cd: can't cd to ${target}: No such file or directory\n`);
       return 2;
     }
-    variables.set("OLDPWD", process.folder).set("PWD", path);
-    process.folder = path;
+    variables.set("OLDPWD", process.dir).set("PWD", path);
+    process.dir = path;
     return 0;
   },
   export(session, args) {
@@ -73,7 +73,7 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   async read(session, args, { input }) {
     const names = args.filter((arg) => !arg.startsWith("-"));
-    const line = await session.process.unlessEnded(input.line());
+    const line = await session.process.unlessKilled(input.line());
     const words = (line ?? "").replace(/\n$/, "").trim();
     const parts = names.length <= 1 ? [words] : words.split(/\s+/);
     for (const [at, name] of (names.length === 0 ? ["REPLY"] : names).entries())
@@ -94,13 +94,13 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   eval: (session, args, streams) => session.runText(args.join(" "), streams),
   "."(session, [path = ""], streams) {
-    return session.runText(session.process.system.files.read(absolute(path, session.process.folder)), streams);
+    return session.runText(session.process.system.files.read(absolute(path, session.process.dir)), streams);
   },
   async exec(session, args, streams) {
     if (args.length === 0) {
       Object.assign(session.process, streams);
       return 0;
     }
-    throw new Exit(await session.runProgram(args, streams, undefined, true));
+    throw new ExitError(await session.runProgram(args, streams, undefined, true));
   },
 };

@@ -1,7 +1,7 @@
 import type { FileTree } from "../files.ts";
 import { absolute } from "../files.ts";
+import { compute } from "./arithmetic.ts";
 import type { Option } from "./options.ts";
-import { compute } from "./sum.ts";
 import { type Part, type Script, ScriptError, type Word } from "./syntax.ts";
 
 /** The shell state that expansions can use. */
@@ -14,7 +14,7 @@ export interface Values {
   /** Runs $(…) and returns its output. */
   outputOf(script: Script): Promise<string>;
   readonly files: FileTree;
-  readonly folder: string;
+  readonly dir: string;
   readonly options: ReadonlySet<Option>;
 }
 
@@ -120,9 +120,9 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
 }
 
 /** A pattern that no file matches stays as it is. */
-function filesFor({ text, pattern, hasPattern }: Field, { files, folder, options }: Values): string[] {
+function filesFor({ text, pattern, hasPattern }: Field, { files, dir, options }: Values): string[] {
   if (!hasPattern || options.has("noglob")) return [text];
-  const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(folder))}/${pattern}`, (part) => globOf(part));
-  const start = absolute(folder) === "/" ? 1 : absolute(folder).length + 1;
+  const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`, (part) => globOf(part));
+  const start = absolute(dir) === "/" ? 1 : absolute(dir).length + 1;
   return found.length === 0 ? [text] : found.map((path) => (pattern.startsWith("/") ? path : path.slice(start)));
 }

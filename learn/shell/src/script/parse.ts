@@ -40,7 +40,7 @@ class Parser {
     for (;;) {
       this.newLines();
       const { reader } = this;
-      const isOver = reader.at >= reader.text.length || reader.looksAt(")") || reader.looksAt(";;");
+      const isOver = reader.at >= reader.text.length || reader.startsWith(")") || reader.startsWith(";;");
       if (isOver || RESERVED.some((word) => this.isAt(word))) return statements;
       statements.push(this.statement());
     }
@@ -108,14 +108,14 @@ class Parser {
       parts.push({ after, pipeline: this.pipeline() });
     }
     const background = this.reader.take("&");
-    if (!background && !this.reader.looksAt(";;")) this.reader.take(";");
+    if (!background && !this.reader.startsWith(";;")) this.reader.take(";");
     return { parts, background };
   }
 
   private pipeline(): Pipeline {
     const negated = this.takeWord("!");
     const list = [this.command()];
-    for (this.blank(); this.reader.looksAt("|") && !this.reader.looksAt("||"); this.blank()) {
+    for (this.blank(); this.reader.startsWith("|") && !this.reader.startsWith("||"); this.blank()) {
       this.reader.take("|");
       this.newLines();
       list.push(this.command());

@@ -1,6 +1,6 @@
 import { absolute } from "../files.ts";
 import type { Streams } from "../process.ts";
-import { Input, NOWHERE, type Output } from "../streams.ts";
+import { DISCARD, Input, type Output } from "../streams.ts";
 import { expandOne, type Values } from "./expand.ts";
 import type { Session } from "./session.ts";
 import type { Redirect } from "./syntax.ts";
@@ -15,15 +15,15 @@ export async function redirected(redirects: readonly Redirect[], streams: Stream
   for (const { from, kind, target } of redirects) {
     const text = await expandOne(target, shell);
     if (kind === "<<") input = Input.of(text);
-    else if (kind === "&") outputs[from] = text === "-" ? NOWHERE : (outputs[Number(text)] ?? NOWHERE);
-    else if (kind === "<") input = text === "/dev/null" ? Input.of("") : Input.of(shell.files.read(absolute(text, shell.folder)));
+    else if (kind === "&") outputs[from] = text === "-" ? DISCARD : (outputs[Number(text)] ?? DISCARD);
+    else if (kind === "<") input = text === "/dev/null" ? Input.of("") : Input.of(shell.files.read(absolute(text, shell.dir)));
     else outputs[from] = outputTo(shell, text, kind === ">>", outputs);
   }
   return { input, output: outputs[1], errors: outputs[2] };
 }
 
-function outputTo({ process, files, folder }: Session & Values, name: string, isAdded: boolean, outputs: Outputs): Output {
-  const path = absolute(name, folder);
+function outputTo({ process, files, dir }: Session & Values, name: string, isAdded: boolean, outputs: Outputs): Output {
+  const path = absolute(name, dir);
   const [, standard] = /^\/dev\/std(out|err)$/.exec(path) ?? [];
   if (standard) return outputs[standard === "out" ? 1 : 2];
   // The stdout of a container's main process is its log.

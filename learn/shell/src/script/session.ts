@@ -4,8 +4,8 @@ import { ScriptError } from "./syntax.ts";
 import type { Traps } from "./traps.ts";
 
 /** Thrown by `exit`. */
-export class Exit extends Error {
-  override name = "Exit";
+export class ExitError extends Error {
+  override name = "ExitError";
   readonly code: number;
 
   constructor(code: number) {
@@ -15,17 +15,17 @@ export class Exit extends Error {
 }
 
 /** Thrown when the user presses Ctrl-C. */
-export class Interrupted extends Error {
-  override name = "Interrupted";
+export class InterruptedError extends Error {
+  override name = "InterruptedError";
 }
 
 /** Thrown by `break` and `continue` with the number of loops, and by `return` with the exit code. */
-export class Jump extends Error {
-  override name = "Jump";
+export class JumpError extends Error {
+  override name = "JumpError";
   readonly kind: "break" | "continue" | "return";
   readonly levels: number;
 
-  constructor(kind: Jump["kind"], levels: number) {
+  constructor(kind: JumpError["kind"], levels: number) {
     super(kind);
     this.kind = kind;
     this.levels = levels;
@@ -55,7 +55,7 @@ export function parameterOf({ process, name: own, args, status, jobs, variables,
   if (/^\d+$/.test(name)) return name === "0" ? own : args[Number(name) - 1];
   if (name === "?") return String(status);
   if (name === "#") return String(args.length);
-  if (name === "$") return String(process.number);
+  if (name === "$") return String(process.pid);
   if (name === "!") return String([...jobs.keys()].at(-1) ?? "");
   if (name === "-") return lettersOf(options);
   if (name === "@" || name === "*") return args.join(" ");

@@ -1,17 +1,17 @@
 import { hasLength, Queue } from "@flotilla/base";
 import { absolute, FileError } from "../files.ts";
-import { type Ended, Process, type Streams } from "../process.ts";
+import { Process, type Streams, type TerminatedError } from "../process.ts";
 import { Input, type Output } from "../streams.ts";
 import { BUILTINS } from "./builtins.ts";
 import { expandAll, expandOne, expandPattern, globOf, type Values } from "./expand.ts";
 import type { Option } from "./options.ts";
 import { redirected } from "./redirects.ts";
-import { Exit, Interrupted, Jump, parameterOf, type Session } from "./session.ts";
+import { ExitError, InterruptedError, JumpError, parameterOf, type Session } from "./session.ts";
 import { type Command, type Pipeline, type Script, ScriptError, type Statement } from "./syntax.ts";
 import { Traps } from "./traps.ts";
 
 /** The simulated time that one loop iteration takes. Without it, an infinite loop would freeze the playground. */
-const ROUND_MS = 1;
+const ITERATION_MS = 1;
 
 interface Options {
   readonly name: string;
@@ -53,8 +53,8 @@ export class Shell implements Session, Values {
     return this.process.system.files;
   }
 
-  get folder(): string {
-    return this.process.folder;
+  get dir(): string {
+    return this.process.dir;
   }
 
   /** Runs a script until its end or `exit`. Returns the exit code. @throws TerminatedError */
@@ -63,8 +63,8 @@ export class Shell implements Session, Values {
     try {
       code = await this.runText(text, this.process);
     } catch (error) {
-      if (error instanceof Exit) code = error.code;
-      else if (error instanceof Jump) code = error.kind === "return" ? error.levels : 0;
+      if (error instanceof ExitError) code = error.code;
+      else if (error instanceof JumpError) code = error.kind === "return" ? error.levels : 0;
       else throw error;
     }
     const last = this.traps.commands.get("EXIT");
@@ -88,7 +88,7 @@ export class Shell implements Session, Values {
   async runLine(text: string, streams: Streams): Promise<void> {
     this.isInterrupted = false;
     await this.runText(text, streams).catch((error) => {
-      if (!(error instanceof Interrupted || error instanceof Jump)) throw error;
+      if (!(error instanceof InterruptedError || error instanceof JumpError)) throw error;
       this.status = 130;
     });
   }
@@ -120,7 +120,7 @@ export class Shell implements Session, Values {
     for (const statement of script) {
       if (statement.background) this.start(statement, streams);
       else await this.runStatement(statement, streams, isTested);
-      if (this.isInterrupted) throw new Interrupted();
+      if (this.isInterrupted) throw new InterruptedError();
       for (let trap = this.traps.pending.shift(); trap !== undefined; trap = this.traps.pending.shift()) {
         const { status } = this;
         await this.runText(trap, streams);
@@ -143,7 +143,7 @@ export class Shell implements Session, Values {
       const isLast = at === parts.length - 1;
       this.status = await this.runPipeline(pipeline, streams, isTested || !isLast || pipeline.negated);
       if (pipeline.negated) this.status = this.status === 0 ? 1 : 0;
-      else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit")) throw new Exit(this.status);
+      else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit")) throw new ExitError(this.status);
     }
   }
 
@@ -179,8 +179,8 @@ export class Shell implements Session, Values {
     isForeground = true,
     stop?: AbortSignal,
   ): Promise<number> {
-    const { system, words, variables, folder } = this.process;
-    const process = new Process({ ...streamsOf(streams), system, words, variables, folder });
+    const { system, words, variables, dir } = this.process;
+    const process = new Process({ ...streamsOf(streams), system, words, variables, dir });
     const shell = new Shell(process, this, this.parse);
     for (const [name, value] of this.variables) shell.variables.set(name, value);
     for (const name of this.exported) shell.exported.add(name);
@@ -188,11 +188,11 @@ export class Shell implements Session, Values {
     for (const option of this.options) shell.options.add(option);
     shell.status = this.status;
     stop?.addEventListener("abort", () => process.send("PIPE"));
-    return this.follow(process, isForeground, async () => {
+    return this.runChild(process, isForeground, async () => {
       try {
         return await work(shell, streams);
       } catch (error) {
-        if (error instanceof Exit) return error.code;
+        if (error instanceof ExitError) return error.code;
         if (!(error instanceof ScriptError)) throw error;
         streams.errors.write(`${this.name}: ${error.message}\n`);
         return 2;
@@ -201,9 +201,9 @@ export class Shell implements Session, Values {
   }
 
   /** Runs a child process, which is killed if this shell is. */
-  private async follow(child: Process, isForeground: boolean, work: () => number | Promise<number>): Promise<number> {
+  private async runChild(child: Process, isForeground: boolean, work: () => number | Promise<number>): Promise<number> {
     const { signal } = this.process;
-    const stop = () => child.end((signal.reason as Ended).code);
+    const stop = () => child.kill((signal.reason as TerminatedError).code);
     signal.addEventListener("abort", stop);
     if (isForeground) this.children.add(child);
     try {
@@ -272,12 +272,12 @@ export class Shell implements Session, Values {
       try {
         status = await this.run(body, streams);
       } catch (error) {
-        if (!(error instanceof Jump) || error.kind === "return") throw error;
-        if (error.levels > 1) throw new Jump(error.kind, error.levels - 1); // control flow, which has no cause
+        if (!(error instanceof JumpError) || error.kind === "return") throw error;
+        if (error.levels > 1) throw new JumpError(error.kind, error.levels - 1); // control flow, which has no cause
         status = 0;
         if (error.kind === "break") break;
       }
-      await this.process.sleep(ROUND_MS);
+      await this.process.sleep(ITERATION_MS);
     }
     return (this.status = status);
   }
@@ -309,7 +309,7 @@ export class Shell implements Session, Values {
     try {
       return await this.runCommand(body, streams, false);
     } catch (error) {
-      if (error instanceof Jump && error.kind === "return") return error.levels;
+      if (error instanceof JumpError && error.kind === "return") return error.levels;
       throw error;
     } finally {
       this.args = before;
@@ -318,7 +318,7 @@ export class Shell implements Session, Values {
 
   /** @param isLast whether the program replaces this shell, as with `exec` */
   async runProgram(words: readonly string[], streams: Streams, more = new Map<string, string>(), isLast = false): Promise<number> {
-    const { system, folder } = this.process;
+    const { system, dir } = this.process;
     const name = words[0]!;
     const program = system.program(name) ?? this.scriptFile(name);
     if (!program) {
@@ -336,13 +336,13 @@ export class Shell implements Session, Values {
       this.process.traps.clear();
       return program.run(this.process);
     }
-    const child = new Process({ ...streamsOf(streams), system, words, variables, folder });
-    return this.follow(child, true, () => program.run(child));
+    const child = new Process({ ...streamsOf(streams), system, words, variables, dir });
+    return this.runChild(child, true, () => program.run(child));
   }
 
   /** A file with a script can be started by its path. */
   private scriptFile(name: string): { run(process: Process): Promise<number> } | undefined {
-    const file = name.includes("/") ? this.files.find(absolute(name, this.folder)) : undefined;
+    const file = name.includes("/") ? this.files.find(absolute(name, this.dir)) : undefined;
     if (!file || !("text" in file)) return undefined;
     return { run: (process) => new Shell(process, { name, args: process.args }, this.parse).main(file.text) };
   }

@@ -31,6 +31,6 @@ export class Traps {
     const signalled = new Promise<number>((resolve) => {
       this.notice = () => resolve(128);
     });
-    return this.process.unlessEnded(Promise.race([work, signalled]));
+    return this.process.unlessKilled(Promise.race([work, signalled]));
   }
 }

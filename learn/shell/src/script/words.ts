@@ -16,12 +16,12 @@ export class WordReader {
     this.commands = commands;
   }
 
-  looksAt(text: string): boolean {
+  startsWith(text: string): boolean {
     return this.text.startsWith(text, this.at);
   }
 
   take(text: string): boolean {
-    if (!this.looksAt(text)) return false;
+    if (!this.startsWith(text)) return false;
     this.at += text.length;
     return true;
   }
@@ -117,7 +117,7 @@ export class WordReader {
   /** Reads the expression in $((…)). */
   private sum(): Word {
     const parts: Part[] = [];
-    for (let open = 0; open > 0 || !this.looksAt("))"); ) {
+    for (let open = 0; open > 0 || !this.startsWith("))"); ) {
       const char = this.text[this.at];
       if (char === undefined) throw new ScriptError('syntax error: missing "))"', true);
       if (char === "$" || char === "`") {

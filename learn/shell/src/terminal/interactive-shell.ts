@@ -1,19 +1,19 @@
 import { parseScript } from "../script/parse.ts";
-import { Exit } from "../script/session.ts";
+import { ExitError } from "../script/session.ts";
 import type { Shell } from "../script/shell.ts";
 import { ScriptError } from "../script/syntax.ts";
 import { Input } from "../streams.ts";
 import { keysOf, LineEditor } from "./line-editor.ts";
 import { LineInput } from "./line-input.ts";
 
-const MORE = "> ";
+const CONTINUATION_PROMPT = "> ";
 
 export interface InteractiveOptions {
   readonly shell: Shell;
   prompt(): string;
   show(text: string): void;
   /** Called when the user exits the shell. */
-  left(code: number): void;
+  onExit(code: number): void;
 }
 
 /** A shell with a prompt and a line editor. */
@@ -23,7 +23,7 @@ export class InteractiveShell {
   /** Gets what is typed while a command runs. */
   private foreground: LineInput | undefined;
   /** The lines of a command that isn't complete yet. */
-  private begun = "";
+  private pendingLines = "";
 
   constructor(options: InteractiveOptions) {
     this.options = options;
@@ -39,23 +39,23 @@ export class InteractiveShell {
   }
 
   /** Switches the foreground command's input to raw mode. Returns a function that restores it. */
-  takeKeys(): () => void {
-    return this.foreground?.takeKeys() ?? (() => {});
+  enterRawMode(): () => void {
+    return this.foreground?.enterRawMode() ?? (() => {});
   }
 
   private take(key: string): void {
     if (this.foreground) return this.foreground.take(key);
     if (key === "\x04" && this.editor.isEmpty) {
       this.options.show("\r\n");
-      return this.options.left(this.options.shell.status);
+      return this.options.onExit(this.options.shell.status);
     }
     if (key === "\x03") {
       this.options.show("^C\r\n");
-      this.begun = "";
+      this.pendingLines = "";
       return this.begin();
     }
     const line = this.editor.take(key);
-    if (line !== undefined) this.enter(this.begun + line);
+    if (line !== undefined) this.enter(this.pendingLines + line);
   }
 
   private enter(text: string): void {
@@ -63,23 +63,23 @@ export class InteractiveShell {
       parseScript(text);
     } catch (error) {
       if (error instanceof ScriptError && error.isUnfinished) {
-        this.begun = `${text}\n`;
-        return this.editor.begin(MORE);
+        this.pendingLines = `${text}\n`;
+        return this.editor.begin(CONTINUATION_PROMPT);
       }
     }
-    this.begun = "";
+    this.pendingLines = "";
     void this.run(text);
   }
 
   private async run(text: string): Promise<void> {
-    const { shell, show, left } = this.options;
+    const { shell, show, onExit } = this.options;
     const foreground = new LineInput(show, () => shell.interrupt());
     this.foreground = foreground;
     const { output, errors } = shell.process;
     try {
       await shell.runLine(text, { input: new Input(foreground), output, errors });
     } catch (error) {
-      if (error instanceof Exit) return left(error.code);
+      if (error instanceof ExitError) return onExit(error.code);
       throw error;
     } finally {
       this.foreground = undefined;

@@ -27,7 +27,7 @@ export class LineInput implements AsyncIterator<string> {
   }
 
   /** Switches to raw mode. Returns a function that switches back. */
-  takeKeys(): () => void {
+  enterRawMode(): () => void {
     this.isRaw = true;
     return () => {
       this.isRaw = false;

@@ -53,7 +53,8 @@ export function podFlows({ podRef: podRef }: PodPeer, other: Pick<PodFlow, "addr
 }
 
 function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, direction: Direction): Flow[] {
-  const [from, to] = [source.component.machine, target?.component.machine ?? ""];
+  const from = source.component.machine;
+  const to = target?.component.machine ?? "";
   if (from === to) return [];
   // Without a target, the component's outgoing connections can't be distinguished from others on its node.
   const [own, other] = target ? [[...source.ports], [...target.ports]] : [[], []];

@@ -25,7 +25,7 @@ const POLL_INTERVAL_MS = 1000;
 /** Label with the name of the Schedule that created the object. */
 const MANAGED_BY = "managed-by";
 
-type Child = Stored<ChaosObject> | Stored<WorkflowObject>;
+type Child = ChaosObject | WorkflowObject;
 
 /** Creates faults and workflows on a cron schedule. */
 export class ScheduleController {
@@ -86,7 +86,11 @@ export class ScheduleController {
   }
 
   /** Starts the due run, unless the concurrency policy forbids it. */
-  private async startDue(schedule: Stored<ScheduleObject>, plan: SchedulePlan, active: readonly Child[]): Promise<Child | undefined> {
+  private async startDue(
+    schedule: Stored<ScheduleObject>,
+    plan: SchedulePlan,
+    active: readonly Stored<Child>[],
+  ): Promise<Stored<Child> | undefined> {
     const { due_ms, late_ms, tooMany } = plan;
     const latest_ms = due_ms ?? late_ms;
     if (tooMany && latest_ms !== undefined)
@@ -108,7 +112,7 @@ export class ScheduleController {
     return this.create(schedule, due_ms);
   }
 
-  private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Child | undefined> {
+  private async create(schedule: Stored<ScheduleObject>, due_ms: number): Promise<Stored<Child> | undefined> {
     const { api, events } = this.deps;
     const { spec, metadata } = schedule;
     // The name is derived from the scheduled time, which makes creation idempotent.
@@ -137,7 +141,7 @@ export class ScheduleController {
    * Returns the schedule's active children, and the finished ones beyond historyLimit. As in Chaos Mesh, the limit counts both, but active
    * ones are never deleted.
    */
-  private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Child[]; expired: Child[] } {
+  private children({ metadata, spec }: Stored<ScheduleObject>, now_ms: number): { active: Stored<Child>[]; expired: Stored<Child>[] } {
     const { lister } = this.deps.informers.informer(typeOf(spec.type));
     const all = lister.list({ namespace: metadata.namespace }).filter((child) => controllerOf(child)?.uid === metadata.uid);
     all.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
@@ -149,7 +153,7 @@ export class ScheduleController {
   }
 
   /** Propagates the schedule's pause annotation to its active faults. Workflows can't be paused. */
-  private async pause(schedule: ScheduleObject, active: readonly Child[], paused: boolean): Promise<void> {
+  private async pause(schedule: ScheduleObject, active: readonly Stored<Child>[], paused: boolean): Promise<void> {
     const { api, events } = this.deps;
     const { type } = schedule.spec;
     if (type === Workflows.kind) {
@@ -163,14 +167,14 @@ export class ScheduleController {
     }
   }
 
-  private async remove(type: string, { metadata }: Child): Promise<void> {
+  private async remove(type: string, { metadata }: Stored<Child>): Promise<void> {
     if (metadata.deletionTimestamp) return;
     await this.deps.api.delete(typeOf(type), metadata.name, { namespace: metadata.namespace }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
   }
 
-  private async write(schedule: Stored<ScheduleObject>, children: readonly Child[], time: string | undefined): Promise<undefined> {
+  private async write(schedule: Stored<ScheduleObject>, children: readonly Stored<Child>[], time: string | undefined): Promise<undefined> {
     const { kind, group, version } = typeOf(schedule.spec.type);
     const active = children.map(({ metadata }): Reference => {
       const { name, namespace, uid } = metadata;

@@ -1,4 +1,5 @@
 import { type Node, Nodes } from "@flotilla/api";
+import type { Instance } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { instanceOf, isUninitialized, planAddresses, planInitialization } from "./plan.ts";

@@ -48,7 +48,7 @@ export const apply = command({
       try {
         const { object, outcome } = await applyOne(call, each);
         if (object.metadata.deletionTimestamp)
-          call.complain(`Warning: Detected changes to resource ${each.name} which is currently being deleted.\n`);
+          call.printErr(`Warning: Detected changes to resource ${each.name} which is currently being deleted.\n`);
         objects.push(object);
         if (!printsObjects(call)) report(object, outcome);
       } catch (error) {

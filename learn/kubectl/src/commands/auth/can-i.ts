@@ -30,11 +30,11 @@ export const canI = command({
     ["kubectl auth can-i --list", "What may I do here?"],
   ],
   flags: FLAGS,
-  run: (call) => (call.flags.list ? listAll(call) : ask(call)),
+  run: (call) => (call.flags.list ? listAll(call) : checkAccess(call)),
 });
 
-async function ask(call: CanICall): Promise<void> {
-  const { args, flags, server, namespace, print, complain } = call;
+async function checkAccess(call: CanICall): Promise<void> {
+  const { args, flags, server, namespace, print, printErr } = call;
   if (!hasLength(args, 2))
     throw new CommandError(
       "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
@@ -46,16 +46,16 @@ async function ask(call: CanICall): Promise<void> {
     ? { nonResourceAttributes: { verb, path: subject } }
     : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject)) } };
   if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"])
-    complain(`Warning: verb '${verb}' is not a known verb\n\n`);
+    printErr(`Warning: verb '${verb}' is not a known verb\n\n`);
   if (flags["no-headers"]) throw new CommandError("--no-headers cannot be set without --list specified");
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: about };
-  const { status } = await server.ask(`${REVIEWS}/selfsubjectaccessreviews`, { method: "POST", body: review });
+  const { status } = await server.request(`${REVIEWS}/selfsubjectaccessreviews`, { method: "POST", body: review });
   const reasons = [status.reason, status.evaluationError].filter(Boolean).map((reason) => ` - ${reason}`);
   if (!flags.quiet) print(status.allowed ? "yes\n" : `no${reasons.join("")}\n`);
   if (!status.allowed) throw new PlainError("");
 }
 
-async function resourceOf({ kinds, flags, complain }: CanICall, subject: string) {
+async function resourceOf({ kinds, flags, printErr }: CanICall, subject: string) {
   const slash = subject.indexOf("/");
   const [type, name] = slash < 0 ? [subject, ""] : [subject.slice(0, slash), subject.slice(slash + 1)];
   const more = { ...(flags.subresource === "" ? {} : { subresource: flags.subresource }), ...(name === "" ? {} : { name }) };
@@ -64,11 +64,11 @@ async function resourceOf({ kinds, flags, complain }: CanICall, subject: string)
   if (!kind) {
     const [resource, ...group] = type.toLowerCase().split(".");
     const where = group.length === 0 ? "" : ` in group '${group.join(".")}'`;
-    if (!NO_KINDS.includes(type)) complain(`Warning: the server doesn't have a resource type '${resource}'${where}\n\n`);
+    if (!NO_KINDS.includes(type)) printErr(`Warning: the server doesn't have a resource type '${resource}'${where}\n\n`);
     return { resource: type, ...more };
   }
   const where = kind.group === "" ? "" : ` in group '${kind.group}'`;
-  if (!kind.namespaced && !flags["all-namespaces"]) complain(`Warning: resource '${kind.resource}' is not namespace scoped${where}\n\n`);
+  if (!kind.namespaced && !flags["all-namespaces"]) printErr(`Warning: resource '${kind.resource}' is not namespace scoped${where}\n\n`);
   return { group: kind.group, resource: kind.resource, ...more };
 }
 
@@ -79,14 +79,14 @@ interface Rules {
   readonly nonResourceRules: PolicyRule[];
 }
 
-async function listAll({ args, flags, server, namespace, print, complain }: CanICall): Promise<void> {
+async function listAll({ args, flags, server, namespace, print, printErr }: CanICall): Promise<void> {
   if (args.length > 0) throw new CommandError("list option must be specified with no arguments");
   if (flags.quiet || flags["all-namespaces"] || flags.subresource !== "")
     throw new CommandError("list option can't be specified with neither quiet, all-namespaces nor subresource options");
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };
-  const answer = await server.ask<{ status: Rules }>(`${REVIEWS}/selfsubjectrulesreviews`, { method: "POST", body: review });
-  const { incomplete, evaluationError = "", resourceRules, nonResourceRules } = answer.status;
-  if (incomplete) complain(`Warning: the list may be incomplete: ${evaluationError}\n`);
+  const response = await server.request<{ status: Rules }>(`${REVIEWS}/selfsubjectrulesreviews`, { method: "POST", body: review });
+  const { incomplete, evaluationError = "", resourceRules, nonResourceRules } = response.status;
+  if (incomplete) printErr(`Warning: the list may be incomplete: ${evaluationError}\n`);
   const rows = compactRules([...resourceRules, ...nonResourceRules]).map(
     ({ resource, url, names, verbs }) => `${resource}\t[${url}]\t[${names.join(" ")}]\t[${verbs.join(" ")}]\n`,
   );

@@ -18,9 +18,9 @@ const whoAmI = command({
   usage: "",
   flags: OUTPUT_FLAGS,
   async run({ server, flags, env, print }) {
-    const answer = await server.ask("/apis/authentication.k8s.io/v1/selfsubjectreviews", { method: "POST", body: REVIEW });
-    if (flags.output !== "") return print((await printerOf(flags, env.files, [], "declared"))(answer));
-    const { username, uid, groups = [], extra = {} }: UserInfo = answer.status.userInfo;
+    const response = await server.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", { method: "POST", body: REVIEW });
+    if (flags.output !== "") return print((await printerOf(flags, env.files, [], "declared"))(response));
+    const { username, uid, groups = [], extra = {} }: UserInfo = response.status.userInfo;
     const rows = [
       ["ATTRIBUTE", "VALUE"],
       ...(username ? [["Username", username]] : []),

@@ -146,7 +146,7 @@ const deleteCommand = (what: "cluster" | "context" | "user") =>
       const left = (config[list] ?? []).filter((each) => each.name !== name);
       if (left.length === (config[list]?.length ?? 0)) throw new CommandError(`cannot delete ${what} ${name}, not in ${pathOf(call)}`);
       if (what === "context" && config["current-context"] === name)
-        call.complain('warning: this removed your active context, use "kubectl config use-context" to select a different one\n');
+        call.printErr('warning: this removed your active context, use "kubectl config use-context" to select a different one\n');
       await writeConfig(call, { ...config, [list]: left });
       call.print(`deleted ${what} ${name} from ${pathOf(call)}\n`);
     },

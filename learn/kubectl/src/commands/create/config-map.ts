@@ -41,10 +41,10 @@ const checkKey =
     const problems = configKeyErrors(key);
     if (problems.length > 0) throw new CommandError(`${quoted(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`);
     const existing = taken.get(key);
-    const place = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
+    const field = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
     if (taken.has(key))
       throw new CommandError(
-        `cannot add key ${quoted(key)}, another key by that name already exists in ${place} for ConfigMap ${quoted(name)}`,
+        `cannot add key ${quoted(key)}, another key by that name already exists in ${field} for ConfigMap ${quoted(name)}`,
       );
   };
 

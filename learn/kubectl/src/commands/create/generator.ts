@@ -47,7 +47,7 @@ async function send(call: Call<CreateFlags>, object: KubeObject, global: boolean
   const kind = await call.kinds.ofObject(object.apiVersion!, object.kind!);
   if (!kind) throw new CommandError(`no matches for kind "${object.kind}" in version "${object.apiVersion}"`);
   try {
-    return await call.server.ask(resourcePath(kind, global ? undefined : call.namespace), {
+    return await call.server.request(resourcePath(kind, global ? undefined : call.namespace), {
       method: "POST",
       body: object,
       query: writeQuery(call),

@@ -45,7 +45,7 @@ export const create = command({
     if (flags.raw !== "") {
       if (flags.filename.length !== 1) throw new CommandError("--raw can only use a single local file or stdin");
       const [file] = await textsOf(env, flags);
-      return call.print(await server.askText(flags.raw, { method: "POST", body: file?.text }));
+      return call.print(await server.requestText(flags.raw, { method: "POST", body: file?.text }));
     }
     const report = await resultPrinter(call);
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);

@@ -57,11 +57,11 @@ function checkResources(resources: readonly Resource[], verbs: readonly string[]
 }
 
 async function rulesOf(call: Call<typeof RULE_FLAGS>, paths: readonly string[] = []): Promise<object[]> {
-  const { flags, kinds, complain } = call;
+  const { flags, kinds, printErr } = call;
   const verbs = verbsOf(flags.verb);
   const resources = await Promise.all((flags.resource.includes("*") ? ["*"] : flags.resource).map((text) => resourceOf(kinds, text)));
   if (resources.length > 0)
-    for (const verb of verbs) if (!RESOURCE_VERBS.includes(verb)) complain(`Warning: '${verb}' is not a standard resource verb\n`);
+    for (const verb of verbs) if (!RESOURCE_VERBS.includes(verb)) printErr(`Warning: '${verb}' is not a standard resource verb\n`);
   checkResources(resources, verbs);
   const names = distinct(flags["resource-name"]);
   const groups = distinct(resources.map(({ group }) => group)).sort();

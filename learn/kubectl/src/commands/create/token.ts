@@ -31,11 +31,11 @@ export const token = command({
     const show = flags.output === "" && flags.template === "" ? undefined : await printerOf(flags, env.files, [], "declared");
     const request = { kind: "TokenRequest", apiVersion: "authentication.k8s.io/v1", metadata: {}, spec, status: {} };
     const address = `/api/v1/namespaces/${namespace}/serviceaccounts/${args[0]}/token`;
-    const answer = await server.ask(address, { method: "POST", body: request }).catch((error) => {
+    const response = await server.request(address, { method: "POST", body: request }).catch((error) => {
       throw new CommandError(`failed to create token: ${messageOf(error)}`, 1, { cause: error });
     });
-    if (!answer.status?.token) throw new CommandError("failed to create token: no token in server response");
-    print(show ? show(answer) : `${answer.status.token}\n`);
+    if (!response.status?.token) throw new CommandError("failed to create token: no token in server response");
+    print(show ? show(response) : `${response.status.token}\n`);
   },
 });
 

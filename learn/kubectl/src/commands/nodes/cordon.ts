@@ -34,7 +34,7 @@ export async function nodesOf(call: NodeCall, usage: string): Promise<readonly F
 
 /** Marks the nodes as unschedulable or schedulable. */
 export async function setCordon(call: NodeCall, nodes: readonly Found[], cordoned: boolean): Promise<void> {
-  const { flags, server, complain } = call;
+  const { flags, server, printErr } = call;
   const report = await reportOf(call);
   const verb = cordoned ? "cordon" : "uncordon";
   for (const node of nodes) {
@@ -48,7 +48,7 @@ export async function setCordon(call: NodeCall, nodes: readonly Found[], cordone
       if (flags["dry-run"] !== "client") await patchObject(server, node, "strategic", patch, query);
       report(node.object, `${verb}ed`);
     } catch (error) {
-      complain(`error: unable to ${verb} node ${JSON.stringify(node.name)}: ${messageOf(error)}\n`);
+      printErr(`error: unable to ${verb} node ${JSON.stringify(node.name)}: ${messageOf(error)}\n`);
     }
   }
 }

@@ -1,12 +1,12 @@
 import { isApiError, isNotFound, type Pod } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
-import { CommandError, ManyErrors, messageOf, PlainError, throwAll } from "../../errors.ts";
+import { AggregateCommandError, CommandError, messageOf, PlainError, throwAll } from "../../errors.ts";
 import { bool, duration, int, text } from "../../flags/flag.ts";
 import type { Found } from "../../objects/found.ts";
 import { deadline } from "../../wait/deadline.ts";
 import { NODE_FLAGS, nodesOf, reportOf, setCordon } from "./cordon.ts";
-import { judge } from "./drained-pods.ts";
+import { podsForDeletion } from "./drained-pods.ts";
 
 const RETRY_MS = 5000;
 const POLL_MS = 1000;
@@ -30,7 +30,7 @@ export const drain = command({
   examples: [["kubectl drain worker1 --ignore-daemonsets", "All pods except for those of daemon sets"]],
   flags: FLAGS,
   async run(call) {
-    const { complain } = call;
+    const { printErr } = call;
     const nodes = await nodesOf(call, "drain NODE");
     await setCordon(call, nodes, true);
     const report = await reportOf(call);
@@ -40,32 +40,32 @@ export const drain = command({
         await drainNode(call, node);
         report(node.object, "drained");
       } catch (error) {
-        complain(`error: unable to drain node ${JSON.stringify(node.name)} due to error: ${messageOf(error)}, continuing command...\n`);
+        printErr(`error: unable to drain node ${JSON.stringify(node.name)} due to error: ${messageOf(error)}, continuing command...\n`);
         pending.push({ name: node.name, error });
       }
     }
     if (pending.length === 0) return;
-    complain(`There are pending nodes to be drained:\n${pending.map(({ name }) => ` ${name}\n`).join("")}`);
+    printErr(`There are pending nodes to be drained:\n${pending.map(({ name }) => ` ${name}\n`).join("")}`);
     throwAll(pending.map(({ error }) => new PlainError(messageOf(error))));
   },
 });
 
 async function drainNode(call: DrainCall, node: Found): Promise<void> {
-  const { flags, print, complain } = call;
-  const { pods, warnings, errors } = await judge(call, node.name);
-  if (errors.length > 0) throw new ManyErrors(errors.map((error) => new CommandError(error)));
-  if (warnings.length > 0) complain(`Warning: ${warnings.join("; ")}\n`);
+  const { flags, print, printErr } = call;
+  const { pods, warnings, errors } = await podsForDeletion(call, node.name);
+  if (errors.length > 0) throw new AggregateCommandError(errors.map((error) => new CommandError(error)));
+  if (warnings.length > 0) printErr(`Warning: ${warnings.join("; ")}\n`);
   if (flags["dry-run"] === "client")
     return pods.forEach(({ metadata }) => void print(`evicting pod ${metadata.namespace}/${metadata.name} (dry run)\n`));
   const left_ms = deadline(call.env, flags.timeout);
   const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, left_ms)));
   const failed = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
-  if (failed.length > 0) throw new ManyErrors(failed);
+  if (failed.length > 0) throw new AggregateCommandError(failed);
 }
 
 /** Evicts a pod, retrying while a PodDisruptionBudget blocks it, and waits until it is deleted. */
 async function remove(call: DrainCall, pod: Pod, left_ms: () => number): Promise<void> {
-  const { flags, server, env, print, complain } = call;
+  const { flags, server, env, print, printErr } = call;
   const { name, namespace, uid } = pod.metadata;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
   const id = `pods/${JSON.stringify(name)} -n ${JSON.stringify(namespace)}`;
@@ -79,23 +79,23 @@ async function remove(call: DrainCall, pod: Pod, left_ms: () => number): Promise
     if (evicts) print(`evicting pod ${namespace}/${name}${dry ? " (server dry run)" : ""}\n`);
     if (left_ms() <= 0) throw new CommandError(`error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`);
     try {
-      if (evicts) await server.ask(`${path}/eviction`, { method: "POST", body: eviction });
-      else await server.ask(path, { method: "DELETE", body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions } });
+      if (evicts) await server.request(`${path}/eviction`, { method: "POST", body: eviction });
+      else await server.request(path, { method: "DELETE", body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions } });
       break;
     } catch (error) {
       if (isNotFound(error)) return;
       if (!isApiError(error, "TooManyRequests"))
         throw new CommandError(`error when evicting ${id}: ${messageOf(error)}`, 1, { cause: error });
-      complain(`error when evicting ${id} (will retry after 5s): ${messageOf(error)}\n`);
+      printErr(`error when evicting ${id} (will retry after 5s): ${messageOf(error)}\n`);
       await sleep(env.clock, RETRY_MS, env.signal);
     }
   }
   if (dry) return;
-  const gone = async () => {
-    const now = await server.ask<Pod>(path).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+  const isDeleted = async () => {
+    const now = await server.request<Pod>(path).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
     return now?.metadata.uid !== uid;
   };
-  while (!(await gone())) {
+  while (!(await isDeleted())) {
     if (left_ms() <= 0)
       throw new CommandError(
         `error when waiting for pod ${JSON.stringify(name)} in namespace ${JSON.stringify(namespace)} to terminate: global timeout reached: ${flags.timeout / 1000}s`,

@@ -3,39 +3,39 @@ import { messageOf } from "../../errors.ts";
 import type { DrainCall } from "./drain.ts";
 
 /** The drain filter's result for one pod. Without a warning or error, nothing is printed about it. */
-interface Verdict {
+interface PodDeleteStatus {
   readonly remove: boolean;
   readonly warning?: string;
   readonly error?: string;
 }
-const REMOVE: Verdict = { remove: true };
+const REMOVE: PodDeleteStatus = { remove: true };
 
 /** Returns the pods to delete from a node, and warnings and errors that group the affected pods by reason. */
-export async function judge(call: DrainCall, node: string): Promise<{ pods: Pod[]; warnings: string[]; errors: string[] }> {
+export async function podsForDeletion(call: DrainCall, node: string): Promise<{ pods: Pod[]; warnings: string[]; errors: string[] }> {
   const query = { fieldSelector: `spec.nodeName=${node}`, labelSelector: call.flags["pod-selector"] };
-  const { items } = await call.server.ask<{ items: Pod[] }>("/api/v1/pods", { query });
-  const judged: { pod: Pod; verdict: Verdict }[] = [];
-  for (const pod of items) judged.push({ pod, verdict: await verdictOn(pod, call) });
+  const { items } = await call.server.request<{ items: Pod[] }>("/api/v1/pods", { query });
+  const results: { pod: Pod; verdict: PodDeleteStatus }[] = [];
+  for (const pod of items) results.push({ pod, verdict: await deleteStatusOf(pod, call) });
   const grouped = (field: "warning" | "error"): [string, string][] => {
-    const groups = Map.groupBy(judged, ({ verdict }) => verdict[field]);
+    const groups = Map.groupBy(results, ({ verdict }) => verdict[field]);
     return [...groups].flatMap(([text, members]) =>
       text === undefined ? [] : [[text, members.map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`).join(", ")]],
     );
   };
   return {
-    pods: judged.filter(({ verdict }) => verdict.remove).map(({ pod }) => pod),
+    pods: results.filter(({ verdict }) => verdict.remove).map(({ pod }) => pod),
     warnings: grouped("warning").map(([text, pods]) => `${text}: ${pods}`),
     errors: grouped("error").map(([text, pods]) => `cannot delete ${text}: ${pods}`),
   };
 }
 
-async function verdictOn(pod: Pod, { flags, server }: DrainCall): Promise<Verdict> {
+async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<PodDeleteStatus> {
   const { metadata, spec, status } = pod;
-  const ended = status?.phase === "Succeeded" || status?.phase === "Failed";
+  const isTerminal = status?.phase === "Succeeded" || status?.phase === "Failed";
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
-  if (owner?.kind === "DaemonSet" && !ended) {
+  if (owner?.kind === "DaemonSet" && !isTerminal) {
     const path = `/apis/apps/v1/namespaces/${metadata.namespace}/daemonsets/${owner.name}`;
-    const missing = await server.ask(path).then(
+    const missing = await server.request(path).then(
       () => undefined,
       (error) => error,
     );
@@ -47,7 +47,7 @@ async function verdictOn(pod: Pod, { flags, server }: DrainCall): Promise<Verdic
     return { remove: false, warning: "ignoring DaemonSet-managed Pods" };
   }
   if (metadata.annotations?.["kubernetes.io/config.mirror"] !== undefined) return { remove: false };
-  if (ended) return REMOVE;
+  if (isTerminal) return REMOVE;
   if (spec?.volumes?.some(({ emptyDir }) => emptyDir) && !flags["delete-emptydir-data"])
     return { remove: false, error: "Pods with local storage (use --delete-emptydir-data to override)" };
   if (owner) return REMOVE;

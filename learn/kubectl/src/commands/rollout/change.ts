@@ -28,8 +28,8 @@ export const changeCommand = ({ done, already, patch, ...definition }: Change): 
   async run(call) {
     const { args, flags, server, namespace } = call;
     if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
-    const { found, errors } = await findTargets(call, args, { selector: flags.selector, typeAlone: true });
-    if (found.length === 0 && errors.length === 0) return call.complain(`No resources found in ${namespace} namespace.\n`);
+    const { found, errors } = await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true });
+    if (found.length === 0 && errors.length === 0) return call.printErr(`No resources found in ${namespace} namespace.\n`);
     // As upstream, -o is only validated after the object has been patched.
     const report = async (object: KubeObject, what: string) =>
       (await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } }, "declared"))(object, what);

@@ -27,11 +27,11 @@ export const history = command({
     if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
     if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
     const print = flags.output === "" ? undefined : await printerOf(flags, env.files, [], "declared");
-    await forEach(await findTargets(call, args, { selector: flags.selector, typeAlone: true }), async (found) => {
+    await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {
       const revisions = await revisionsOf(reader(server), found);
       const chosen = revisions.filter(({ number }) => flags.revision === 0 || number === flags.revision);
       if (flags.revision > 0 && chosen.length === 0) throw new CommandError("unable to find the specified revision");
-      if (print) return chosen.forEach(({ keeper }) => void call.print(print(keeper)));
+      if (print) return chosen.forEach(({ source }) => void call.print(print(source)));
       const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";
       const text = flags.revision > 0 && chosen[0] ? templateText(chosen[0], env.clock.now()) : overview(revisions);
       call.print(`${nameOf(found.object)} ${title}\n${text}\n`);

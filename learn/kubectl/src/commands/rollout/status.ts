@@ -23,9 +23,9 @@ export const status = command({
     const { args, flags, namespace } = call;
     if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
     if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
-    const { found, errors } = await findTargets(call, args, { selector: flags.selector, typeAlone: true });
+    const { found, errors } = await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true });
     throwAll(errors);
-    if (found.length === 0) call.complain(`No resources found in ${namespace} namespace.\n`);
+    if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     for (const each of found) {
       checkKind(each, (name) => `no status viewer has been implemented for ${name}`);
       const end = await until(call, each, flags.timeout, (object) => {

@@ -32,9 +32,9 @@ export const undo = command({
   async run(call) {
     const { args, flags } = call;
     if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
-    await forEach(await findTargets(call, args, { selector: flags.selector, typeAlone: true }), async (found) => {
+    await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {
       if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined)
-        call.complain(
+        call.printErr(
           `Warning: resource ${found.kind.resource}/${found.name} was previously managed with 'kubectl apply'. Rolling back will not update the ${LAST_APPLIED} annotation, which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.\n`,
         );
       const done = await rollBack(call, found);
@@ -76,10 +76,10 @@ const OWN_ANNOTATIONS = [
   ...["deployment.kubernetes.io/max-replicas", "deprecated.deployment.rollback.to"],
 ];
 
-async function restore({ flags, server }: UndoCall, found: Found, { keeper }: Revision): Promise<void> {
+async function restore({ flags, server }: UndoCall, found: Found, { source }: Revision): Promise<void> {
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
-  if (found.kind.kind !== "Deployment") return void (await patchObject(server, found, "strategic", keeper["data"], query));
-  const { spec, metadata } = keeper as Deployment;
+  if (found.kind.kind !== "Deployment") return void (await patchObject(server, found, "strategic", source["data"], query));
+  const { spec, metadata } = source as Deployment;
   const pick = (annotations: Record<string, string> | undefined, own: boolean) =>
     Object.entries(annotations ?? {}).filter(([key]) => OWN_ANNOTATIONS.includes(key) === own);
   const annotations = Object.fromEntries([...pick(found.object.metadata.annotations, true), ...pick(metadata.annotations, false)]);

@@ -56,7 +56,7 @@ export async function changeAll(call: SetCall, targets: readonly Found[], { done
       change(object, found);
     } catch (error) {
       errors.push(error);
-      if (!(error instanceof Partly)) continue;
+      if (!(error instanceof PartialUpdateError)) continue;
     }
     const patch = differences(found, object);
     if (Object.keys(patch).length === 0 && !always) continue;
@@ -74,8 +74,8 @@ export async function changeAll(call: SetCall, targets: readonly Found[], { done
 }
 
 /** Some of the changes failed. The others are still applied. */
-export class Partly extends PlainError {
-  override name = "Partly";
+export class PartialUpdateError extends PlainError {
+  override name = "PartialUpdateError";
 }
 
 interface Templated extends KubeObject {

@@ -57,7 +57,7 @@ export const env = command({
         const chosen = [...matching(containers, flags.containers), ...matching(initContainers, flags.containers)];
         const id = `${object.kind}/${object.metadata.name}`;
         if (chosen.length === 0)
-          call.complain(`Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`);
+          call.printErr(`Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`);
         for (const container of chosen) {
           if (!flags.overwrite) refuseTaken(container, added);
           const variables = changed(container.env ?? [], added, removed);
@@ -88,7 +88,7 @@ function readVariables(texts: readonly string[]): { added: EnvVar[]; removed: st
 
 /** Returns a variable for each key of the config map or secret that --from names. */
 async function variablesFrom(call: EnvCall): Promise<EnvVar[]> {
-  const { flags, complain } = call;
+  const { flags, printErr } = call;
   if (flags.from === "") return [];
   const { found } = await findTargets({ ...call, flags: { ...flags, filename: [] } }, [flags.from]);
   return found.flatMap(({ object, kind, name }) => {
@@ -98,7 +98,7 @@ async function variablesFrom(call: EnvCall): Promise<EnvVar[]> {
       .filter((key) => flags.keys.length === 0 || flags.keys.includes(key))
       .map((key) => {
         const variable = key.toUpperCase().replace(/[^A-Z0-9_]/g, "_");
-        if (variable !== key) complain(`Warning: key ${key} transferred to ${variable}\n`);
+        if (variable !== key) printErr(`Warning: key ${key} transferred to ${variable}\n`);
         return { name: variable, valueFrom: { [reference]: { name, key } } as EnvVarSource };
       });
   });

@@ -2,7 +2,7 @@ import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
 import { isGivenFiles } from "../../objects/files.ts";
 import { splitPairs } from "../../objects/pairs.ts";
-import { changeAll, checkLocal, ONE_RESOURCE, Partly, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
+import { changeAll, checkLocal, ONE_RESOURCE, PartialUpdateError, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
 
 export const image = command({
   name: "image",
@@ -39,7 +39,7 @@ export const image = command({
           return found.length === 0;
         });
         if (missing.length > 0)
-          throw new Partly(missing.map(([name]) => `error: unable to find container named ${JSON.stringify(name)}`).join("\n"));
+          throw new PartialUpdateError(missing.map(([name]) => `error: unable to find container named ${JSON.stringify(name)}`).join("\n"));
       },
     });
   },

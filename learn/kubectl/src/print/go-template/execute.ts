@@ -6,7 +6,7 @@ import { printed } from "../go-printf.ts";
 import { quoted } from "../go-text.ts";
 import { GoNumber, isTrue, numberOf, typeOf } from "../go-values.ts";
 import { callFunction } from "./functions.ts";
-import { type Command, type Node, type Operand, type Pipe, type Place, textOf } from "./nodes.ts";
+import { type Command, type ErrorNode, type Node, type Operand, type Pipe, textOf } from "./nodes.ts";
 import { NAME, type Template } from "./parse.ts";
 
 /** The maximum depth of template calls. */
@@ -31,7 +31,7 @@ interface Variable {
 export interface Printed {
   /** The output up to the error, if there is one. */
   readonly text: string;
-  readonly mistake?: string;
+  readonly failure?: string;
 }
 
 class TemplateError extends Error {
@@ -45,10 +45,10 @@ export function executeGoTemplate(template: Template, root: unknown, strict: boo
     run.nodes(template.nodes, own(root), [{ name: "$", value: own(root) }]);
     return { text: run.text };
   } catch (error) {
-    if (error instanceof TemplateError) return { text: run.text, mistake: error.message };
+    if (error instanceof TemplateError) return { text: run.text, failure: error.message };
     // Infinite recursion overflows the stack.
     if (error instanceof RangeError)
-      return { text: run.text, mistake: `template: ${NAME}: exceeded maximum template depth (${DEPTH_MAX})` };
+      return { text: run.text, failure: `template: ${NAME}: exceeded maximum template depth (${DEPTH_MAX})` };
     throw error;
   }
 }
@@ -60,7 +60,7 @@ class Run {
   /** The name of the executing template. */
   private current = NAME;
   /** The node that errors refer to. */
-  private place: Place | undefined;
+  private errorNode: ErrorNode | undefined;
 
   constructor(template: Template, strict: boolean) {
     this.template = template;
@@ -96,7 +96,7 @@ class Run {
       case "range":
         return this.range(node, dot, variables);
       case "template": {
-        this.place = node;
+        this.errorNode = node;
         const nodes = this.template.defined.get(node.name);
         if (!nodes) throw this.error(`template ${quoted(node.name)} not defined`);
         const value = node.pipe ? this.pipe(node.pipe, dot, variables) : own(undefined);
@@ -144,7 +144,7 @@ class Run {
   }
 
   private pipe(pipe: Pipe, dot: Value, variables: Variable[]): Value {
-    this.place = pipe;
+    this.errorNode = pipe;
     let last: Value | undefined;
     for (const command of pipe.commands) last = own(this.command(command, dot, variables, last).data ?? undefined);
     for (const name of pipe.variables) {
@@ -160,12 +160,12 @@ class Run {
     if (first.type === "function") return this.call(first.name, command, first, rest, dot, variables, last);
     const hasArguments = rest.length > 0 || last !== undefined;
     if (first.type === "nil") {
-      this.place = first;
+      this.errorNode = first;
       throw this.error("nil is not a command");
     }
     const names = "names" in first ? first.names : [];
     if (hasArguments && names.length === 0) {
-      this.place = first.type === "pipe" ? this.place : first;
+      this.errorNode = first.type === "pipe" ? this.errorNode : first;
       throw this.error(`can't give argument to non-function ${first.type === "pipe" ? `(${textOf(first)})` : textOf(first)}`);
     }
     return this.operand(first, dot, variables, hasArguments);
@@ -173,7 +173,7 @@ class Run {
 
   private operand(operand: Operand, dot: Value, variables: Variable[], hasArguments = false): Value {
     if (operand.type === "pipe") return this.pipe(operand, dot, variables);
-    this.place = operand;
+    this.errorNode = operand;
     switch (operand.type) {
       case "dot":
         return dot;
@@ -184,19 +184,19 @@ class Run {
       case "function":
         return this.call(operand.name, operand, operand, [], dot, variables, undefined);
       case "field":
-        return this.follow(operand.names, dot, hasArguments);
+        return this.fieldChain(operand.names, dot, hasArguments);
       case "variable": {
         const { value } = variables.findLast(({ name }) => name === operand.name)!;
-        return this.follow(operand.names, value, hasArguments);
+        return this.fieldChain(operand.names, value, hasArguments);
       }
       case "chain": {
         if (operand.from.type === "nil") throw this.error(`indirection through explicit nil in ${textOf(operand)}`);
-        return this.follow(operand.names, this.operand(operand.from, dot, variables), hasArguments);
+        return this.fieldChain(operand.names, this.operand(operand.from, dot, variables), hasArguments);
       }
     }
   }
 
-  private follow(names: readonly string[], from: Value, hasArguments: boolean): Value {
+  private fieldChain(names: readonly string[], from: Value, hasArguments: boolean): Value {
     return names.reduce((value, name, at) => this.field(value, name, hasArguments && at === names.length - 1), from);
   }
 
@@ -216,14 +216,14 @@ class Run {
 
   private call(
     name: string,
-    place: Place,
-    word: Place,
+    callNode: ErrorNode,
+    word: ErrorNode,
     operands: readonly Operand[],
     dot: Value,
     variables: Variable[],
     last: Value | undefined,
   ): Value {
-    this.place = word;
+    this.errorNode = word;
     const given = operands.map((operand) => ({
       text: textOf(operand),
       isConstant: operand.type === "constant",
@@ -233,7 +233,7 @@ class Run {
     const result = callFunction(name, given, last, {
       error: (message) => this.error(message),
       failed: (message) => {
-        this.place = place;
+        this.errorNode = callNode;
         return this.error(`error calling ${name}: ${message}`);
       },
     });
@@ -241,12 +241,12 @@ class Run {
   }
 
   private error(message: string): TemplateError {
-    if (!this.place) return new TemplateError(`template: ${this.current}: ${message}`);
-    const before = this.template.text.slice(0, this.place.at);
+    if (!this.errorNode) return new TemplateError(`template: ${this.current}: ${message}`);
+    const before = this.template.text.slice(0, this.errorNode.at);
     const lines = before.split("\n");
     const column = new TextEncoder().encode(lines.at(-1)).length;
     return new TemplateError(
-      `template: ${NAME}:${lines.length}:${column}: executing ${quoted(this.current)} at <${textOf(this.place)}>: ${message}`,
+      `template: ${NAME}:${lines.length}:${column}: executing ${quoted(this.current)} at <${textOf(this.errorNode)}>: ${message}`,
     );
   }
 }

@@ -15,7 +15,7 @@ export interface Argument {
 }
 
 /** Creates the errors of a function call. */
-export interface Complaints {
+export interface CallErrors {
   /** An invalid argument. */
   error(message: string): Error;
   /** A failure of the function itself. */
@@ -23,8 +23,8 @@ export interface Complaints {
 }
 
 /** Thrown by a template function that rejects its arguments. */
-class Mistake extends Error {
-  override name = "Mistake";
+class FunctionError extends Error {
+  override name = "FunctionError";
 }
 
 /** A parameter's type. "value" distinguishes missing (undefined) from nil (null), and "any" uses null for both. */
@@ -65,23 +65,23 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
 export const isFunction = (name: string): boolean => Object.hasOwn(FUNCTIONS, name);
 
 /** @param last the result of the command before it, which becomes the last argument */
-export function callFunction(name: string, given: readonly Argument[], last: Value | undefined, complaints: Complaints): Value {
+export function callFunction(name: string, given: readonly Argument[], last: Value | undefined, errors: CallErrors): Value {
   const { parameters, more, run } = FUNCTIONS[name]!; // the parser rejects unknown functions
   const count = given.length + (last ? 1 : 0);
   if (more ? count < parameters.length : count !== parameters.length) {
     const wanted = more ? `at least ${parameters.length} got ${given.length}` : `${parameters.length} got ${count}`;
-    throw complaints.error(`wrong number of args for ${name}: want ${wanted}`);
+    throw errors.error(`wrong number of args for ${name}: want ${wanted}`);
   }
   const typeAt = (at: number): Parameter => parameters[at] ?? more!;
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
-  const values = given.map((argument, at) => argumentOf(argument, typeAt(at), complaints));
-  if (last) values.push(converted(last, typeAt(given.length), complaints));
-  if (name === "call") throw complaints.failed(uncallable(values[0], given[0]?.text ?? printed([values[0]])));
+  const values = given.map((argument, at) => argumentOf(argument, typeAt(at), errors));
+  if (last) values.push(converted(last, typeAt(given.length), errors));
+  if (name === "call") throw errors.failed(uncallable(values[0], given[0]?.text ?? printed([values[0]])));
   try {
     const data = run(...values);
     return { data, isMember: name === "index" };
   } catch (error) {
-    throw error instanceof Mistake ? complaints.failed(error.message) : error;
+    throw error instanceof FunctionError ? errors.failed(error.message) : error;
   }
 }
 
@@ -98,74 +98,72 @@ function firstThat(wanted: boolean, given: readonly Argument[], last: Value | un
 const uncallable = (value: unknown, text: string): string =>
   value === undefined || value === null ? "call of nil" : `non-function ${text} of type ${typeOf(value)}`;
 
-function argumentOf(argument: Argument, type: Parameter, complaints: Complaints): unknown {
+function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): unknown {
   const value = argument.read();
-  if (type === "string" && argument.isNil) throw complaints.error("cannot assign nil to string");
+  if (type === "string" && argument.isNil) throw errors.error("cannot assign nil to string");
   if (type === "string" && argument.isConstant && typeof value.data !== "string")
-    throw complaints.error(`expected string; found ${argument.text}`);
-  return argument.isNil ? (type === "any" ? null : undefined) : converted(value, type, complaints);
+    throw errors.error(`expected string; found ${argument.text}`);
+  return argument.isNil ? (type === "any" ? null : undefined) : converted(value, type, errors);
 }
 
-function converted({ data }: Value, type: Parameter, complaints: Complaints): unknown {
+function converted({ data }: Value, type: Parameter, errors: CallErrors): unknown {
   if (type === "any") return data ?? null;
   if (type === "value" || typeof data === "string") return data;
-  throw complaints.error(
-    data === undefined ? "invalid value; expected string" : `wrong type for value; expected string; got ${typeOf(data)}`,
-  );
+  throw errors.error(data === undefined ? "invalid value; expected string" : `wrong type for value; expected string; got ${typeOf(data)}`);
 }
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const NOTHING = "on zero Value";
 
 function length(value: unknown): GoNumber {
-  if (value === undefined) throw new Mistake(`reflect: call of reflect.Value.Type ${NOTHING}`);
-  if (value === null) throw new Mistake("len of nil pointer");
+  if (value === undefined) throw new FunctionError(`reflect: call of reflect.Value.Type ${NOTHING}`);
+  if (value === null) throw new FunctionError("len of nil pointer");
   if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
   if (isObject(value) && !(value instanceof GoNumber)) return new GoNumber(Object.keys(value).length, "int");
-  throw new Mistake(`len of type ${typeOf(value)}`);
+  throw new FunctionError(`len of type ${typeOf(value)}`);
 }
 
 function index(value: unknown, ...keys: unknown[]): unknown {
-  if (value === undefined || value === null) throw new Mistake("index of untyped nil");
+  if (value === undefined || value === null) throw new FunctionError("index of untyped nil");
   return keys.reduce((from, key) => {
-    if (from === undefined || from === null) throw new Mistake("index of nil pointer");
+    if (from === undefined || from === null) throw new FunctionError("index of nil pointer");
     if (typeof from === "string") {
       const bytes = bytesOf(from);
       const byte = bytes[positionOf(key, bytes.length)];
-      if (byte === undefined) throw new Mistake("reflect: string index out of range");
+      if (byte === undefined) throw new FunctionError("reflect: string index out of range");
       return new GoNumber(byte, "uint8");
     }
     if (Array.isArray(from)) {
       const at = positionOf(key, from.length);
-      if (at === from.length) throw new Mistake("reflect: slice index out of range");
+      if (at === from.length) throw new FunctionError("reflect: slice index out of range");
       return from[at];
     }
-    if (!isObject(from) || from instanceof GoNumber) throw new Mistake(`can't index item of type ${typeOf(from)}`);
-    if (key === undefined || key === null) throw new Mistake("value is nil; should be of type string");
-    if (typeof key !== "string") throw new Mistake(`value has type ${typeOf(key)}; should be string`);
+    if (!isObject(from) || from instanceof GoNumber) throw new FunctionError(`can't index item of type ${typeOf(from)}`);
+    if (key === undefined || key === null) throw new FunctionError("value is nil; should be of type string");
+    if (typeof key !== "string") throw new FunctionError(`value has type ${typeOf(key)}; should be string`);
     return Object.hasOwn(from, key) ? from[key] : null;
   }, value);
 }
 
 function positionOf(key: unknown, length: number): number {
   const number = numberOf(key);
-  if (key === undefined || key === null) throw new Mistake("cannot index slice/array with nil");
-  if (!number || number.type === "float64") throw new Mistake(`cannot index slice/array with type ${typeOf(key)}`);
+  if (key === undefined || key === null) throw new FunctionError("cannot index slice/array with nil");
+  if (!number || number.type === "float64") throw new FunctionError(`cannot index slice/array with type ${typeOf(key)}`);
   const at = Number(number.value);
-  if (at < 0 || at > length) throw new Mistake(`index out of range: ${at}`);
+  if (at < 0 || at > length) throw new FunctionError(`index out of range: ${at}`);
   return at;
 }
 
 function slice(value: unknown, ...ends: unknown[]): unknown {
-  if (value === undefined || value === null) throw new Mistake("slice of untyped nil");
-  if (ends.length > 3) throw new Mistake(`too many slice indexes: ${ends.length}`);
-  if (typeof value === "string" && ends.length === 3) throw new Mistake("cannot 3-index slice a string");
-  if (typeof value !== "string" && !Array.isArray(value)) throw new Mistake(`can't slice item of type ${typeOf(value)}`);
+  if (value === undefined || value === null) throw new FunctionError("slice of untyped nil");
+  if (ends.length > 3) throw new FunctionError(`too many slice indexes: ${ends.length}`);
+  if (typeof value === "string" && ends.length === 3) throw new FunctionError("cannot 3-index slice a string");
+  if (typeof value !== "string" && !Array.isArray(value)) throw new FunctionError(`can't slice item of type ${typeOf(value)}`);
   const all = typeof value === "string" ? bytesOf(value) : value;
   const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) => positionOf(end, all.length));
-  if (from > to) throw new Mistake(`invalid slice index: ${from} > ${to}`);
-  if (to > limit) throw new Mistake(`invalid slice index: ${to} > ${limit}`);
+  if (from > to) throw new FunctionError(`invalid slice index: ${from} > ${to}`);
+  if (to > limit) throw new FunctionError(`invalid slice index: ${to} > ${limit}`);
   const part = all.slice(from, to);
   return part instanceof Uint8Array ? new TextDecoder().decode(part) : part;
 }
@@ -181,18 +179,18 @@ const isInteger = (kind: string | undefined): boolean => kind === "int" || kind 
 
 /** Whether the first value is equal to one of the others. */
 function equal(value: unknown, ...others: unknown[]): boolean {
-  if (others.length === 0) throw new Mistake("missing argument for comparison");
+  if (others.length === 0) throw new FunctionError("missing argument for comparison");
   const kind = comparableKind(value);
   return others.some((other) => {
     const otherKind = comparableKind(other);
     const isNothing = (one: unknown) => one === undefined || one === null;
     if (isNothing(value) || isNothing(other)) return isNothing(value) && isNothing(other);
     if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-      throw new Mistake(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
+      throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
     if (kind === undefined) {
       if (typeOf(value) !== typeOf(other))
-        throw new Mistake(printf("non-comparable types %s: %v, %s: %v", value, typeOf(value), typeOf(other), other));
-      throw new Mistake(printf("non-comparable type %s: %v", other, typeOf(other)));
+        throw new FunctionError(printf("non-comparable types %s: %v, %s: %v", value, typeOf(value), typeOf(other), other));
+      throw new FunctionError(printf("non-comparable type %s: %v", other, typeOf(other)));
     }
     return plain(value) === plain(other);
   });
@@ -202,10 +200,10 @@ const plain = (value: unknown): unknown => numberOf(value)?.value ?? value;
 
 function less(value: unknown, other: unknown): boolean {
   const [kind, otherKind] = [comparableKind(value), comparableKind(other)];
-  if (kind === undefined || otherKind === undefined) throw new Mistake("invalid type for comparison");
+  if (kind === undefined || otherKind === undefined) throw new FunctionError("invalid type for comparison");
   if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
-    throw new Mistake(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
-  if (kind === "boolean") throw new Mistake("invalid type for comparison");
+    throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
+  if (kind === "boolean") throw new FunctionError("invalid type for comparison");
   return (plain(value) as number) < (plain(other) as number);
 }
 
@@ -230,7 +228,9 @@ function decoded(text: string): string {
   const wrong = clean.search(/[^A-Za-z0-9+/]/);
   const padded = /^[A-Za-z0-9+/]*={0,2}$/.test(clean) && clean.length % 4 === 0;
   if (!padded)
-    throw new Mistake(`base64 decode failed: illegal base64 data at input byte ${wrong < 0 ? clean.length - (clean.length % 4) : wrong}`);
+    throw new FunctionError(
+      `base64 decode failed: illegal base64 data at input byte ${wrong < 0 ? clean.length - (clean.length % 4) : wrong}`,
+    );
   return new TextDecoder().decode(fromBase64(clean));
 }
 

@@ -62,8 +62,8 @@ test("an execution error reports its position and keeps the earlier output", () 
     text: "x",
     mistake: `template: output:1:8: executing "output" at <.kind.foo>: can't evaluate field foo in type interface {}`,
   });
-  assert.match(run("{{.nix}}", true).mistake!, /at <\.nix>: map has no entry for key "nix"$/);
-  assert.match(run("{{eq .kind 1}}").mistake!, /error calling eq: incompatible types for comparison: string and int$/);
-  assert.match(run("{{index .spec.containers 7}}").mistake!, /error calling index: index out of range: 7$/);
-  assert.match(run('{{define "t"}}{{template "t"}}{{end}}{{template "t"}}').mistake!, /exceeded maximum template depth/);
+  assert.match(run("{{.nix}}", true).failure!, /at <\.nix>: map has no entry for key "nix"$/);
+  assert.match(run("{{eq .kind 1}}").failure!, /error calling eq: incompatible types for comparison: string and int$/);
+  assert.match(run("{{index .spec.containers 7}}").failure!, /error calling index: index out of range: 7$/);
+  assert.match(run('{{define "t"}}{{template "t"}}{{end}}{{template "t"}}').failure!, /exceeded maximum template depth/);
 });

@@ -44,10 +44,10 @@ export type Operand =
   | { readonly type: "chain"; readonly at: number; readonly from: Operand; readonly names: readonly string[] };
 
 /** A node that an error can refer to. */
-export type Place = Operand | Command | Extract<Node, { type: "template" }>;
+export type ErrorNode = Operand | Command | Extract<Node, { type: "template" }>;
 
 /** Formats a node for error messages. */
-export function textOf(node: Place): string {
+export function textOf(node: ErrorNode): string {
   switch (node.type) {
     case "pipe": {
       const variables = node.variables.length === 0 ? "" : `${node.variables.join(", ")} ${node.assigns ? "=" : ":="} `;

@@ -18,7 +18,7 @@ export const NAME = "output";
 /** Parses a Go template. @throws CommandError with the message of Go's text/template */
 export function parseGoTemplate(text: string): Template {
   const parser = new Parser(lex(text));
-  return { text, nodes: parser.whole(), defined: parser.defined };
+  return { text, nodes: parser.parse(), defined: parser.defined };
 }
 
 type End = "end" | "else";
@@ -39,7 +39,7 @@ class Parser {
     this.tokens = tokens;
   }
 
-  whole(): Node[] {
+  parse(): Node[] {
     const nodes: Node[] = [];
     while (this.peek().type !== "end") {
       if (this.peek().type === "open" && this.isKeyword("define", this.token(this.afterSpace(this.next + 1)))) this.define();

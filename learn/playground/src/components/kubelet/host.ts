@@ -1,10 +1,10 @@
 import { readJson } from "@flotilla/base";
 import { type Devices, type Host, type HostFiles, type HostStats, parseEnvFile, streamFrom } from "@flotilla/kubelet/core";
-import { File, type FileTree, Folder } from "@flotilla/shell";
+import { Directory, File, type FileTree } from "@flotilla/shell";
 import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { SimulatedMounter } from "./volumes.ts";
 
-export interface HostParts {
+export interface SimulatedHostDeps {
   readonly node: string;
   readonly disk: FileTree;
   readonly mounter: SimulatedMounter;
@@ -16,7 +16,7 @@ const GIB = 2 ** 30;
 const RESOURCES = { cpus: 4, memory_bytes: 8 * GIB, disk_bytes: 100 * GIB };
 
 /** A node whose disk is in memory. It has no static pods, devices, CSI or DRA plugins, and its pod network is always ready. */
-export const simulatedHost = ({ node, disk, mounter, reach, runtime }: HostParts): Host => ({
+export const simulatedHost = ({ node, disk, mounter, reach, runtime }: SimulatedHostDeps): Host => ({
   machine: {
     hostname: node,
     machineID: node,
@@ -72,7 +72,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
     async subPath(_pod, _container, _mount, volume, subPath) {
       if (subPath.split("/").includes("..")) throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
       const path = `${volume}/${subPath}`;
-      if (!disk.find(path)) disk.folder(path);
+      if (!disk.find(path)) disk.mkdirAll(path);
       return { path, mustCheck: false };
     },
     // The kubelet rejects pods with user namespaces before it calls this, because the runtime doesn't report that feature.
@@ -96,8 +96,8 @@ const statsOf = (disk: FileTree): HostStats => ({
   directorySizes: async (paths, _followLinks, unit) => new Map(paths.map((path) => [path, sizeOf(disk.find(path), unit)])),
 });
 
-function sizeOf(entry: File | Folder | undefined, unit: "bytes" | "inodes"): number {
-  if (entry instanceof Folder) return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
+function sizeOf(entry: File | Directory | undefined, unit: "bytes" | "inodes"): number {
+  if (entry instanceof Directory) return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
   if (!entry) return 0;
   return unit === "bytes" ? Buffer.byteLength(entry.text) : 1;
 }

@@ -9,9 +9,9 @@ import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { Program } from "../../virtual/supervisor.ts";
 import { accessOfNode, connect } from "../access.ts";
 import { simulatedHost } from "./host.ts";
-import type { KubeletPort } from "./port.ts";
+import type { KubeletServer } from "./kubelet-server.ts";
 import { NO_REACH, reachFrom } from "./probe-network.ts";
-import { kubeletPort } from "./server.ts";
+import { kubeletServer } from "./server.ts";
 import { SimulatedMounter } from "./volumes.ts";
 
 export interface KubeletOptions {
@@ -26,7 +26,7 @@ export interface KubeletOptions {
     readonly containers: NodeContainers;
     readonly network: PodNetwork;
     /** Called when the kubelet listens. */
-    readonly listens: (port: KubeletPort) => void;
+    readonly listens: (port: KubeletServer) => void;
   };
 }
 
@@ -53,7 +53,7 @@ export function kubelet(options: KubeletOptions): Program {
     const recorder = programs ? undefined : NO_EVENTS;
     const running = new Kubelet({ clock, random, log, host, recorder, runtime: cri, api: { client, informers } }, config);
     running.start(PORT);
-    programs?.listens(kubeletPort(process, running, runtime, programs.containers));
+    programs?.listens(kubeletServer(process, running, runtime, programs.containers));
   };
 }
 

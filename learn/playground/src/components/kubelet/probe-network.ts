@@ -1,18 +1,18 @@
 import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
 import type { Host } from "@flotilla/kubelet/core";
-import { NetworkError, type Place, type PodNetwork, type Server } from "../../network/pod-network.ts";
+import { NetworkError, type PodEndpoint, type PodNetwork, type Server } from "../../network/pod-network.ts";
 
 type Reach = Omit<Host["probeClient"], "execSync">;
 
-const nobody = async (): Promise<never> => {
+const unsupported = async (): Promise<never> => {
   throw new Error("the simulated containers run no processes");
 };
 
 /** For containers without programs. */
-export const NO_REACH: Reach = { httpGet: nobody, tcpConnect: nobody, checkHealth: nobody };
+export const NO_REACH: Reach = { httpGet: unsupported, tcpConnect: unsupported, checkHealth: unsupported };
 
 /** How the kubelet of a node reaches its containers for probes and lifecycle hooks. */
-export function reachFrom(clock: Clock, place: Place, network: PodNetwork): Reach {
+export function reachFrom(clock: Clock, source: PodEndpoint, network: PodNetwork): Reach {
   const within = async <T>(what: string, limit: number | AbortSignal, work: Promise<T>): Promise<T> => {
     try {
       return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, work)) : raceAbort(limit, work));
@@ -21,7 +21,7 @@ export function reachFrom(clock: Clock, place: Place, network: PodNetwork): Reac
     }
   };
   const connect = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> =>
-    network.reach(place, host, port, use).catch((error: unknown) => {
+    network.reach(source, host, port, use).catch((error: unknown) => {
       const why = error instanceof NetworkError ? error.message.toLowerCase() : String(error);
       throw new Error(`dial tcp ${host}:${port}: connect: ${why}`, { cause: error });
     });
@@ -30,12 +30,12 @@ export function reachFrom(clock: Clock, place: Place, network: PodNetwork): Reac
       const url = `${scheme}://${host}:${port}${path}`;
       const lower = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
       const request = { method: "GET", path, headers: lower, body: "" };
-      const asked = connect(host, port, (server, client) => {
+      const pending = connect(host, port, (server, client) => {
         if (!server.http) throw new NetworkError("EOF");
         return server.http(request, client);
       });
       const failed = (error: Error) => Promise.reject(new Error(`Get "${url}": ${error.message}`));
-      return within(`Get "${url}"`, limit, asked.catch(failed));
+      return within(`Get "${url}"`, limit, pending.catch(failed));
     },
     tcpConnect: (host, port, timeout_ms) =>
       within(

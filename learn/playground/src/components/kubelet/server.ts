@@ -15,20 +15,20 @@ import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import { attachTo, runFor } from "../../containers/exec.ts";
 import type { NodeContainers } from "../../containers/node-containers.ts";
 import type { SimulatedRuntime } from "../../runtime/runtime.ts";
-import type { PretendedResponse } from "../../virtual/http.ts";
+import type { FakeResponse } from "../../virtual/http.ts";
 import type { SimProcess } from "../../virtual/process.ts";
-import type { KubeletPort } from "./port.ts";
+import type { KubeletServer } from "./kubelet-server.ts";
 
 const GET = ["GET"];
 const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: `/${kind}/:namespace/:pod/:container` }));
 
 /** Serves the kubelet endpoints that the API server calls: logs, exec, attach and the stats summary. */
-export function kubeletPort(
+export function kubeletServer(
   process: SimProcess,
   { components: parts }: Kubelet,
   runtime: SimulatedRuntime,
   containers: NodeContainers,
-): KubeletPort {
+): KubeletServer {
   const logs = containerLogsHandler(parts, parts.workerDeps.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
@@ -39,15 +39,15 @@ export function kubeletPort(
     const [path = "", query] = url.split("?");
     return { ...findRoute(routes, "GET", path), path, query: new URLSearchParams(query) };
   };
-  const request = async (url: string, response: PretendedResponse) => {
-    const gone = new AbortController();
-    response.on("close", () => gone.abort());
+  const request = async (url: string, response: FakeResponse) => {
+    const closed = new AbortController();
+    response.on("close", () => closed.abort());
     try {
       const { route, ...found } = read(url, routes);
       // These handlers only use members that the fakes implement.
-      const asked = { ...found, signal: gone.signal } as unknown as HandlerRequest;
+      const pending = { ...found, signal: closed.signal } as unknown as HandlerRequest;
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-      await route.handler!(asked, response as any);
+      await route.handler!(pending, response as any);
     } catch (error) {
       const { code, text } = errorResponse(error);
       response.writeHead(code, { "content-type": TEXT }).end(text);
@@ -60,7 +60,7 @@ export function kubeletPort(
       if (route === COMMANDS[1]) return attachTo(containers, id, client);
       const container = containers.find(id)!;
       const words = query.getAll("command");
-      const why = container.whyNot(words[0]);
+      const why = container.startError(words[0]);
       if (why) return client.finish(apiError("InternalError", `failed to create task for container: ${why}`).status);
       client.finish(exitStatus(await runFor(client, container, words, query.get("tty") === "1")));
     } catch (error) {

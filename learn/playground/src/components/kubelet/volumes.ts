@@ -1,5 +1,5 @@
 import { type Pod, planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
-import { File, type FileTree, Folder } from "@flotilla/shell";
+import { Directory, File, type FileTree } from "@flotilla/shell";
 
 type SetUp = Parameters<VolumeMounter["setUp"]>;
 type Projection = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];
@@ -9,7 +9,7 @@ export class SimulatedMounter implements VolumeMounter {
   private readonly disk: FileTree;
   private readonly root: string;
   /** The paths of the files that were written into each volume. Anything else in it is the mount point of another volume. */
-  private readonly written = new WeakMap<Folder, string[]>();
+  private readonly written = new WeakMap<Directory, string[]>();
 
   /** @param root the kubelet's root directory */
   constructor(disk: FileTree, root: string) {
@@ -18,7 +18,7 @@ export class SimulatedMounter implements VolumeMounter {
   }
 
   async addPod(uid: string): Promise<void> {
-    this.disk.folder(podDirectory(this.root, uid));
+    this.disk.mkdirAll(podDirectory(this.root, uid));
   }
 
   async setUp(pod: Pod, { volume, block }: SetUp[1], sources: SetUp[2]): Promise<string> {
@@ -47,21 +47,21 @@ export class SimulatedMounter implements VolumeMounter {
 
   pods(): string[] {
     const pods = this.disk.find(podDirectory(this.root, ""));
-    return pods instanceof Folder ? [...pods.entries.keys()] : [];
+    return pods instanceof Directory ? [...pods.entries.keys()] : [];
   }
 
   private ensure(path: string): string {
-    if (!this.disk.find(path)) this.disk.folder(path);
+    if (!this.disk.find(path)) this.disk.mkdirAll(path);
     return path;
   }
 
   /** Replaces the files instead of changing them, so that a subPath mount keeps its old content, as on Linux. */
   private write(directory: string, files: ReadonlyMap<string, { data: Buffer }>): void {
     const { disk } = this;
-    const folder = disk.folder(directory);
-    for (const name of this.written.get(folder) ?? []) if (disk.find(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
+    const dir = disk.mkdirAll(directory);
+    for (const name of this.written.get(dir) ?? []) if (disk.find(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
     for (const [name, { data }] of files) disk.put(`${directory}/${name}`, new File(data.toString()));
-    this.written.set(folder, [...files.keys()]);
+    this.written.set(dir, [...files.keys()]);
   }
 }
 

@@ -17,9 +17,9 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 
 const rng: ContainerProgram = {
   names: ["rng"],
-  run(process, inside) {
+  run(process, api) {
     const { random, hostname, clock } = process.system;
-    inside.listen(process, 80, {
+    api.listen(process, 80, {
       async http({ path }) {
         const size = Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0);
         if (size === 0) return { status: 200, body: `RNG running on ${hostname}\n` };
@@ -34,9 +34,9 @@ const rng: ContainerProgram = {
 
 const hasher: ContainerProgram = {
   names: ["hasher"],
-  run(process, inside) {
+  run(process, api) {
     const { hostname, clock } = process.system;
-    inside.listen(process, 80, {
+    api.listen(process, 80, {
       async http({ method, body }) {
         if (method !== "POST") return { status: 200, body: `HASHER running on ${hostname}\n` };
         await new Promise<void>((resolve) => void clock.setTimeout(resolve, EFFORT_MS));
@@ -50,7 +50,7 @@ const hasher: ContainerProgram = {
 
 const worker: ContainerProgram = {
   names: ["worker"],
-  async run(process, inside) {
+  async run(process, api) {
     let units = 0;
     let reported_ms = process.system.clock.monotonic();
     const stopped = { now: false };
@@ -60,16 +60,16 @@ const worker: ContainerProgram = {
     );
     while (!stopped.now) {
       try {
-        const bytes = (await inside.http("rng", 80, { path: `/${BYTES}` })).body;
-        const hash = (await inside.http("hasher", 80, { method: "POST", path: "/", body: bytes })).body;
+        const bytes = (await api.http("rng", 80, { path: `/${BYTES}` })).body;
+        const hash = (await api.http("hasher", 80, { method: "POST", path: "/", body: bytes })).body;
         if (hash.startsWith("0")) {
-          await inside.words("redis", 6379, ["HSET", "wallet", hash, bytes]);
+          await api.words("redis", 6379, ["HSET", "wallet", hash, bytes]);
           process.output.write(`coin found: ${hash.slice(0, 8)}…\n`);
         }
         units++;
         await process.sleep(PAUSE_MS);
         if (process.system.clock.monotonic() - reported_ms < REPORT_MS) continue;
-        await inside.words("redis", 6379, ["INCRBY", "hashes", String(units)]);
+        await api.words("redis", 6379, ["INCRBY", "hashes", String(units)]);
         process.output.write(`${units} units of work done, updating hash counter\n`);
         units = 0;
         reported_ms = process.system.clock.monotonic();
@@ -85,9 +85,9 @@ const worker: ContainerProgram = {
 
 const webui: ContainerProgram = {
   names: ["webui"],
-  run(process, inside) {
-    const count = async (...words: string[]) => Number(/\d+/.exec(await inside.words("redis", 6379, words))?.[0] ?? 0);
-    inside.listen(process, 80, {
+  run(process, api) {
+    const count = async (...words: string[]) => Number(/\d+/.exec(await api.words("redis", 6379, words))?.[0] ?? 0);
+    api.listen(process, 80, {
       async http({ path }) {
         const [coins, hashes] = [await count("HLEN", "wallet"), await count("GET", "hashes")];
         if (path === "/json") return { status: 200, body: JSON.stringify({ coins, hashes, now: process.system.clock.now() / 1000 }) };

@@ -4,35 +4,35 @@ import { runEtcdctl } from "@flotilla/cli/etcdctl/program.ts";
 import { httpApi } from "@flotilla/etcd/http";
 import { SimMember } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";
-import { File, Folder, type Process, shellOf } from "@flotilla/shell";
-import type { HttpAnswer, HttpRequest } from "../../network/pod-network.ts";
-import { PretendedRequest, PretendedResponse } from "../../virtual/http.ts";
+import { Directory, File, type Process, shellOf } from "@flotilla/shell";
+import type { HttpRequest, HttpResponse } from "../../network/pod-network.ts";
+import { FakeRequest, FakeResponse } from "../../virtual/http.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { untilStopped } from "./servers.ts";
 
 const CLIENTS = 2379;
 /** The real binary's limits, so that snapshots and WAL rotation are rare. */
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 8 << 20 };
-const LOOK_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 const flagsOf = ({ args }: Process): Record<string, string> =>
   Object.fromEntries(args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]));
 
 /** Serves /health and the other HTTP endpoints. */
-function web(member: SimMember): (request: HttpRequest) => Promise<HttpAnswer> {
+function web(member: SimMember): (request: HttpRequest) => Promise<HttpResponse> {
   const after = (work: () => void, ms: number) => member.clock!.setTimeout(work, ms);
   return ({ path, method }) =>
     new Promise((resolve) => {
       const { running } = member;
       if (!running) return resolve({ status: 503, body: "" });
-      const answer = httpApi({ replica: running.replica, metrics: () => "", after, checked() {} });
-      const response = new PretendedResponse(async ({ status, body }) => {
+      const handle = httpApi({ replica: running.replica, metrics: () => "", after, checked() {} });
+      const response = new FakeResponse(async ({ status, body }) => {
         const parts: Uint8Array[] = [];
         for await (const part of body) parts.push(part);
         resolve({ status, body: Buffer.concat(parts).toString() });
       });
       // The handler only uses members that these fakes implement.
-      answer(new PretendedRequest({ path, method, headers: {} }) as unknown as IncomingMessage, response as unknown as ServerResponse);
+      handle(new FakeRequest({ path, method, headers: {} }) as unknown as IncomingMessage, response as unknown as ServerResponse);
     });
 }
 
@@ -46,23 +46,23 @@ const server: ContainerProgram = {
       return 1;
     }
     const name = `${hostname}-${address}`;
-    const onWrong = (what: string) => process.errors.write(`${what}\n`);
+    const onViolation = (what: string) => process.errors.write(`${what}\n`);
     const initialCluster = `${name}=http://${name}:2380`;
     const member = new SimMember(components.simulator, components, {
-      ...{ name, initialCluster, state: "new", rules: {}, plant() {}, onViolation: onWrong, limits: LIMITS },
+      ...{ name, initialCluster, state: "new", rules: {}, plant() {}, onViolation, limits: LIMITS },
     });
-    const folder = process.path(flags["data-dir"] ?? "default.etcd");
-    member.disk.load(dataIn(files.folder(folder), `/${name}`));
-    process.whenOver(() => {
+    const dir = process.path(flags["data-dir"] ?? "default.etcd");
+    member.disk.load(dataIn(files.mkdirAll(dir), `/${name}`));
+    process.onExit(() => {
       member.stop("its container exited", false);
       for (const [path, text] of Object.entries(member.disk.save())) {
-        const target = `${folder}${path.slice(name.length + 1)}`;
-        files.folder(target.slice(0, target.lastIndexOf("/")));
+        const target = `${dir}${path.slice(name.length + 1)}`;
+        files.mkdirAll(target.slice(0, target.lastIndexOf("/")));
         files.write(target, text);
       }
     });
     member.start();
-    while (!member.running) await process.sleep(LOOK_MS);
+    while (!member.running) await process.sleep(POLL_INTERVAL_MS);
     listen(process, CLIENTS, { grpc: member.url, http: web(member) });
     process.output.write(`${new Date(clock.now()).toISOString()} ready to serve client requests\n`);
     return untilStopped(process);
@@ -70,11 +70,11 @@ const server: ContainerProgram = {
 };
 
 /** Returns the data directory of a previous member, with its paths moved below `prefix`. */
-function dataIn(folder: Folder, prefix: string): Record<string, string> {
+function dataIn(dir: Directory, prefix: string): Record<string, string> {
   const found: Record<string, string> = {};
-  for (const [name, entry] of folder.entries) {
+  for (const [name, entry] of dir.entries) {
     if (entry instanceof File) found[`${prefix}/${name}`] = entry.text;
-    else if (entry instanceof Folder) Object.assign(found, dataIn(entry, `${prefix}/${name}`));
+    else if (entry instanceof Directory) Object.assign(found, dataIn(entry, `${prefix}/${name}`));
   }
   return found;
 }
@@ -82,7 +82,7 @@ function dataIn(folder: Folder, prefix: string): Record<string, string> {
 /** Runs etcdctl in a process. @param args defaults to the process's arguments */
 export function etcdctl(process: Process, dial: Dial, args = process.args): Promise<number> {
   const { input, output, errors, signal, system } = process;
-  const ports: Parameters<typeof runEtcdctl>[0] = {
+  const deps: Parameters<typeof runEtcdctl>[0] = {
     ...{ clock: system.clock, dial },
     print: (text) => output.write(text.toString()),
     printErr: (text) => errors.write(text),
@@ -95,7 +95,7 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
     },
     interruption: () => signal,
   };
-  return runEtcdctl(ports, args);
+  return runEtcdctl(deps, args);
 }
 
 const client: ContainerProgram = {

@@ -4,10 +4,10 @@ import { untilStopped } from "./servers.ts";
 
 const helloApp: ContainerProgram = {
   names: ["hello-app"],
-  run(process, inside) {
+  run(process, api) {
     const { variables, system } = process;
     const port = Number(variables.get("PORT") ?? 8080);
-    inside.listen(process, port, {
+    api.listen(process, port, {
       http: () => {
         process.errors.write("Serving request: /\n");
         return { status: 200, body: `Hello, simulator!\nVersion: ${variables.get("VERSION")}\nHostname: ${system.hostname}\n` };
@@ -28,7 +28,7 @@ export const HELLO_APP: Image = {
 
 const httpEcho: ContainerProgram = {
   names: ["http-echo"],
-  run(process, inside) {
+  run(process, api) {
     const option = (name: string) => new RegExp(`(?:^| )--?${name}[= ](.*?)(?= --?\\w+[= ]|$)`).exec(process.args.join(" "))?.[1];
     const text = option("text") ?? process.variables.get("ECHO_TEXT");
     if (text === undefined) {
@@ -36,7 +36,7 @@ const httpEcho: ContainerProgram = {
       return 127;
     }
     const port = Number((option("listen") ?? ":5678").split(":").at(-1));
-    inside.listen(process, port, { http: () => ({ status: 200, body: `${text}\n` }) });
+    api.listen(process, port, { http: () => ({ status: 200, body: `${text}\n` }) });
     process.errors.write(`[INFO] server is listening on :${port}\n`);
     return untilStopped(process);
   },
@@ -56,15 +56,15 @@ const UNITS: Record<string, number> = { K: 1 << 10, M: 1 << 20, G: 1 << 30 };
 /** Uses as much memory and CPU as its flags specify. */
 const stress: ContainerProgram = {
   names: ["stress"],
-  async run(process, inside) {
+  async run(process, api) {
     const line = process.args.join(" ");
     const [, size = "0", unit = ""] = /--vm-bytes[= ](\d+)([KMG]?)/.exec(line) ?? [];
-    process.output.write(`stress: info: [${process.number}] dispatching hogs\n`);
+    process.output.write(`stress: info: [${process.pid}] dispatching hogs\n`);
     await process.sleep(500);
-    inside.needs(process, Number(size) * (UNITS[unit] ?? 1));
-    inside.computes(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
+    api.needs(process, Number(size) * (UNITS[unit] ?? 1));
+    api.computes(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
     const seconds = /(?:--timeout|-t)[= ](\d+)/.exec(line)?.[1];
-    await (seconds === undefined ? process.unlessEnded(new Promise(() => {})) : process.sleep(Number(seconds) * 1000));
+    await (seconds === undefined ? process.unlessKilled(new Promise(() => {})) : process.sleep(Number(seconds) * 1000));
     return 0;
   },
 };
@@ -86,13 +86,13 @@ const database = (names: readonly string[], program: string, port: number, varia
   programs: [
     {
       names: [program],
-      async run(process, inside) {
+      async run(process, api) {
         if (!process.variables.get(variable)) {
           process.errors.write(missing);
           return 1;
         }
         await process.sleep(1500);
-        inside.listen(process, port, {});
+        api.listen(process, port, {});
         process.errors.write(`${program}: ready for connections on port ${port}\n`);
         return untilStopped(process);
       },

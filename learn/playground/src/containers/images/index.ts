@@ -3,7 +3,7 @@ import type { Image } from "../image.ts";
 import { DOCKERCOINS } from "./dockercoins.ts";
 import { ETCD } from "./etcd.ts";
 import { DATABASES, HELLO_APP, HTTP_ECHO, STRESS } from "./examples.ts";
-import { LAB_STORE, LAB_WEB } from "./lab.ts";
+import { LAB_ETCD, LAB_WEB } from "./lab.ts";
 import { HTTPD, NGINX } from "./nginx.ts";
 import { REDIS } from "./redis.ts";
 import { PAUSE, SHELLS } from "./shells.ts";
@@ -22,7 +22,7 @@ export const IMAGES: readonly Image[] = [
   ETCD,
   ...DOCKERCOINS,
   ...LAB_WEB,
-  LAB_STORE,
+  LAB_ETCD,
 ];
 
 /** Returns the image with a name such as "nginx:1.29", or undefined if it can't be pulled. */

@@ -1,12 +1,12 @@
 import { beforeFirst } from "@flotilla/base";
-import { File, Folder } from "@flotilla/shell";
-import type { HttpAnswer } from "../../network/pod-network.ts";
+import { Directory, File } from "@flotilla/shell";
+import type { HttpResponse } from "../../network/pod-network.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { accessTime, untilStopped } from "./servers.ts";
 
 const page = (title: string, text: string) =>
   `<!DOCTYPE html>\n<html>\n<head>\n<title>${title}</title>\n</head>\n<body>\n<h1>${title}</h1>\n${text}\n</body>\n</html>\n`;
-const PROBLEM = (status: number, why: string): HttpAnswer => ({
+const PROBLEM = (status: number, why: string): HttpResponse => ({
   status,
   headers: { "content-type": "text/html" },
   body: `<html>\n<head><title>${status} ${why}</title></head>\n<body>\n<center><h1>${status} ${why}</h1></center>\n<hr><center>nginx</center>\n</body>\n</html>\n`,
@@ -17,28 +17,28 @@ const START_MS = 100;
 
 const nginx: ContainerProgram = {
   names: ["nginx"],
-  async run(process, inside) {
+  async run(process, api) {
     const { files, clock } = process.system;
     const notice = (text: string) => {
       const time = new Date(clock.now()).toISOString().slice(0, 19).replace("T", " ").replaceAll("-", "/");
-      process.errors.write(`${time} [notice] ${process.number}#${process.number}: ${text}\n`);
+      process.errors.write(`${time} [notice] ${process.pid}#${process.pid}: ${text}\n`);
     };
     const config = files.find("/etc/nginx/conf.d/default.conf");
     const text = config instanceof File ? config.text : "";
     const setting = (name: string, other: string) => new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? other;
     const root = setting("root", "/usr/share/nginx/html");
     await process.sleep(START_MS);
-    inside.listen(process, Number(setting("listen", "80")), {
+    api.listen(process, Number(setting("listen", "80")), {
       http({ method, path, headers }, client) {
         const name = decodeURI(beforeFirst(path, "?"));
         const found = files.find(root + name);
-        const file = found instanceof Folder ? files.find(`${root}${name}/index.html`) : found;
-        const answer =
+        const file = found instanceof Directory ? files.find(`${root}${name}/index.html`) : found;
+        const response =
           file instanceof File ? { status: 200, body: file.text } : PROBLEM(found ? 403 : 404, found ? "Forbidden" : "Not Found");
         const agent = headers["user-agent"] ?? "-";
-        const line = `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${answer.status} ${answer.body.length} "-" "${agent}" "-"`;
+        const line = `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length} "-" "${agent}" "-"`;
         process.output.write(`${line}\n`);
-        return answer;
+        return response;
       },
     });
     notice("nginx/1.29.4");
@@ -60,21 +60,21 @@ export const NGINX: Image = {
 
 const httpd: ContainerProgram = {
   names: ["httpd-foreground"],
-  async run(process, inside) {
+  async run(process, api) {
     const { files, clock } = process.system;
     await process.sleep(START_MS);
-    inside.listen(process, 80, {
+    api.listen(process, 80, {
       http({ method, path }, client) {
         const name = `/usr/local/apache2/htdocs${path.split("?")[0]}`;
         const file = files.find(path.endsWith("/") ? `${name}index.html` : name);
-        const answer =
+        const response =
           file instanceof File
             ? { status: 200, body: file.text }
             : { status: 404, body: page("Not Found", "<p>The requested URL was not found on this server.</p>") };
         process.output.write(
-          `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${answer.status} ${answer.body.length}\n`,
+          `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length}\n`,
         );
-        return answer;
+        return response;
       },
     });
     process.errors.write(`AH00094: Command line: 'httpd -D FOREGROUND'\n`);

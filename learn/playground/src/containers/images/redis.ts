@@ -7,8 +7,8 @@ const PORT = 6379;
 const SAVED = "/data/dump.rdb";
 
 type Value = string | string[] | Record<string, string>;
-type Answer = string | number | null | readonly string[];
-type Command = (data: Map<string, Value>, key: string, ...rest: string[]) => Answer;
+type Reply = string | number | null | readonly string[];
+type Command = (data: Map<string, Value>, key: string, ...rest: string[]) => Reply;
 
 const WRONG_TYPE = "(error) WRONGTYPE Operation against a key holding the wrong kind of value";
 
@@ -20,7 +20,7 @@ const listOf = (data: Map<string, Value>, key: string): string[] => {
   const value = data.get(key);
   return Array.isArray(value) ? value : [];
 };
-function add(data: Map<string, Value>, key: string, by: string): Answer {
+function add(data: Map<string, Value>, key: string, by: string): Reply {
   const sum = Number(data.get(key) ?? 0) + Number(by);
   if (!Number.isInteger(sum)) return "(error) ERR value is not an integer or out of range";
   data.set(key, String(sum));
@@ -80,56 +80,56 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 };
 
 /** Formats a reply as redis-cli does in a terminal. Unless `isList` is set, a one-element array is a bulk string. */
-function shown(answer: Answer, isList: boolean): string {
-  if (answer === null) return "(nil)";
-  if (typeof answer === "number") return `(integer) ${answer}`;
-  if (typeof answer === "string") return answer;
-  if (answer.length === 0) return "(empty array)";
-  return isList ? answer.map((text, at) => `${at + 1}) ${JSON.stringify(text)}`).join("\n") : JSON.stringify(answer[0]);
+function shown(reply: Reply, isList: boolean): string {
+  if (reply === null) return "(nil)";
+  if (typeof reply === "number") return `(integer) ${reply}`;
+  if (typeof reply === "string") return reply;
+  if (reply.length === 0) return "(empty array)";
+  return isList ? reply.map((text, at) => `${at + 1}) ${JSON.stringify(text)}`).join("\n") : JSON.stringify(reply[0]);
 }
 
 const LISTS = ["KEYS", "HGETALL", "LRANGE"];
 
 const server: ContainerProgram = {
   names: ["redis-server"],
-  async run(process, inside) {
+  async run(process, api) {
     const { files, clock } = process.system;
-    const say = (text: string) => {
+    const log = (text: string) => {
       const { day, month, year, time, ms } = timeParts(clock.now());
-      process.output.write(`${process.number}:M ${day} ${month} ${year} ${time}.${ms} * ${text}\n`);
+      process.output.write(`${process.pid}:M ${day} ${month} ${year} ${time}.${ms} * ${text}\n`);
     };
     const saved = files.find(SAVED);
     const data = new Map<string, Value>(saved instanceof File && saved.text !== "" ? JSON.parse(saved.text) : []);
     const port = Number(/--port (\d+)/.exec(process.args.join(" "))?.[1] ?? PORT);
     await process.sleep(100);
-    inside.listen(process, port, {
-      words([name = "", ...rest]) {
+    api.listen(process, port, {
+      command([name = "", ...rest]) {
         const command = COMMANDS[name.toUpperCase()];
         if (!command) return `(error) ERR unknown command '${name}'`;
         return shown(command(data, ...(rest as [string])), LISTS.includes(name.toUpperCase()));
       },
     });
-    say("Ready to accept connections tcp");
+    log("Ready to accept connections tcp");
     return untilStopped(process, () => {
-      say("User requested shutdown...");
+      log("User requested shutdown...");
       files.write(SAVED, JSON.stringify([...data]));
-      say("DB saved on disk");
+      log("DB saved on disk");
     });
   },
 };
 
 const client: ContainerProgram = {
   names: ["redis-cli"],
-  async run(process, inside) {
+  async run(process, api) {
     const args = [...process.args];
     const option = (name: string, other: string) => {
       const at = args.indexOf(name);
       return at < 0 ? other : (args.splice(at, 2)[1] ?? other);
     };
     const [host, port] = [option("-h", "127.0.0.1"), Number(option("-p", String(PORT)))];
-    const ask = async (words: readonly string[]) => {
+    const send = async (words: readonly string[]) => {
       try {
-        process.output.write(`${await process.unlessEnded(inside.words(host, port, words))}\n`);
+        process.output.write(`${await process.unlessKilled(api.words(host, port, words))}\n`);
         return 0;
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
@@ -137,15 +137,15 @@ const client: ContainerProgram = {
         return 1;
       }
     };
-    if (args.length > 0) return ask(args);
+    if (args.length > 0) return send(args);
     for (
-      let line = await process.unlessEnded(process.input.line());
+      let line = await process.unlessKilled(process.input.line());
       line !== undefined;
-      line = await process.unlessEnded(process.input.line())
+      line = await process.unlessKilled(process.input.line())
     ) {
       const words = line.trim().split(/\s+/);
       if (words[0] === "exit" || words[0] === "quit") break;
-      if (words[0] !== "") await ask(words);
+      if (words[0] !== "") await send(words);
     }
     return 0;
   },
@@ -156,6 +156,6 @@ export const REDIS: Image = {
   tags: /^(latest|alpine|[5-9](\.\d+){0,2})(-(alpine|bookworm))?$/,
   size_mb: 45,
   args: ["redis-server"],
-  folders: ["/data"],
+  directories: ["/data"],
   programs: [server, client],
 };

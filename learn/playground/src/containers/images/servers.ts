@@ -2,7 +2,7 @@ import type { Process } from "@flotilla/shell";
 
 /** Resolves with exit code 0 shortly after SIGTERM, SIGINT or SIGQUIT, like a server that shuts down gracefully. */
 export function untilStopped(process: Process, last = () => {}): Promise<number> {
-  return process.unlessEnded(
+  return process.unlessKilled(
     new Promise((resolve) => {
       for (const signal of ["TERM", "INT", "QUIT"] as const)
         process.traps.set(signal, () => {

@@ -1,21 +1,21 @@
-import { File, Folder, optionsOf, UsageError } from "@flotilla/shell";
+import { Directory, File, optionsOf, UsageError } from "@flotilla/shell";
 import type { ContainerProgram } from "../image.ts";
 import { curl, nc, nslookup, wget } from "./web-clients.ts";
 
 /** BusyBox's httpd: httpd -f -p PORT -h DIR. */
 const httpd: ContainerProgram = {
   names: ["httpd"],
-  run(process, inside) {
+  run(process, api) {
     const { given } = optionsOf(process, "fvp:h:c:");
     const { files } = process.system;
     const root = process.path(given.get("h") ?? ".");
     const port = Number((given.get("p") ?? "80").split(":").at(-1));
-    if (!(files.find(root) instanceof Folder))
+    if (!(files.find(root) instanceof Directory))
       throw new UsageError(`can't change directory to '${given.get("h")}': No such file or directory`);
-    inside.listen(process, port, {
+    api.listen(process, port, {
       http({ path }) {
         const name = `${root}${path.split("?")[0]}`;
-        const found = files.find(name) instanceof Folder ? files.find(`${name}/index.html`) : files.find(name);
+        const found = files.find(name) instanceof Directory ? files.find(`${name}/index.html`) : files.find(name);
         if (found instanceof File) return { status: 200, body: found.text };
         return {
           status: 404,
@@ -23,7 +23,7 @@ const httpd: ContainerProgram = {
         };
       },
     });
-    return process.unlessEnded(new Promise<never>(() => {}));
+    return process.unlessKilled(new Promise<never>(() => {}));
   },
 };
 

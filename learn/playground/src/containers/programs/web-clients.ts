@@ -1,8 +1,8 @@
 import { raceAbort, withTimeout } from "@flotilla/base";
 import { optionsOf, type Process, UsageError } from "@flotilla/shell";
 import { NAME_SERVER } from "../../network/names.ts";
-import { type HttpAnswer, NetworkError } from "../../network/pod-network.ts";
-import type { ContainerProgram, Inside } from "../image.ts";
+import { type HttpResponse, NetworkError } from "../../network/pod-network.ts";
+import type { ContainerApi, ContainerProgram } from "../image.ts";
 
 const REASONS: Record<number, string> = {
   200: "OK",
@@ -26,24 +26,24 @@ function targetOf(text: string): Target {
 }
 
 /** Thrown when a request has taken too long. */
-class TimeOut extends NetworkError {}
+class RequestTimeoutError extends NetworkError {}
 
 /** Waits for a response, with an optional timeout. @throws NetworkError */
-async function within(process: Process, seconds: string | undefined, answer: Promise<HttpAnswer>): Promise<HttpAnswer> {
-  answer.catch(() => {}); // it may be rejected after the timeout
-  if (seconds === undefined) return process.unlessEnded(answer);
+async function within(process: Process, seconds: string | undefined, response: Promise<HttpResponse>): Promise<HttpResponse> {
+  response.catch(() => {}); // it may be rejected after the timeout
+  if (seconds === undefined) return process.unlessKilled(response);
   try {
     const { clock } = process.system;
-    return await withTimeout(clock, Number(seconds) * 1000, (signal) => process.unlessEnded(raceAbort(signal, answer)));
+    return await withTimeout(clock, Number(seconds) * 1000, (signal) => process.unlessKilled(raceAbort(signal, response)));
   } catch (error) {
-    throw (error as Error).name === "TimeoutError" ? new TimeOut("timed out") : error;
+    throw (error as Error).name === "TimeoutError" ? new RequestTimeoutError("timed out") : error;
   }
 }
 
 /** BusyBox's wget. */
 export const wget: ContainerProgram = {
   names: ["wget"],
-  async run(process, inside) {
+  async run(process, api) {
     const args = process.args.map((arg) =>
       arg
         .replace(/^--timeout=/, "-T")
@@ -53,39 +53,41 @@ export const wget: ContainerProgram = {
     const { given, rest } = optionsOf({ args }, "qO:T:sp:S");
     if (rest[0] === undefined) throw new UsageError("usage: wget [-qS] [-O FILE] [-T SECONDS] URL");
     const { host, port, path } = targetOf(rest[0]);
-    const say = (text: string) => given.has("q") || process.errors.write(text);
+    const log = (text: string) => given.has("q") || process.errors.write(text);
     const fail = (text: string) => {
       process.errors.write(`wget: ${text}\n`);
       return 1;
     };
     let address: string;
     try {
-      address = inside.resolve(host)[0];
+      address = api.resolve(host)[0];
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(`bad address '${host}'`);
     }
-    say(`Connecting to ${host}${port === 80 ? "" : `:${port}`} (${address}:${port})\n`);
-    let answer: HttpAnswer;
+    log(`Connecting to ${host}${port === 80 ? "" : `:${port}`} (${address}:${port})\n`);
+    let response: HttpResponse;
     try {
       const body = given.get("p");
-      const asked = inside.http(address, port, {
+      const pending = api.http(address, port, {
         path,
         headers: { host, "user-agent": "Wget" },
         ...(body ? { method: "POST", body } : {}),
       });
-      answer = await within(process, given.get("T"), asked);
+      response = await within(process, given.get("T"), pending);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      return fail(error instanceof TimeOut ? "download timed out" : `can't connect to remote host (${address}): ${error.message}`);
+      return fail(
+        error instanceof RequestTimeoutError ? "download timed out" : `can't connect to remote host (${address}): ${error.message}`,
+      );
     }
-    if (answer.status >= 400) return fail(`server returned error: HTTP/1.1 ${answer.status} ${REASONS[answer.status]}`);
+    if (response.status >= 400) return fail(`server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status]}`);
     const file = given.get("O") ?? (path.split("/").at(-1) || "index.html");
-    if (given.has("s")) say("remote file exists\n");
-    else if (file === "-") process.output.write(answer.body);
+    if (given.has("s")) log("remote file exists\n");
+    else if (file === "-") process.output.write(response.body);
     else {
-      process.system.files.write(process.path(file), answer.body);
-      say(`saving to '${file}'\n'${file}' saved\n`);
+      process.system.files.write(process.path(file), response.body);
+      log(`saving to '${file}'\n'${file}' saved\n`);
     }
     return 0;
   },
@@ -110,7 +112,7 @@ const CURL_LONG: Record<string, string> = {
 
 export const curl: ContainerProgram = {
   names: ["curl"],
-  async run(process, inside) {
+  async run(process, api) {
     const args = process.args.map((arg) => CURL_LONG[arg] ?? arg);
     const { given, rest } = optionsOf({ args }, "sSfLiIkm:X:d:H:o:w:v");
     if (rest[0] === undefined) throw new UsageError("no URL specified");
@@ -120,26 +122,26 @@ export const curl: ContainerProgram = {
       return code;
     };
     try {
-      inside.resolve(host);
+      api.resolve(host);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(6, `Could not resolve host: ${host}`);
     }
     const began_ms = process.system.clock.monotonic();
     const took = () => `${Math.round(process.system.clock.monotonic() - began_ms)} ms`;
-    let answer: HttpAnswer;
+    let response: HttpResponse;
     try {
       const [name, ...value] = (given.get("H") ?? "").split(":");
       const headers = { host, "user-agent": "curl/8.17.0", ...(name ? { [name.toLowerCase()]: value.join(":").trim() } : {}) };
       const body = given.get("d");
       const method = given.get("X") ?? (given.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
-      answer = await within(process, given.get("m"), inside.http(host, port, { method, path, headers, body: body ?? "" }));
+      response = await within(process, given.get("m"), api.http(host, port, { method, path, headers, body: body ?? "" }));
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      if (error instanceof TimeOut) return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
+      if (error instanceof RequestTimeoutError) return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
       return fail(7, `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`);
     }
-    const { status, headers = {}, body } = answer;
+    const { status, headers = {}, body } = response;
     if (status >= 400 && given.has("f")) return fail(22, `The requested URL returned error: ${status}`);
     const lines = Object.entries({ "content-length": String(Buffer.byteLength(body)), ...headers }).map(
       ([name, value]) => `${name}: ${value}`,
@@ -157,12 +159,12 @@ export const curl: ContainerProgram = {
 /** BusyBox's nslookup. */
 export const nslookup: ContainerProgram = {
   names: ["nslookup"],
-  run(process, inside) {
+  run(process, api) {
     const name = process.args.find((arg) => !arg.startsWith("-"));
     if (name === undefined) throw new UsageError("usage: nslookup HOST");
     process.output.write(`Server:\t\t${NAME_SERVER}\nAddress:\t${NAME_SERVER}:53\n\n`);
     try {
-      for (const address of inside.resolve(name)) process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
+      for (const address of api.resolve(name)) process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
       process.output.write("\n");
       return 0;
     } catch (error) {
@@ -176,13 +178,13 @@ export const nslookup: ContainerProgram = {
 /** Only supports checking whether a port is open: `nc -z HOST PORT`. */
 export const nc: ContainerProgram = {
   names: ["nc"],
-  async run(process, inside: Inside) {
+  async run(process, api: ContainerApi) {
     const { given, rest } = optionsOf(process, "zvw:");
     const [host = "", port = ""] = rest;
     if (!given.has("z")) throw new UsageError("only nc -z HOST PORT is possible here");
     try {
-      await process.unlessEnded(inside.connect(host, Number(port)));
-      if (given.has("v")) process.errors.write(`${host} (${inside.resolve(host)[0]}:${port}) open\n`);
+      await process.unlessKilled(api.connect(host, Number(port)));
+      if (given.has("v")) process.errors.write(`${host} (${api.resolve(host)[0]}:${port}) open\n`);
       return 0;
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;

@@ -2,24 +2,24 @@ import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
 import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
-import { act, onlyAtHome } from "../../nodes/actions.ts";
-import { findTarget, leaderOfStore, partsOf, type Status, statusOf } from "../../nodes/targets.ts";
-import type { Site } from "../site.ts";
+import { act, needsRealCluster } from "../../nodes/actions.ts";
+import { componentsOf, etcdLeader, findTarget, type Status, statusOf } from "../../nodes/targets.ts";
+import type { Playground } from "../playground.ts";
 import { urlOfService } from "./service-url.ts";
 
 const LED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 
 /** The control backend of the simulated cluster. Operations that need real nodes are rejected with a hint. */
-export function controlBackend(site: Site): ControlBackend {
-  const { clock, cluster, faults, observation, simulator } = site;
+export function controlBackend(playground: Playground): ControlBackend {
+  const { clock, cluster, faults, observation, simulator } = playground;
   const { live, recording } = observation;
   const uidOf = async (pod: Key<"pod">) =>
     ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)?.metadata.uid;
-  const refuse = (what: string) => () => {
-    throw onlyAtHome(what);
+  const unsupported = (what: string) => () => {
+    throw needsRealCluster(what);
   };
   const nodeNamed = (name: string, verb: string) => {
-    if (!name) throw onlyAtHome(`${verb} a whole cluster`);
+    if (!name) throw needsRealCluster(`${verb} a whole cluster`);
     const node = cluster.machine(name);
     if (!node) throw new UsageError(`there is no node "${name}"; see them with: flotilla status`);
     return node;
@@ -28,16 +28,16 @@ export function controlBackend(site: Site): ControlBackend {
     clock,
     faults,
     act: (action, target) => act({ clock, cluster, live, uidOf }, action, target),
-    status: () => statusOfCluster(site),
-    leader: (component) => leaderOf(site, component),
+    status: () => statusOfCluster(playground),
+    leader: (component) => leaderOf(playground, component),
     stop(name, steps) {
       const node = nodeNamed(name, "Stopping");
-      return steps.step("machine", `Stopping ${name}`, async () => node.switchOff());
+      return steps.step("machine", `Stopping ${name}`, async () => node.powerOff());
     },
     start(name, _timeout_ms, steps) {
       const node = nodeNamed(name, "Starting");
       return steps.step("machine", `Starting ${name}`, async () => {
-        node.switchOn();
+        node.powerOn();
         while (node.parts.some(({ state }) => state === "exited")) await simulator.sleep(50);
       });
     },
@@ -52,30 +52,30 @@ export function controlBackend(site: Site): ControlBackend {
       const shown = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
       yield Buffer.from(shown.map((line) => `${line.text}\n`).join(""));
     },
-    serviceUrls: async ({ namespace, name }) => [await urlOfService(site, namespace, name)],
-    up: refuse("Another configuration of the cluster"),
-    etcdAccess: refuse("etcdctl"),
-    nodeShell: refuse("A shell on a node"),
+    serviceUrls: async ({ namespace, name }) => [await urlOfService(playground, namespace, name)],
+    up: unsupported("Another configuration of the cluster"),
+    etcdAccess: unsupported("etcdctl"),
+    nodeShell: unsupported("A shell on a node"),
   };
 }
 
 /** Identifies a component's leader by its node and a suffix that changes with each term, such as "cp1_7". */
-async function leaderOf(site: Site, component: string): Promise<string | undefined> {
-  if (component !== "etcd") return leaseHolder(site.clock, site.apiClient(), component);
-  const machine = leaderOfStore(site.cluster);
-  return machine && `${machine}_${site.cluster.members.get(machine)?.node?.status().term}`;
+async function leaderOf(playground: Playground, component: string): Promise<string | undefined> {
+  if (component !== "etcd") return leaseHolder(playground.clock, playground.apiClient(), component);
+  const machine = etcdLeader(playground.cluster);
+  return machine && `${machine}_${playground.cluster.members.get(machine)?.node?.status().term}`;
 }
 
-async function statusOfCluster(site: Site): Promise<StatusReply> {
-  const { cluster, spec } = site;
-  const leaders = await Promise.all(LED.map(async (component) => `${component}-${(await leaderOf(site, component))?.split("_")[0]}`));
+async function statusOfCluster(playground: Playground): Promise<StatusReply> {
+  const { cluster, spec } = playground;
+  const leaders = await Promise.all(LED.map(async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`));
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
     config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated" }),
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
     machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
-    components: partsOf(cluster)
+    components: componentsOf(cluster)
       .map(statusOf)
       .map((part) => ({ ...part, leader: isLeader(part) })),
     warnings: [],

@@ -1,7 +1,7 @@
 import { runInline } from "@flotilla/etcd/virtual";
 import type { Environment } from "@flotilla/kubectl";
 import { NetworkError, type Server } from "../../network/pod-network.ts";
-import type { Site } from "../site.ts";
+import type { Playground } from "../playground.ts";
 import { OUTSIDE } from "./service-url.ts";
 
 /** Linux's ephemeral port range. */
@@ -9,8 +9,8 @@ const FREE_FROM = 32_768;
 const FREE_TO = 61_000;
 
 /** Forwards localhost ports of the simulated host to pods, for `kubectl port-forward`. */
-export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environment["forward"]> {
-  return ({ spec, status }, { local, remote, used, lost }) => {
+export function forwardFrom({ cluster, simulator }: Playground): NonNullable<Environment["forward"]> {
+  return ({ spec, status }, { local, remote, onConnection: used, onLost: lost }) => {
     // The kubelet connects from inside of the pod.
     const inside = { address: status!.podIP!, node: spec.nodeName!, enter: runInline };
     const connect = async <T>(client: string, use: (server: Server) => T | Promise<T> | undefined): Promise<T> => {
@@ -30,7 +30,7 @@ export function forwardFrom({ cluster, simulator }: Site): NonNullable<Environme
     const port = local || Math.floor(simulator.between(FREE_FROM, FREE_TO));
     const close = cluster.pods.listen(OUTSIDE, port, {
       http: (request, client) => connect(client, ({ http }) => http?.(request, inside.address)),
-      words: (words, client) => connect(client, (server) => server.words?.(words, inside.address)),
+      command: (words, client) => connect(client, (server) => server.command?.(words, inside.address)),
     });
     return { port, close };
   };

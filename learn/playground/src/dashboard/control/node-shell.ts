@@ -2,16 +2,21 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { runInline } from "@flotilla/etcd/virtual";
 import { File, FileTree, type Mount, type Program } from "@flotilla/shell";
 import { Container } from "../../containers/container.ts";
-import type { Place } from "../../network/pod-network.ts";
-import type { Site } from "../site.ts";
+import type { PodEndpoint } from "../../network/pod-network.ts";
+import type { Playground } from "../playground.ts";
 import { OUTSIDE } from "./service-url.ts";
 
 const DATA = "/var/lib/etcd";
 
 /** Models a node or the host as a container with a shell and a network. */
-const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place: Place, volumes = new Map<string, Mount>()): Container =>
+const machineAt = (
+  { clock, simulator, cluster }: Playground,
+  hostname: string,
+  endpoint: PodEndpoint,
+  volumes = new Map<string, Mount>(),
+): Container =>
   new Container({
-    ...{ clock, random: simulator.random, hostname, folder: "/", files: {}, network: cluster.pods, place, volumes },
+    ...{ clock, random: simulator.random, hostname, dir: "/", files: {}, network: cluster.pods, endpoint, volumes },
     image: { names: [hostname], tags: /./, size_mb: 0 },
     variables: new Map([["PATH", "/usr/bin:/bin"]]),
     lookUp: () => [],
@@ -23,13 +28,13 @@ const machineAt = ({ clock, simulator, cluster }: Site, hostname: string, place:
  * Returns the environment of `flotilla ssh`: a node that, on the control plane, has a copy of etcd's current data directory.
  * @throws UsageError if the node isn't running
  */
-export function insideMachine(site: Site, name: string): Container {
-  const machine = site.cluster.machine(name);
+export function nodeContainer(playground: Playground, name: string): Container {
+  const machine = playground.cluster.machine(name);
   if (machine?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
   const data = new FileTree();
-  for (const [path, text] of Object.entries(site.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
+  for (const [path, text] of Object.entries(playground.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
   return machineAt(
-    site,
+    playground,
     name,
     { address: machine.facts.address, node: name, enter: runInline },
     new Map([[DATA, { entry: data.root, readOnly: true }]]),
@@ -37,8 +42,8 @@ export function insideMachine(site: Site, name: string): Container {
 }
 
 /** The HTTP clients of the simulated host. */
-export function webPrograms(site: Site): Program[] {
-  const outside = machineAt(site, "laptop", OUTSIDE);
+export function webPrograms(playground: Playground): Program[] {
+  const outside = machineAt(playground, "laptop", OUTSIDE);
   return ["curl", "wget"].map((name) => ({
     names: [name],
     run: ({ args, input, output, errors }) => outside.start([name, ...args], { input, output, errors }),

@@ -2,24 +2,24 @@ import { Services } from "@flotilla/api";
 import { withTimeout } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { runInline } from "@flotilla/etcd/virtual";
-import { NetworkError, type Place, type Server } from "../../network/pod-network.ts";
-import type { Site } from "../site.ts";
+import { NetworkError, type PodEndpoint, type Server } from "../../network/pod-network.ts";
+import type { Playground } from "../playground.ts";
 
 const TIMEOUT_MS = 2000;
 /** A client outside the cluster. */
-export const OUTSIDE: Place = { address: "172.30.0.1", node: "outside", enter: runInline };
+export const OUTSIDE: PodEndpoint = { address: "172.30.0.1", node: "outside", enter: runInline };
 
 /** Returns a URL at which a Service is reachable from outside the cluster. @throws UsageError if there is none */
-export async function urlOfService(site: Site, namespace: string, name: string): Promise<string> {
-  const { spec } = await site.apiClient().get(Services, name, { namespace });
+export async function urlOfService(playground: Playground, namespace: string, name: string): Promise<string> {
+  const { spec } = await playground.apiClient().get(Services, name, { namespace });
   const port = spec?.ports?.find(({ nodePort }) => nodePort)?.nodePort;
-  const node = site.cluster.machines.find(({ facts, state }) => facts.role === "worker" && state === "running");
+  const node = playground.cluster.machines.find(({ facts, state }) => facts.role === "worker" && state === "running");
   if (!port || !node) throw new UsageError(`${name} is only reachable from outside with type NodePort and a running worker node`);
   return `http://${node.facts.address}:${port}/`;
 }
 
 /** Sends a GET request from outside the cluster. @throws Error unless the status is 200 */
-export const visit = ({ clock, cluster }: Site, url: string): Promise<string> =>
+export const visit = ({ clock, cluster }: Playground, url: string): Promise<string> =>
   withTimeout(clock, TIMEOUT_MS, async (signal) => {
     const { hostname, port, pathname, search } = new URL(url);
     const late = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));

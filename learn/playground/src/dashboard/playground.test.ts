@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
 import { entriesOf, type FromWorker, type ToWorker } from "@flotilla/recording";
 import { LoggingSimulator } from "../nodes/logs.ts";
-import { leaderOfStore } from "../nodes/targets.ts";
+import { etcdLeader } from "../nodes/targets.ts";
 import { DEPLOYMENT } from "../testing/deployment.ts";
-import { answersOf } from "./handlers.ts";
+import { routeHandlers } from "./handlers.ts";
 import { serve } from "./messages.ts";
-import { Site } from "./site.ts";
+import { Playground } from "./playground.ts";
 import { streamTo } from "./stream.ts";
 import { openTerminal } from "./terminal.ts";
 
@@ -17,15 +17,15 @@ const TERMINAL = -1;
 /** A cluster with a dashboard client. Time only advances while a test waits. */
 function setUp() {
   const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
-  const site = new Site(simulator);
-  const answers = new Map<number, (answer: Extract<FromWorker, { kind: "answer" }>) => void>();
+  const playground = new Playground(simulator);
+  const handlers = new Map<number, (answer: Extract<FromWorker, { kind: "answer" }>) => void>();
   let screen = "";
   const sockets: Parameters<typeof serve>[0]["sockets"] = {
-    stream: (socket) => streamTo(socket, site.observation, async () => {}),
-    terminal: (socket, query) => openTerminal(site, socket, query),
+    stream: (socket) => streamTo(socket, playground.observation, async () => {}),
+    terminal: (socket, query) => openTerminal(playground, socket, query),
   };
-  const receive = serve({ answers: answersOf(site, () => 1), sockets }, (message) => {
-    if (message.kind === "answer") answers.get(message.id)!(message);
+  const receive = serve({ handlers: routeHandlers(playground, () => 1), sockets }, (message) => {
+    if (message.kind === "answer") handlers.get(message.id)!(message);
     else if (message.kind === "text" && message.id === TERMINAL) screen += message.text;
   });
   /** Types into a terminal, and waits until it shows something. */
@@ -35,17 +35,17 @@ function setUp() {
     await until(`${text} shows ${shown}`, () => shown.test(screen));
   };
   receive({ kind: "open", id: 0, path: "stream" });
-  site.start();
+  playground.start();
   const until = async (what: string, isSo: () => boolean, limit_ms = 30_000) => {
     for (let waited_ms = 0; !isSo(); waited_ms += STEP_MS) {
       assert.ok(waited_ms < limit_ms, `${what}: not after ${limit_ms} ms`);
       await simulator.run(STEP_MS, () => {});
     }
   };
-  const ask = async (method: string, path: string, body?: unknown) => {
+  const request = async (method: string, path: string, body?: unknown) => {
     let answer: Extract<FromWorker, { kind: "answer" }> | undefined;
-    const request: ToWorker = { kind: "request", id: answers.size + 1, method, path, ...(body ? { body: JSON.stringify(body) } : {}) };
-    answers.set(request.id, (found) => (answer = found));
+    const request: ToWorker = { kind: "request", id: handlers.size + 1, method, path, ...(body ? { body: JSON.stringify(body) } : {}) };
+    handlers.set(request.id, (found) => (answer = found));
     receive(request);
     await until(`${method} ${path} is answered`, () => answer !== undefined);
     return {
@@ -54,12 +54,12 @@ function setUp() {
     };
   };
   const entries = <T extends Parameters<typeof entriesOf>[1]>(type: T) =>
-    [...entriesOf(site.observation.live.table, type)].map(([, entry]) => entry);
+    [...entriesOf(playground.observation.live.table, type)].map(([, entry]) => entry);
   const ready = () => until("all nodes are ready", () => entries("machine").filter((machine) => machine.ready).length === 6);
   return {
-    site,
+    site: playground,
     until,
-    ask,
+    ask: request,
     entries,
     ready,
     type,
@@ -68,34 +68,34 @@ function setUp() {
 }
 
 test("a killed etcd leader is replaced, and its member rejoins", async () => {
-  const { site, until, ask, entries, ready } = setUp();
+  const { site: playground, until, ask: request, entries, ready } = setUp();
   await ready();
   await until(
     "the page shows that it runs",
     () => entries("cluster")[0]?.state === "running" && entries("cluster")[0]!.unknown.length === 0,
   );
-  const before = leaderOfStore(site.cluster)!;
-  const { body } = await ask("POST", "act", { action: "kill", target: "etcd-leader" });
+  const before = etcdLeader(playground.cluster)!;
+  const { body } = await request("POST", "act", { action: "kill", target: "etcd-leader" });
   assert.match(body.message, new RegExp(`^killed etcd-${before} `));
-  await until("another member leads", () => ![undefined, before].includes(leaderOfStore(site.cluster)), 5000);
+  await until("another member leads", () => ![undefined, before].includes(etcdLeader(playground.cluster)), 5000);
   await until("all members answer", () => entries("member").every(({ role }) => role !== "unreachable"), 5000);
 });
 
 test("the dashboard creates a Deployment, and its pods run", async () => {
-  const { until, ask, entries, ready } = setUp();
+  const { until, ask: request, entries, ready } = setUp();
   await ready();
-  const { body } = await ask("POST", "apply", { text: DEPLOYMENT });
+  const { body } = await request("POST", "apply", { text: DEPLOYMENT });
   assert.deepEqual(body, { done: { command: "kubectl apply --server-side -f FILE", message: "deployment.apps/web applied" } });
   await until("three pods run", () => entries("pod").filter(({ status, ready }) => status === "Running" && ready).length === 3);
-  const list = await ask("GET", "list?type=v1/pods&namespace=default");
+  const list = await request("GET", "list?type=v1/pods&namespace=default");
   assert.equal(list.body.done.rows.length, 3);
 });
 
 test("while a control plane node is partitioned, requests go to another one, and the dashboard sees their effects", async () => {
-  const { until, ask, entries, ready } = setUp();
+  const { until, ask: request, entries, ready } = setUp();
   await ready();
-  for (const other of ["cp2", "cp3"]) await ask("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });
-  const { body } = await ask("POST", "apply", { text: DEPLOYMENT });
+  for (const other of ["cp2", "cp3"]) await request("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });
+  const { body } = await request("POST", "apply", { text: DEPLOYMENT });
   assert.ok(body.done, JSON.stringify(body));
   await until("the page shows the Deployment", () => entries("workload").length === 1, 10_000);
   await until("the page knows everything", () => entries("cluster")[0]!.unknown.length === 0, 10_000);

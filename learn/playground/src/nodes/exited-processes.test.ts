@@ -11,18 +11,18 @@ setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
 test("exited processes leak no memory", async () => {
-  const { simulator, site } = openCluster({ scenario: {}, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
-  const { cluster } = site;
+  const { simulator, playground } = openCluster({ scenario: {}, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
+  const { cluster } = playground;
   await simulator.run(5000, () => {});
   const ended = new Map<string, WeakRef<object>>();
   for (const [machine, member] of cluster.members) {
     ended.set(`store on ${machine}`, new WeakRef(member.running!));
-    ended.set(`API server on ${machine}`, new WeakRef(site.servers.get(machine)!.process));
+    ended.set(`API server on ${machine}`, new WeakRef(playground.servers.get(machine)!.process));
   }
   // One at a time, so that each has been connected to processes that exited before it.
   for (const machine of cluster.machines)
-    for (const part of machine.parts) {
-      part.kill();
+    for (const process of machine.parts) {
+      process.kill();
       await simulator.run(1000, () => {});
     }
   await simulator.run(OVER_MS, () => {});

@@ -1,26 +1,26 @@
 import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
-import { Site } from "../dashboard/site.ts";
+import { Playground } from "../dashboard/playground.ts";
 import { LoggingSimulator } from "../nodes/logs.ts";
 
 const STARTED_MS = 12_000;
 const STEP_MS = 100;
 
 /** A playground cluster whose time only advances while the caller waits, and then as fast as possible. */
-export class StartedSite {
-  readonly site: Site;
+export class StartedPlayground {
+  readonly playground: Playground;
   private readonly simulator: LoggingSimulator;
 
-  private constructor(simulator: LoggingSimulator, site: Site) {
+  private constructor(simulator: LoggingSimulator, playground: Playground) {
     this.simulator = simulator;
-    this.site = site;
+    this.playground = playground;
   }
 
-  static async start(seed: number): Promise<StartedSite> {
+  static async start(seed: number): Promise<StartedPlayground> {
     const simulator = new LoggingSimulator(seed, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
-    const site = new Site(simulator);
-    site.start();
+    const playground = new Playground(simulator);
+    playground.start();
     await simulator.run(STARTED_MS, () => {});
-    return new StartedSite(simulator, site);
+    return new StartedPlayground(simulator, playground);
   }
 
   /** Advances time until the promise settles. Resolves to undefined on timeout. */

@@ -1,7 +1,7 @@
 import { CommandError } from "../errors.ts";
 
 /** A local path or a path in a pod. */
-export interface Place {
+export interface FileSpec {
   readonly pod?: string;
   readonly namespace?: string;
   readonly path: string;
@@ -11,7 +11,7 @@ const FORMAT = "filespec must match the canonical format: [[namespace/]pod:]file
 const withoutSlash = (path: string): string => (path === "/" ? path : path.replace(/\/$/, ""));
 
 /** Parses "FILE", "POD:FILE" or "NAMESPACE/POD:FILE". @throws CommandError */
-export function placeOf(text: string): Place {
+export function parseFileSpec(text: string): FileSpec {
   const colon = text.indexOf(":");
   if (colon < 0) return { path: withoutSlash(text) };
   const names = text.slice(0, colon).split("/");

@@ -3,20 +3,20 @@ import type { ApiClient } from "@flotilla/client";
 import { FaultLeases, pinTarget } from "@flotilla/control";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 import { Observer } from "@flotilla/dashboard-server/core.ts";
-import { FileTree, loadFolder } from "@flotilla/shell";
+import { FileTree, loadDirectory } from "@flotilla/shell";
 import { connectFromOutside, tokenOf } from "../components/access.ts";
 import type { RunningServer } from "../components/api-server.ts";
 import { BrowserCluster } from "../nodes/cluster.ts";
 import { prepareFault } from "../nodes/faults.ts";
 import type { LoggingSimulator } from "../nodes/logs.ts";
 import { findTarget } from "../nodes/targets.ts";
-import { laptopFiles } from "../terminal/host.ts";
+import { hostFiles } from "../terminal/host.ts";
 import { SimProcess } from "../virtual/process.ts";
-import { createAddOns } from "./addons.ts";
+import { createAddons } from "./addons.ts";
 import { collectors } from "./collectors.ts";
-import { httpPort } from "./http.ts";
+import { httpTransport } from "./http.ts";
 import { MemoryFiles } from "./memory-files.ts";
-import { breakAgain, type SavedCluster, type SavedLab, showSaved } from "./saved.ts";
+import { restoreFaults, type SavedCluster, type SavedLab, showSaved } from "./saved.ts";
 
 const USER = "admin";
 /** Most of the recording is compressed to a tenth of its size. */
@@ -24,7 +24,7 @@ const RECORDING_BYTES_MAX = 8 * 1024 * 1024;
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
 
 /** The simulated cluster together with the observer that feeds the dashboard. */
-export class Site implements AnyCluster {
+export class Playground implements AnyCluster {
   readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
   readonly state = { wanted: "running" } as const;
   readonly cluster: BrowserCluster;
@@ -33,7 +33,7 @@ export class Site implements AnyCluster {
   readonly clock: Clock;
   /** The running API servers, by node. */
   readonly servers = new Map<string, RunningServer>();
-  readonly http: ReturnType<typeof httpPort>;
+  readonly http: ReturnType<typeof httpTransport>;
   readonly token = tokenOf(USER);
   /** The files of the simulated host. */
   readonly home: FileTree;
@@ -54,12 +54,12 @@ export class Site implements AnyCluster {
     this.saved = saved;
     this.lab = () => saved?.lab;
     this.files = new MemoryFiles(saved?.recording);
-    this.home = saved ? new FileTree(loadFolder(saved.home)) : laptopFiles(this.token);
+    this.home = saved ? new FileTree(loadDirectory(saved.home)) : hostFiles(this.token);
     this.cluster = new BrowserCluster({ simulator, serving: (machine, server) => this.serving(machine, server), saved: saved?.machines });
     // The observer runs outside the nodes, so faults never affect it.
     const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
     const { clock, random } = process;
-    const ports: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
+    const deps: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
     this.clock = clock;
     const { servers, members } = this.cluster;
     const planes = [...members.keys()];
@@ -67,17 +67,17 @@ export class Site implements AnyCluster {
       const node = planes[index];
       return node !== undefined && this.isUsable(node);
     });
-    this.observation = new Observer({ ...ports, files: this.files.of, pace }, RECORDING_BYTES_MAX);
+    this.observation = new Observer({ ...deps, files: this.files.of, pace }, RECORDING_BYTES_MAX);
     const { live } = this.observation;
     this.faults = {
       leases: new FaultLeases({
-        ...ports,
+        ...deps,
         prepare: async (_id, fault) => prepareFault(this.cluster, live, fault),
         pinTarget: (fault) => pinTarget(fault, async (text) => findTarget(this.cluster, live, text)),
         save() {},
       }),
     };
-    this.http = httpPort(() => {
+    this.http = httpTransport(() => {
       const running = planes.filter((machine) => this.servers.get(machine)?.process.kind === "running");
       return this.servers.get(running.find((machine) => this.isUsable(machine)) ?? running[0] ?? "");
     });
@@ -92,18 +92,18 @@ export class Site implements AnyCluster {
    * such servers.
    */
   private isUsable(machine: string): boolean {
-    return this.servers.get(machine)?.process.kind === "running" && this.cluster.reachesMajority(machine);
+    return this.servers.get(machine)?.process.kind === "running" && this.cluster.hasQuorum(machine);
   }
 
   start(): void {
     this.cluster.start();
-    void createAddOns(this.clock, this.client);
+    void createAddons(this.clock, this.client);
     if (this.saved) showSaved(this.observation.live, this.saved);
     this.observation.start(
       (sources) => collectors(sources, this),
       () => this,
     );
-    if (this.saved) void breakAgain(this.faults.leases, this.saved, (problem) => this.simulator.note("page", problem));
+    if (this.saved) void restoreFaults(this.faults.leases, this.saved, (problem) => this.simulator.note("page", problem));
   }
 
   /** Registers an API server and reports users' write requests to the dashboard. Requests of the cluster's own components are left out. */
