@@ -117,7 +117,7 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
-        const outcome = await runAll(experiment, { ...deps, ...cluster, processors: hostCpus, print, signal: stopped.signal });
+        const outcome = await runAll(experiment, { ...deps, ...cluster, cpuStats: hostCpus, print, signal: stopped.signal });
         const seed = outcome.runs[0]?.seed ?? 0;
         const replay = `${config.command} ${file} --seed ${seed} --runs ${experiment.spec.runs}`;
         print(`${summary(outcome)}Report: ${writeReport(config.reports, outcome, replay, rfc3339(clock.now()))}\n`);

@@ -38,7 +38,7 @@ export interface InformerOptions<T> extends ReflectOptions {
   indexers?: Record<string, (object: Stored<T>) => string[]>;
 }
 
-/** Creates informers. Callers that ask for the same resource and filter share one. */
+/** Creates informers. Callers that request the same resource and filter share one. */
 export interface InformerFactory {
   informer<T>(type: ResourceType<T>, options?: InformerOptions<T>): Informer<T>;
   start(signal: AbortSignal): void;

@@ -54,8 +54,8 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
       { framework: { ...framework, random: deps.random }, preempts, deps: { ...deps, recorder: deps.recorder(schedulerName) } },
     ]),
   );
-  const parts = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
-  const scheduler = new Scheduler(parts, deps);
+  const components = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
+  const scheduler = new Scheduler(components, deps);
   const lists = new CacheSyncWaiter(deps, sources.required);
   watchCluster(sources, {
     cache,

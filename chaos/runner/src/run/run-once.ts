@@ -25,7 +25,7 @@ export interface RunDeps {
   control: Control;
   requests: RequestDeps;
   /** Measures the host's CPU load. */
-  processors: CpuStats;
+  cpuStats: CpuStats;
   /** Reports progress to the user. `at_ms` is on the monotonic clock. */
   progress: (text: string, at_ms: number) => void;
   /** Aborts when the user interrupts the run. */
@@ -62,7 +62,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const view = new ClusterView(deps);
   const etcdLeader = () => control.leader("etcd");
   const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: over.signal });
-  const load = new HostLoad(clock, deps.processors);
+  const load = new HostLoad(clock, deps.cpuStats);
   const context = () => readContext(deps, "default", watchedObjects(view));
   const { series } = probeRunner;
   const backoffOverrides: HeldFault[] = [];

@@ -73,7 +73,7 @@ export class SimulatedCluster {
       api,
       control: this.control(),
       requests: this.requests(),
-      processors: { cores: 1, runnable: () => 0 },
+      cpuStats: { cores: 1, runnable: () => 0 },
       print: () => {},
       signal: this.interrupt.signal,
     });

@@ -79,7 +79,7 @@ test("replicas fail over from a failed cluster, and don't move back when it reco
   const body = { spec: { rescheduleTriggeredAt: rfc3339(f.clock.now()) } };
   await f.api.patch(ResourceBindings, "web-deployment", { type: "merge", body }, { namespace: "default" });
   await f.run(5);
-  assert.deepEqual(f.replicas(), { madrid: 2, berlin: 2 }, "somebody has asked to divide them anew");
+  assert.deepEqual(f.replicas(), { madrid: 2, berlin: 2 }, "rescheduling was triggered");
   await f.end();
 });
 

@@ -49,7 +49,7 @@ export async function callUnary<Q, R>(
     // The next server is tried at once. Only after a full round over all servers do we wait.
     if (attempt % servers.size === 0 && attempt < attempts) await sleep(clock, backoff.next("call"), signal);
   }
-  throw apiError("ServiceUnavailable", `no API server answers: ${last}`);
+  throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
 }
 
 /** Returns the metadata that identifies the caller. */

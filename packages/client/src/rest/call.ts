@@ -69,7 +69,7 @@ export function failure(code: number, body: Uint8Array): ApiError {
   }
   const reason = (Object.entries(REASON_CODES).find(([, c]) => c === code)?.[0] ?? "InternalError") as StatusReason;
   const text = Buffer.from(body).toString("utf8").trim().slice(0, 200);
-  return apiError(reason, text === "" ? `the server answered ${code}` : text);
+  return apiError(reason, text === "" ? `the server responded with status ${code}` : text);
 }
 
 async function readAll(response: HttpResponse): Promise<Buffer> {

@@ -52,7 +52,7 @@ function send(base: URL, open: typeof http.request, connection: ConnectionOption
       },
       (response) => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
-    outgoing.on("timeout", () => outgoing.destroy(new Error(`no answer within ${request.timeout_ms} ms`)));
+    outgoing.on("timeout", () => outgoing.destroy(new Error(`no response within ${request.timeout_ms} ms`)));
     outgoing.on("error", reject);
     outgoing.end(request.body);
   });

@@ -48,7 +48,7 @@ async function world() {
       await c.api.patch(Nodes, node, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
       await c.run();
     },
-    told: (node: string) =>
+    reported: (node: string) =>
       c.api
         .all(Nodes)
         .find(({ metadata }) => metadata.name === node)
@@ -66,7 +66,7 @@ test("a volume follows its pods, but is not detached from a node that still has 
   await w.api.updateStatus(VolumeAttachments, { ...attachment!, status: { attached: true } });
   await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   assert.deepEqual(w.events(), ['a: SuccessfulAttachVolume AttachVolume.Attach succeeded for volume "v" ']);
-  assert.deepEqual(w.told("w1"), [`kubernetes.io/csi/${DRIVER}^h`]);
+  assert.deepEqual(w.reported("w1"), [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.pod("b", "w2");
   assert.deepEqual(w.where(), ["v on w1"]);
   assert.equal(w.events().at(-1), 'b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a');
@@ -75,7 +75,7 @@ test("a volume follows its pods, but is not detached from a node that still has 
   await w.uses("w1", []);
   await w.run();
   assert.deepEqual(w.where(), ["v on w2"]);
-  assert.deepEqual(w.told("w1"), undefined);
+  assert.deepEqual(w.reported("w1"), undefined);
   w.stop.abort();
 });
 

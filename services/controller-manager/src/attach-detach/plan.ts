@@ -49,7 +49,7 @@ export type AttachAction =
   | { kind: "wait" }
   | { kind: "detach"; attachment: Stored<VolumeAttachment> };
 
-/** Returns the name under which kubelets look for a VolumeAttachment. */
+/** Returns the name by which kubelets look up a VolumeAttachment. */
 const attachmentName = (handle: string, driver: string, node: string): string =>
   `csi-${createHash("sha256")
     .update(handle + driver + node)

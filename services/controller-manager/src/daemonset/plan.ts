@@ -73,7 +73,7 @@ function podsShouldBeOnNode(
   node: string,
   pods: Stored<Pod>[],
   fit: { shouldRun: boolean; shouldContinueRunning: boolean },
-  /** Tells new pods from old ones. Only set for updates with maxSurge. */
+  /** Distinguishes new pods from old ones. Only set for updates with maxSurge. */
   isNew: ((pod: Pod) => boolean) | undefined,
   plan: Omit<DaemonSetPlan, "status">,
 ): void {

@@ -163,7 +163,7 @@ test("objects of extension servers can own objects and be owned, even while thei
     extension: true,
   };
   const verbs = ["create", "delete", "get", "list", "patch", "watch"];
-  c.pages.read = async () => ({ resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs }] });
+  c.extensionServer.read = async () => ({ resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs }] });
   const available = (status: string) => ({ conditions: [{ type: "Available", status }] });
   const [service] = c.api.seed<any>(APIServices, {
     metadata: { name: "v1.wardle.example.com" },

@@ -19,7 +19,7 @@ const labels = { app: "web" };
 async function world(spec: object, replicas = 2) {
   const c = startControllers([startAutoscalerController]);
   let cpu = "50m";
-  const answers = new Map<string, unknown>();
+  const results = new Map<string, unknown>();
   const started = rfc3339(c.clock.now() - 3_600_000);
   const status = { phase: "Running", startTime: started, conditions: [{ type: "Ready", status: "True", lastTransitionTime: started }] };
   const containers = [{ name: "a", image: "i", resources: { requests: { cpu: "100m" } } }];
@@ -33,9 +33,9 @@ async function world(spec: object, replicas = 2) {
     for (const pod of pods.slice(size)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
     await c.api.updateStatus(Deployments, { ...web(), status: { replicas: size } } as Deployment);
   };
-  c.pages.read = (path) => {
+  c.extensionServer.read = (path) => {
     const [where] = path.split("?");
-    if (answers.has(where!)) return answers.get(where!);
+    if (results.has(where!)) return results.get(where!);
     if (!where!.startsWith("/apis/metrics.k8s.io/") || cpu === "")
       throw apiError("NotFound", "the server could not find the requested resource");
     const measured = { timestamp: rfc3339(c.clock.now()), window: "15s", containers: [{ name: "a", usage: { cpu, memory: "1Mi" } }] };
@@ -66,7 +66,7 @@ async function world(spec: object, replicas = 2) {
   const use = (next: string) => {
     cpu = next;
   };
-  return { ...c, look: reconcile, hpa, conditions, events, size, use, answers };
+  return { ...c, look: reconcile, hpa, conditions, events, size, use, answers: results };
 }
 
 test("the target scales up with the load immediately, and scales down after five minutes", async () => {

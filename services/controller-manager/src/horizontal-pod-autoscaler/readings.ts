@@ -69,5 +69,5 @@ function highestRecommendation(
   return { ...recommendation, statuses };
 }
 
-const highest = (answers: MetricResult[]): MetricResult | undefined =>
-  answers.reduce<MetricResult | undefined>((best, result) => (!best || result.replicas > best.replicas ? result : best), undefined);
+const highest = (results: MetricResult[]): MetricResult | undefined =>
+  results.reduce<MetricResult | undefined>((best, result) => (!best || result.replicas > best.replicas ? result : best), undefined);

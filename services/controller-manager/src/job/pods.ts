@@ -56,8 +56,8 @@ function containersFinishedAt_ms({ spec, status }: Pod): number | undefined {
     ...(status?.containerStatuses ?? []),
     ...(status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.has(name)),
   ];
-  const ends = longRunning.map(({ state }) => state?.terminated?.finishedAt);
-  return ends.length === 0 || !ends.every((end): end is string => Boolean(end))
+  const finishTimes = longRunning.map(({ state }) => state?.terminated?.finishedAt);
+  return finishTimes.length === 0 || !finishTimes.every((time): time is string => Boolean(time))
     ? undefined
-    : Math.max(...ends.map((end) => Date.parse(end)));
+    : Math.max(...finishTimes.map((time) => Date.parse(time)));
 }

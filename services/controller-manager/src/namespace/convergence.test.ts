@@ -46,7 +46,7 @@ const apiService = (available: boolean) => ({
 function world(random: Random) {
   const c = startControllers([startNamespaceController]);
   // The extension server reports that it has no resources.
-  c.pages.read = async () => ({ resources: [] });
+  c.extensionServer.read = async () => ({ resources: [] });
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   c.api.seed<any>(APIServices, apiService(true));
@@ -155,7 +155,7 @@ function world(random: Random) {
     },
     second: async () => {
       const other = startControllers([startNamespaceController], {}, c);
-      other.pages.read = c.pages.read;
+      other.pages.read = c.extensionServer.read;
       await c.run(pick(100, 2_000));
       other.stop.abort();
     },

@@ -70,7 +70,7 @@ function discovery(path: string): unknown {
 for (const collections of [true, false]) {
   test(`a namespace is deleted with its objects of extension servers, ${collections ? "all at once" : "one by one"}`, async () => {
     const c = startControllers([startNamespaceController]);
-    c.pages.read = async (path) => discovery(path);
+    c.extensionServer.read = async (path) => discovery(path);
     const refuse = () => {
       if (!collections) throw apiError("MethodNotAllowed", "no collections here");
     };
@@ -93,12 +93,12 @@ for (const collections of [true, false]) {
 
 test("an available server that does not list its kinds blocks the namespace", async () => {
   const c = startControllers([startNamespaceController]);
-  c.pages.read = () => Promise.reject(apiError("ServiceUnavailable", "service unavailable"));
+  c.extensionServer.read = () => Promise.reject(apiError("ServiceUnavailable", "service unavailable"));
   c.api.seed(APIServices, apiService(true));
   c.api.seed(Namespaces, terminating());
   await c.run(5_000);
   assert.match(problems(c.api.all(Namespaces)[0])[0]!, /^DiscoveryFailed: /);
-  c.pages.read = async (path) => discovery(path);
+  c.extensionServer.read = async (path) => discovery(path);
   await c.run(20_000);
   assert.deepEqual(c.api.all(Namespaces)[0]?.spec?.finalizers ?? [], []);
   c.stop.abort();

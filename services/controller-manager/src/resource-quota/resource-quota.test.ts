@@ -130,7 +130,7 @@ test("a kind that can't be read keeps its count, and the others are still update
   const Flunders: ResourceType<KubeObject> = { group: "w.io", version: "v1", resource: "flunders", kind: "Flunder", namespaced: true };
   const name = "count/flunders.w.io";
   const c = startControllers([startResourceQuotaController]);
-  c.pages.read = async () => ({
+  c.extensionServer.read = async () => ({
     resources: [{ name: "flunders", kind: "Flunder", namespaced: true, verbs: ["delete", "list", "watch"] }],
   });
   const repair = c.api.react("list", "flunders", () => {

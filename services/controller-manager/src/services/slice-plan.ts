@@ -19,7 +19,7 @@ const ENDPOINTS_PER_SLICE = 100;
 
 /**
  * Plans as few writes as possible to make the slices match `groups`, like upstream's reconciler. Slices keep their existing
- * endpoints. New endpoints go first into slices that change anyway, then into those with room, then into new slices.
+ * endpoints. New endpoints go first into slices that change anyway, then into those that aren't full, then into new slices.
  * @param base metadata for new slices. If it has annotations, the existing slices get them, too.
  */
 export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {

@@ -21,10 +21,10 @@ export function startControllers(
   const stop = new AbortController();
   const informers = createInformerFactory({ client: api, clock, random, log: silentLogger });
   /** Returns responses of extension servers, such as metrics. Tests replace this function. */
-  const pages = { read: (path: string): unknown => Promise.reject(apiError("NotFound", `nothing at ${path}`)) };
+  const extensionServer = { read: (path: string): unknown => Promise.reject(apiError("NotFound", `nothing at ${path}`)) };
   const context: ControllerContext = {
     client: api,
-    readPath: async <R>(path: string) => (await pages.read(path)) as R,
+    readPath: async <R>(path: string) => (await extensionServer.read(path)) as R,
     informers,
     clock,
     random,
@@ -39,5 +39,5 @@ export function startControllers(
   const run = async (delta_ms = 50) => {
     for (let i = 0; i < 10; i++) await clock.advanceAsync(delta_ms / 10);
   };
-  return { clock, api, context, pages, run, stop };
+  return { clock, api, context, extensionServer, run, stop };
 }

@@ -62,7 +62,7 @@ test("a device that is being attached isn't released because of a transient API 
   const get = s.api.get;
   s.api.get = async () => {
     s.api.get = get; // the next call works again
-    throw apiError("ServiceUnavailable", "no API server answers");
+    throw apiError("ServiceUnavailable", "no API server is available");
   };
   await s.pass(12_000);
   assert.equal(s.claim().status!.allocation!.allocationTimestamp, allocated);
