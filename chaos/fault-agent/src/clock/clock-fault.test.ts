@@ -23,11 +23,11 @@ function start(t: TestContext, command: string, ...args: string[]) {
   /** Resolves to the skew of each reading in seconds. On a busy host a response may be late, which makes it meaningless. */
   const errors = async () => {
     for (;;) {
-      const asked_ms = Date.now();
+      const sent_ms = Date.now();
       child.stdin!.write("\n");
       const [line] = (await once(lines, "line")) as [string];
       const now_ms = Date.now();
-      if (now_ms - asked_ms < LATE_MS) return line.split(" ").map((time) => Number(time) - now_ms / 1000);
+      if (now_ms - sent_ms < LATE_MS) return line.split(" ").map((time) => Number(time) - now_ms / 1000);
     }
   };
   return { child, errors, offBy: async () => Math.round((await errors())[0]!) || 0 };

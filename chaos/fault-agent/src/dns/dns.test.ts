@@ -6,7 +6,7 @@ import { readQuery, responseFrame } from "./packet.ts";
 import { faultyResponder } from "./responder.ts";
 
 const question = (name: string, type: "A" | "AAAA" | "SRV" = "A") => encode({ type: "query", id: 7, questions: [{ name, type }] });
-const ask = (fault: { random: boolean; patterns: string[] }, ...query: Parameters<typeof question>) => {
+const send = (fault: { random: boolean; patterns: string[] }, ...query: Parameters<typeof question>) => {
   const answer = faultyResponder({ pod: undefined, ...fault }, seededRandom(1))(question(...query));
   return answer && decode(answer);
 };
@@ -14,17 +14,17 @@ const ask = (fault: { random: boolean; patterns: string[] }, ...query: Parameter
 test("only names that match a pattern get an error", () => {
   const fault = { random: false, patterns: ["google.com", "chaos-mesh.*", "github.?om"] };
   for (const name of ["google.com", "chaos-mesh.org", "github.com", "GitHub.com"]) {
-    assert.equal((ask(fault, name) as { rcode?: string } | undefined)?.rcode, "SERVFAIL", name);
+    assert.equal((send(fault, name) as { rcode?: string } | undefined)?.rcode, "SERVFAIL", name);
   }
-  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"]) assert.equal(ask(fault, name), undefined);
-  assert.notEqual(ask({ random: false, patterns: [] }, "anything"), undefined);
+  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"]) assert.equal(send(fault, name), undefined);
+  assert.notEqual(send({ random: false, patterns: [] }, "anything"), undefined);
 });
 
 test("random answers have the requested address family", () => {
   const fault = { random: true, patterns: [] };
-  assert.match((ask(fault, "a")!.answers![0] as { data: string }).data, /^(\d{1,3}\.){3}\d{1,3}$/);
-  assert.match((ask(fault, "a", "AAAA")!.answers![0] as { data: string }).data, /:/);
-  assert.deepEqual(ask(fault, "a", "SRV")!.answers, []);
+  assert.match((send(fault, "a")!.answers![0] as { data: string }).data, /^(\d{1,3}\.){3}\d{1,3}$/);
+  assert.match((send(fault, "a", "AAAA")!.answers![0] as { data: string }).data, /:/);
+  assert.deepEqual(send(fault, "a", "SRV")!.answers, []);
 });
 
 test("the response appears to come from the queried server", () => {

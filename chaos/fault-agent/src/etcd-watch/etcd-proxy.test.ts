@@ -37,9 +37,9 @@ test("watch responses are dropped, and everything else passes through, including
   let answers = 0;
   const count = () => void (answers += 1);
   client.stream(WatchService.watch, count, () => {}).write(WatchRequest.create({}));
-  const ask = (bytes: number) => client.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }));
-  while (proxy.held === 0) await ask(1);
-  assert.equal((await ask(100_000)).count, 100_000);
+  const send = (bytes: number) => client.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }));
+  while (proxy.held === 0) await send(1);
+  assert.equal((await send(100_000)).count, 100_000);
   const refused = client.call(KVService.compact, { revision: 1, physical: false });
   await assert.rejects(refused, (error: RpcError) => error.code === Code.OUT_OF_RANGE);
   assert.equal(answers, 0);

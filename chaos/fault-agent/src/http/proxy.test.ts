@@ -56,7 +56,7 @@ async function behind(
   }
 }
 
-const ask = async (url: string, init?: RequestInit) => {
+const send = async (url: string, init?: RequestInit) => {
   const response = await fetch(url, init);
   return { status: response.status, headers: response.headers, body: await response.text() };
 };
@@ -72,9 +72,9 @@ test("matching requests are modified, and others pass through unchanged", async 
   };
   const patch = { ...CHANGE, headers: [{ name: "X-Extra", value: "1" }], body: '{"y":null,"z":3}', hasBody: true };
   await behind({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
-    const changed = JSON.parse((await ask(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body);
+    const changed = JSON.parse((await send(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body);
     assert.deepEqual(changed, { method: "PUT", url: "/new?a=2&b=1", extra: "1", body: '{"x":1,"z":3}' });
-    const same = JSON.parse((await ask(`${url}/other`, { method: "POST", body: "old" })).body);
+    const same = JSON.parse((await send(`${url}/other`, { method: "POST", body: "old" })).body);
     assert.deepEqual(same, { method: "POST", url: "/other", body: "old" });
     assert.equal(applied.hits, 1);
   });
@@ -83,10 +83,10 @@ test("matching requests are modified, and others pass through unchanged", async 
 test("responses get another code and body, if they match", async () => {
   const replace = { ...CHANGE, code: 503, body: btoa("broken"), hasBody: true };
   await behind({ responses: true, code: 200, responseHeaders: { "X-App": "yes" }, replace }, async (url) => {
-    const { status, body, headers } = await ask(url);
+    const { status, body, headers } = await send(url);
     assert.deepEqual([status, body, headers.get("x-app")], [503, "broken", "yes"]);
   });
-  await behind({ responses: true, code: 404, replace }, async (url) => assert.equal((await ask(url)).status, 200));
+  await behind({ responses: true, code: 404, replace }, async (url) => assert.equal((await send(url)).status, 200));
 });
 
 test("several faults on one port all apply, and are healed independently", async () => {
@@ -94,20 +94,20 @@ test("several faults on one port all apply, and are healed independently", async
   await behind(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
     proxy.add({ ...FAULT, ...patching('{"second":2}') });
     const abort = proxy.add({ ...FAULT, path: "/abort", abort: true });
-    assert.deepEqual(JSON.parse((await ask(url)).body), { method: "GET", body: "", first: 1, second: 2 });
+    assert.deepEqual(JSON.parse((await send(url)).body), { method: "GET", body: "", first: 1, second: 2 });
     proxy.remove(first);
-    assert.deepEqual(JSON.parse((await ask(url)).body), { method: "GET", url: "/", body: "", second: 2 });
-    await assert.rejects(ask(`${url}/abort`));
+    assert.deepEqual(JSON.parse((await send(url)).body), { method: "GET", url: "/", body: "", second: 2 });
+    await assert.rejects(send(`${url}/abort`));
     proxy.remove(abort);
-    assert.equal((await ask(`${url}/abort`)).status, 200);
+    assert.equal((await send(`${url}/abort`)).status, 200);
   });
 });
 
 test("requests are aborted or delayed", async () => {
-  await behind({ abort: true }, async (url) => assert.rejects(ask(url)));
+  await behind({ abort: true }, async (url) => assert.rejects(send(url)));
   await behind({ delayMs: 100 }, async (url) => {
     const start_ms = systemClock.monotonic();
-    await ask(url);
+    await send(url);
     assert.ok(systemClock.monotonic() - start_ms >= 95);
   });
 });
@@ -136,7 +136,7 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
   const app = createTlsServer(issue(inner, server, env), (_, response) => response.end("secret")).listen(0, "127.0.0.1");
   await once(app, "listening");
   const fault = { ...FAULT, port: (app.address() as AddressInfo).port, responses: true, replace: { ...CHANGE, code: 503 } };
-  const askThrough = async (ca: string) => {
+  const sendThrough = async (ca: string) => {
     const proxy = new HttpProxy(fault.port, systemClock, { ...issue(front, server, env), ca });
     proxy.add(fault);
     proxy.server.listen(0, "127.0.0.1");
@@ -151,8 +151,8 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     app.close();
     app.closeAllConnections();
   });
-  assert.deepEqual(await askThrough(inner.cert), [503, "secret"]);
-  const [code, why] = await askThrough(front.cert);
+  assert.deepEqual(await sendThrough(inner.cert), [503, "secret"]);
+  const [code, why] = await sendThrough(front.cert);
   assert.equal(code, 502);
   assert.match(String(why), /unable to verify/);
 });

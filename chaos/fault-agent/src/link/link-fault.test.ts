@@ -23,7 +23,7 @@ test("an established connection is delayed during the fault, and the network is 
   const [a, b] = await networks.create();
   await networks.program(b, SERVER);
   const client = await networks.program(a, CLIENT);
-  const ask = async () => {
+  const send = async () => {
     client.stdin!.write("\n");
     return Number(String((await once(client.stdout!, "data"))[0]));
   };
@@ -31,9 +31,9 @@ test("an established connection is delayed during the fault, and the network is 
   const fault = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 300, jitterMs: 0, packets: undefined };
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
   const running = await startLinkFault(deps, { interfaces, fault });
-  assert.ok((await ask()) >= 299);
+  assert.ok((await send()) >= 299);
   assert.ok(running.effect().hits > 0);
   await running.stop();
-  await eventually("the connection is as fast as before", async () => (await ask()) < 299);
+  await eventually("the connection is as fast as before", async () => (await send()) < 299);
   assert.equal(networks.run(a, "nft", "list", "ruleset"), "");
 });

@@ -51,7 +51,7 @@ beforeEach(() => {
 const open = (path: string) =>
   new WebSocket(`ws://127.0.0.1:${proxy.port}${path}`, { headers: { ...COOKIE, host: "math-ana.class.example.com" } });
 
-function ask(path: string, headers: object = {}, method = "GET", host = "math-ana.class.example.com") {
+function send(path: string, headers: object = {}, method = "GET", host = "math-ana.class.example.com") {
   return new Promise<{ code: number; headers: IncomingHttpHeaders; body: string }>((resolve, reject) => {
     const options = { port: proxy.port, path, method, headers: { host, ...headers } };
     const request = httpRequest(options, async (response) => {
@@ -63,9 +63,9 @@ function ask(path: string, headers: object = {}, method = "GET", host = "math-an
 }
 
 test("requests are proxied to the student's dashboard with the original Host header", async () => {
-  const { code, headers, body } = await ask("/secret/table?at=1", COOKIE);
+  const { code, headers, body } = await send("/secret/table?at=1", COOKIE);
   assert.deepEqual([code, headers["x-host"], body], [201, "math-ana.class.example.com", "GET /secret/table?at=1"]);
-  assert.equal((await ask("/", {}, "GET", "other.class.example.com")).code, 404);
+  assert.equal((await send("/", {}, "GET", "other.class.example.com")).code, 404);
 });
 
 test("only user activity counts as use", async () => {
@@ -74,23 +74,23 @@ test("only user activity counts as use", async () => {
     ["/secret/table", COOKIE],
     ["/secret/act", {}, "POST"],
   ] as const)
-    await ask(path, headers, method);
+    await send(path, headers, method);
   assert.deepEqual(used, []);
   for (const [path, headers, method] of [
     ["/?token=x", HTML],
     ["/secret/", { ...HTML, ...COOKIE }],
     ["/secret/act", COOKIE, "POST"],
   ] as const)
-    await ask(path, headers, method);
+    await send(path, headers, method);
   assert.equal(used.length, 3);
 });
 
 test("a visit to a paused cluster resumes it and gets a page that refreshes itself", async () => {
   isRunning = false;
-  const visit = await ask("/?token=x", HTML);
+  const visit = await send("/?token=x", HTML);
   assert.deepEqual([visit.code, used], [503, ["math-ana"]]);
   assert.match(visit.body, /http-equiv="refresh"/);
-  const part = await ask("/secret/table", COOKIE);
+  const part = await send("/secret/table", COOKIE);
   assert.deepEqual([part.code, part.headers["content-type"]], [503, "text/plain; charset=utf-8"]);
 });
 
@@ -109,8 +109,8 @@ test("WebSockets are proxied, and keystrokes in a terminal count as use", async 
 });
 
 test("a wrong token or cookie neither resumes a cluster nor reaches it", async () => {
-  assert.equal((await ask("/?token=wrong", HTML)).code, 401);
-  assert.equal((await ask("/secret/", { ...HTML, cookie: "flotilla=wrong" })).code, 401);
+  assert.equal((await send("/?token=wrong", HTML)).code, 401);
+  assert.equal((await send("/secret/", { ...HTML, cookie: "flotilla=wrong" })).code, 401);
   assert.deepEqual(used, []);
 });
 
@@ -123,14 +123,14 @@ test("a revoked link stops working at once, also on open WebSockets", async () =
   socket.send("ls");
   await once(socket, "close");
   assert.deepEqual([heard, used], [["hello"], []]);
-  assert.equal((await ask("/?token=x", HTML)).code, 401);
-  assert.equal((await ask("/secret/", COOKIE)).code, 401);
+  assert.equal((await send("/?token=x", HTML)).code, 401);
+  assert.equal((await send("/secret/", COOKIE)).code, 401);
   assert.match((await once(open("/secret/terminal"), "error"))[0].message, /401/);
-  assert.equal((await ask("/?token=y", HTML)).code, 201);
+  assert.equal((await send("/?token=y", HTML)).code, 201);
 });
 
 test("pods with an IPv6 address are reached", async (t) => {
   if (!Object.values(networkInterfaces()).some((list) => list?.some(({ family }) => family === "IPv6"))) return t.skip("no IPv6");
   address = "[::ffff:127.0.0.1]";
-  assert.equal((await ask("/secret/table", COOKIE)).code, 201);
+  assert.equal((await send("/secret/table", COOKIE)).code, 201);
 });

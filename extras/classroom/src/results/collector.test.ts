@@ -24,18 +24,18 @@ test("results of running clusters are saved, and those of other clusters are ret
     const { objects } = clusterRenderer(TEMPLATE, KEY, classroom([student]))(student);
     client.seed(StatefulSets, objects.find(({ kind }) => kind === "StatefulSet") as StatefulSet);
   }
-  const asked: string[][] = [];
+  const requests: string[][] = [];
   const rows = [{ number: "01", name: "parts", done: 4, steps: 4 }] as LabRow[];
-  const ask = async (server: string, token: string, student: string): Promise<LabResults> => {
-    asked.push([server, token, student]);
+  const fetchResults = async (server: string, token: string, student: string): Promise<LabResults> => {
+    requests.push([server, token, student]);
     if (student === "eva") throw new Error("it doesn't answer");
     return { classroom: { student, labs: rows }, results: "{}" };
   };
   const locator = { serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`) } as unknown as ClusterLocator;
-  const collecting = new ResultsCollector({ ...deps, informers, locator, fetchResults: ask }, NAMESPACE, KEY).run(stop.signal);
+  const collecting = new ResultsCollector({ ...deps, informers, locator, fetchResults }, NAMESPACE, KEY).run(stop.signal);
   informers.start(stop.signal);
   await clock.advanceAsync(130_000);
-  assert.deepEqual(asked[0], ["math-ana:7069", dashboardToken(KEY, "math-ana"), "ana"]);
+  assert.deepEqual(requests[0], ["math-ana:7069", dashboardToken(KEY, "math-ana"), "ana"]);
   const kept = client.all(ConfigMaps);
   assert.deepEqual(
     kept.map(({ metadata }) => metadata.name),

@@ -97,8 +97,8 @@ test("an instance can be created with a name, a zone and a type", async (t) => {
 
 test("the API requires its token, and rejects unknown paths", async (t) => {
   const { url, client } = await startCloud(t);
-  const answer = await fetch(`${url}/v1/instances`);
-  assert.deepEqual([answer.status, ((await answer.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
+  const response = await fetch(`${url}/v1/instances`);
+  assert.deepEqual([response.status, ((await response.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
   const stranger = new CloudClient({ url, token: "wrong" });
   t.after(() => stranger.close());
   await assert.rejects(stranger.list("instances"), refused("Unauthorized", /token/));
@@ -180,26 +180,26 @@ test("pod CIDRs are routed to their instance", async (t) => {
 
 test("an autoscaler resizes a node group over externalgrpc", async (t) => {
   const { autoscaler, client, machines } = await startCloud(t);
-  const ask = autoscaler.call.bind(autoscaler);
+  const call = autoscaler.call.bind(autoscaler);
   assert.deepEqual(
-    (await ask(CloudProviderService.nodeGroups, {})).nodeGroups.map(({ id, minSize, maxSize }) => [id, minSize, maxSize]),
+    (await call(CloudProviderService.nodeGroups, {})).nodeGroups.map(({ id, minSize, maxSize }) => [id, minSize, maxSize]),
     [["pool", 0, 2]],
   );
-  await ask(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 2 });
+  await call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 2 });
   await eventually("two more machines", async () => (machines.all.length === 5 ? true : undefined));
   const members = (await client.list("instances")).filter(({ group }) => group === "pool");
   assert.deepEqual(members.map(({ zone }) => zone).sort(), ["a", "b"]);
-  const { instances } = await ask(CloudProviderService.nodeGroupNodes, { id: "pool" });
+  const { instances } = await call(CloudProviderService.nodeGroupNodes, { id: "pool" });
   assert.deepEqual(instances.map(({ id }) => id).sort(), members.map(providerIdOf).sort());
   const node = { providerID: providerIdOf(members[0]!), name: members[0]!.name, labels: {}, annotations: {} };
-  assert.equal((await ask(CloudProviderService.nodeGroupForNode, { node })).nodeGroup!.id, "pool");
+  assert.equal((await call(CloudProviderService.nodeGroupForNode, { node })).nodeGroup!.id, "pool");
   const other = { providerID: "", name: "w1", labels: {}, annotations: {} };
-  assert.equal((await ask(CloudProviderService.nodeGroupForNode, { node: other })).nodeGroup!.id, "");
+  assert.equal((await call(CloudProviderService.nodeGroupForNode, { node: other })).nodeGroup!.id, "");
   await assert.rejects(
-    ask(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 1 }),
+    call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 1 }),
     (error) => error instanceof RpcError && error.code === Code.INVALID_ARGUMENT && /0 to 2 instances, and not 3/.test(error.message),
   );
-  await ask(CloudProviderService.nodeGroupDeleteNodes, { id: "pool", nodes: [node] });
-  assert.equal((await ask(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize, 1);
+  await call(CloudProviderService.nodeGroupDeleteNodes, { id: "pool", nodes: [node] });
+  assert.equal((await call(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize, 1);
   assert.equal(machines.all.length, 4);
 });
