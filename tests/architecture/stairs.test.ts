@@ -56,7 +56,7 @@ interface Arrow {
 }
 
 /**
- * Converts a file's imports to arrows between folders. If `src/http/front.ts` imports `src/request/call.ts`, there is an arrow
+ * Converts a file's imports to arrows between folders. If `src/http/handler.ts` imports `src/request/call.ts`, there is an arrow
  * from `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
  */
 function arrowsOf({ path, room, text }: Source): Arrow[] {

@@ -6,13 +6,13 @@ import { FileReload } from "./file-reload.ts";
 test("changed files are applied if they are consistent; an error is reported once and the old contents stay in use", async () => {
   const files: Record<string, string> = { cert: "1", key: "1" };
   const clock = new FakeClock();
-  const said: string[] = [];
+  const reported: string[] = [];
   const user = {
     use([cert, key]: readonly string[]) {
       if (cert !== key) throw new Error(`${cert} is not of ${key}`);
-      said.push(`use ${cert}`);
+      reported.push(`use ${cert}`);
     },
-    refused: (message: string) => void said.push(message),
+    onError: (message: string) => void reported.push(message),
   };
   const read = async (path: string) => files[path] ?? Promise.reject(new Error(`no ${path}`));
   const reload = new FileReload(clock, ["cert", "key"], ["1", "1"], user, read);
@@ -23,7 +23,7 @@ test("changed files are applied if they are consistent; an error is reported onc
       clock.advance(1_000);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    return said.splice(0);
+    return reported.splice(0);
   };
   reload.start();
   assert.deepEqual(await become("1", "1"), []);

@@ -11,7 +11,7 @@ export interface FileReloadHandler {
    */
   use(texts: readonly string[]): void;
   /** Reports why a change has no effect: a file can't be read, or `use` has thrown. The same reason is reported once. */
-  refused(message: string): void;
+  onError(message: string): void;
 }
 
 /** Polls files every two seconds and passes on changed contents, so that a change needs no restart. */
@@ -54,7 +54,7 @@ export class FileReload {
       this.used = texts;
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.lastError) this.handler.refused(message);
+      if (message !== this.lastError) this.handler.onError(message);
       this.lastError = message;
     }
   }

@@ -13,7 +13,7 @@ const LIMIT_MS = 60_000;
 const PAUSE_MS = 100;
 
 /** The runtime of the playground's simulated nodes. */
-const SIMULATED = "pretended";
+const SIMULATED = "simulated";
 
 /** Marks the namespaces that labs have created. No others are deleted. */
 const MANAGED_BY = { label: "app.kubernetes.io/managed-by", value: "flotilla-lab" };

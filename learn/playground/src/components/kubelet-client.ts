@@ -13,12 +13,12 @@ import type { KubeletLookup, KubeletServer } from "./kubelet/kubelet-server.ts";
 /** The API server's kubelet client on the simulated network. */
 export class SimulatedKubeletClient extends KubeletClient {
   private readonly process: SimProcess;
-  private readonly ports: KubeletLookup;
+  private readonly findKubelet: KubeletLookup;
 
   constructor(process: SimProcess, findKubelet: KubeletLookup, store: EtcdStore, config: KubeletConfig) {
     super(store, config);
     this.process = process;
-    this.ports = findKubelet;
+    this.findKubelet = findKubelet;
   }
 
   override async request(node: string, { path, signal }: KubeletRequest): Promise<IncomingMessage> {
@@ -81,7 +81,7 @@ export class SimulatedKubeletClient extends KubeletClient {
   /** @throws ApiError if no kubelet runs there */
   private find(node: string, verb: string, path: string): KubeletServer {
     const { host, port } = this.addressOf(node);
-    const found = this.ports(host);
+    const found = this.findKubelet(host);
     if (found && found.process.kind !== "ended") return found;
     const url = `https://${host}:${port}${path}`;
     throw apiError("InternalError", `${verb} "${url}": dial tcp ${host}:${port}: connect: connection refused`);

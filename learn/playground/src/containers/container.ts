@@ -174,7 +174,7 @@ export class Container {
           if (!server.http) throw new NetworkError("Connection reset by peer");
           return server.http({ method, path, headers, body }, client);
         }),
-      words: async (host, port, words) =>
+      command: async (host, port, words) =>
         reach(host, port, (server, client) => {
           if (!server.command) throw new NetworkError("Connection reset by peer");
           return server.command(words, client);
@@ -185,13 +185,13 @@ export class Container {
         const { hostname, port } = new URL(target);
         return this.options.network.dial(this.options.endpoint, resolve(hostname)[0], Number(port), events);
       },
-      needs: (process, memory_bytes) => {
+      setMemory: (process, memory_bytes) => {
         this.memory.set(process, memory_bytes);
         if (this.memory_bytes <= this.memoryLimit_bytes) return;
         this.isOutOfMemory = true;
         this.kill();
       },
-      computes: (process, cores) => void this.computing.set(process, cores),
+      setCpu: (process, cores) => void this.computing.set(process, cores),
     };
   }
 }

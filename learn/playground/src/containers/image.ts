@@ -17,15 +17,15 @@ export interface ContainerApi {
   /** @throws NetworkError if nothing listens on the port */
   connect(host: string, port: number): Promise<void>;
   /** Sends a command such as GET to a server like Redis. @throws NetworkError */
-  words(host: string, port: number, words: readonly string[]): Promise<string>;
+  command(host: string, port: number, words: readonly string[]): Promise<string>;
   /** Opens connections for gRPC calls. */
   readonly dial: Dial;
   /** The network underneath the pod network, for programs that run real components. */
   readonly components: SimNetwork;
   /** Sets a process's memory usage. A container that exceeds its limit is OOM-killed. */
-  needs(process: Process, memory_bytes: number): void;
+  setMemory(process: Process, memory_bytes: number): void;
   /** Sets a process's CPU usage. */
-  computes(process: Process, cores: number): void;
+  setCpu(process: Process, cores: number): void;
 }
 
 /** A program that uses the network or reports its resource usage. */

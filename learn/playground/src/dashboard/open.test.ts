@@ -25,7 +25,7 @@ async function until(what: string, { simulator }: Opened, isSo: () => boolean): 
   }
 }
 
-async function ask<T>(opened: Opened, request: string, body?: unknown, query = ""): Promise<T> {
+async function send<T>(opened: Opened, request: string, body?: unknown, query = ""): Promise<T> {
   let found: { is: T } | undefined;
   void opened.handlers[request]!(new URLSearchParams(query), body, "").then((is) => (found = { is: is as T }));
   await until(`${request} is answered`, opened, () => found !== undefined);
@@ -43,10 +43,10 @@ test("a scenario injects its faults, and a link made from the resulting state re
       `{ objects: [${JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } })}], steps: [stop cp3, after 2s cut worker1 worker2 for 600s] }`,
     ),
   );
-  await ask(first, "POST apply", { text: DEPLOYMENT });
+  await send(first, "POST apply", { text: DEPLOYMENT });
   await until("all is broken", first, () => entries(first, "fault").size === 1);
   await until("three pods run", first, () => runningPods(first) === 3);
-  const scenario = await readScenario(await ask(first, "POST scenario", { question: "Why?" }));
+  const scenario = await readScenario(await send(first, "POST scenario", { question: "Why?" }));
   assert.equal(scenario.question, "Why?");
   assert.deepEqual(scenario.steps, ["cut worker1 worker2", "stop cp3"]);
   assert.deepEqual(
@@ -73,10 +73,10 @@ test("a scenario that the API server rejects reports the reason", async () => {
 test("a saved cluster resumes with its pods, leaders, failed nodes and recording", async () => {
   const before = open({});
   await until("it runs", before, () => entries(before, "cluster").get("cluster/in-your-browser")?.state === "running");
-  await ask(before, "POST apply", { text: DEPLOYMENT });
+  await send(before, "POST apply", { text: DEPLOYMENT });
   await until("three pods run", before, () => runningPods(before) === 3);
-  await ask(before, "POST act", { action: "stop", target: "worker3" });
-  await ask(before, "POST act", { action: "pause", target: "scheduler@cp3" });
+  await send(before, "POST act", { action: "stop", target: "worker3" });
+  await send(before, "POST act", { action: "pause", target: "scheduler@cp3" });
   await before.simulator.run(3000, () => {});
   const leaders = entries(before, "leader");
   // Compression runs in real time, not simulated time.
@@ -92,7 +92,7 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   assert.deepEqual(entries(after, "leader"), leaders, "the same processes lead, without a new election");
   assert.equal(entries(after, "machine").get("machine/worker3")?.state, "dead");
   assert.equal(entries(after, "process").get("process/cp3/kube-scheduler")?.state, "paused");
-  const { events } = await ask<{ events: { type: string; at: number }[] }>(after, "GET history", undefined, "from=0");
+  const { events } = await send<{ events: { type: string; at: number }[] }>(after, "GET history", undefined, "from=0");
   assert.ok(
     events.some(({ type, at }) => type === "request" && at < saved.at),
     "its past is there",

@@ -51,7 +51,7 @@ export function indexedDbStorage(factory: DatabaseFactory): KeyValueStore {
         const [names, texts] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
         return new Map(zip(names, texts));
       }),
-    first: (name, text) =>
+    putIfAbsent: (name, text) =>
       inStore(text, async (store) => {
         const known = await resultOf(store.get(name));
         if (known === undefined) store.put(text, name);

@@ -4,7 +4,7 @@ import type { Archive } from "@flotilla/lab-runner/core";
 export interface KeyValueStore {
   readAll(): Promise<Map<string, string>>;
   /** Writes the value unless the key exists. Returns the stored value. */
-  first(name: string, text: string): Promise<string>;
+  putIfAbsent(name: string, text: string): Promise<string>;
   write(name: string, text: string): void;
   remove(name: string): void;
 }
@@ -12,7 +12,7 @@ export interface KeyValueStore {
 /** Persists nothing. */
 export const NO_STORAGE: KeyValueStore = {
   readAll: async () => new Map(),
-  first: async (_name, text) => text,
+  putIfAbsent: async (_name, text) => text,
   write() {},
   remove() {},
 };
@@ -35,7 +35,7 @@ export class BrowserArchive implements Archive {
 
   /** @param newKey is used if the learner has none yet */
   static async open(storage: KeyValueStore, newKey: string): Promise<BrowserArchive> {
-    const key = await storage.first(KEY, newKey);
+    const key = await storage.putIfAbsent(KEY, newKey);
     return new BrowserArchive(await storage.readAll(), storage, key);
   }
 

@@ -30,7 +30,7 @@ const WORKER = "node-role.kubernetes.io/worker";
 /** A simulated node and everything that runs on it. */
 export class SimulatedNode {
   readonly facts: MachineFacts;
-  readonly parts: NodeComponent[] = [];
+  readonly components: NodeComponent[] = [];
   /** The network addresses of its processes. */
   readonly urls: string[] = [];
   readonly runtime: SimulatedRuntime;
@@ -54,24 +54,24 @@ export class SimulatedNode {
 
   powerOff(): void {
     this.isOn = this.isPaused = false;
-    for (const process of this.parts) process.powerOff();
+    for (const process of this.components) process.powerOff();
     this.runtime.powerOff();
   }
 
   powerOn(): void {
     this.isOn = true;
-    for (const process of this.parts) process.powerOn();
+    for (const process of this.components) process.powerOn();
   }
 
   pause(): void {
     this.isPaused = true;
-    for (const process of this.parts) process.pause();
+    for (const process of this.components) process.pause();
     this.containers.pause();
   }
 
   resume(): void {
     this.isPaused = false;
-    for (const process of this.parts) process.resume();
+    for (const process of this.components) process.resume();
     this.containers.resume();
   }
 }
@@ -145,9 +145,9 @@ export class BrowserCluster {
       const { name } = machine.facts;
       for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
       if (off.includes(name)) machine.powerOff();
-      else for (const process of machine.parts) this.powerOn(process);
+      else for (const process of machine.components) this.powerOn(process);
       if (paused.includes(name)) machine.pause();
-      for (const process of machine.parts)
+      for (const process of machine.components)
         if (paused.includes(name) || paused.includes(`${process.component}-${name}`)) this.pauseAgain(process);
     }
   }
@@ -183,7 +183,7 @@ export class BrowserCluster {
   private addEtcd(planes: readonly SimulatedNode[]): void {
     const { simulator, network } = this;
     const initialCluster = planes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
-    for (const { facts, parts: processes, urls } of planes) {
+    for (const { facts, components: processes, urls } of planes) {
       const { name } = facts;
       const onViolation = (what: string) => simulator.note(name, what);
       const member = new SimMember(simulator, network, {
@@ -238,7 +238,7 @@ export class BrowserCluster {
     const { name } = machine.facts;
     const process = new Supervised(this.simulator, this.network, `${component}-${name}`, program);
     machine.urls.push(process.url);
-    machine.parts.push(processComponent({ machine: name, component }, process));
+    machine.components.push(processComponent({ machine: name, component }, process));
   }
 
   private urlOf(component: string, machine: string): string {

@@ -21,7 +21,7 @@ test("exited processes leak no memory", async () => {
   }
   // One at a time, so that each has been connected to processes that exited before it.
   for (const machine of cluster.machines)
-    for (const process of machine.parts) {
+    for (const process of machine.components) {
       process.kill();
       await simulator.run(1000, () => {});
     }

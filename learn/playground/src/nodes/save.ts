@@ -7,7 +7,7 @@ export function saveMachines({ machines, members, candidates }: BrowserCluster):
     disks: Object.fromEntries([...members].map(([machine, { disk }]) => [machine, disk.save()])),
     candidates: Object.fromEntries(candidates),
     off: machines.filter(({ state }) => state === "dead").map(({ facts }) => facts.name),
-    paused: machines.flatMap(({ facts, state, parts: processes }) => {
+    paused: machines.flatMap(({ facts, state, components: processes }) => {
       if (state === "paused") return facts.name;
       return processes.filter((process) => process.state === "paused").map(({ component }) => `${component}-${facts.name}`);
     }),

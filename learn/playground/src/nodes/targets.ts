@@ -13,7 +13,7 @@ export const statusOf = ({ machine, component, state, starts }: NodeComponent, a
 
 export type Status = ReturnType<typeof statusOf>;
 
-export const componentsOf = ({ machines }: BrowserCluster): NodeComponent[] => machines.flatMap(({ parts: processes }) => processes);
+export const componentsOf = ({ machines }: BrowserCluster): NodeComponent[] => machines.flatMap(({ components: processes }) => processes);
 
 export function etcdLeader({ members }: BrowserCluster): string | undefined {
   const leading = [...members].flatMap(([name, { node, isPaused }]) =>

@@ -47,12 +47,12 @@ export class FakeResponse extends EventEmitter {
   /** The reader never applies backpressure. */
   readonly writableLength = 0;
   private readonly headers: Headers = {};
-  private readonly answer: (response: HttpResponse) => void;
+  private readonly respond: (response: HttpResponse) => void;
   private readonly chunks = new Queue<Uint8Array>();
 
   constructor(respond: (response: HttpResponse) => void) {
     super();
-    this.answer = respond;
+    this.respond = respond;
   }
 
   setHeader(name: string, value: string | string[]): void {
@@ -69,7 +69,7 @@ export class FakeResponse extends EventEmitter {
   flushHeaders(): void {
     if (this.headersSent) return;
     this.headersSent = true;
-    this.answer({ status: this.statusCode, headers: this.headers, body: this.chunks });
+    this.respond({ status: this.statusCode, headers: this.headers, body: this.chunks });
   }
 
   write(chunk: Uint8Array | string): boolean {

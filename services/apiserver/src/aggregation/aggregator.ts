@@ -88,7 +88,7 @@ export class Aggregator {
    */
   route(call: Call): Reply | undefined {
     if (this.byName.size === 0) return undefined;
-    if (call.info.path === "") return this.refuseGrpc(call.info);
+    if (call.info.path === "") return this.rejectGrpc(call.info);
     const [, root, group, version] = call.info.path.split("/");
     const remote = root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
@@ -107,7 +107,7 @@ export class Aggregator {
   }
 
   /** Rejects a call over gRPC to an extension server's group. Calls over gRPC have no path that could be forwarded. */
-  private refuseGrpc({ group, version }: RequestInfo): undefined {
+  private rejectGrpc({ group, version }: RequestInfo): undefined {
     if (!this.byName.has(`${version}.${group}`)) return undefined;
     throw apiError("BadRequest", `${group}/${version} is served by an extension API server, which is only reachable over REST`);
   }

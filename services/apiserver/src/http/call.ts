@@ -7,7 +7,7 @@ import { readBody } from "./body.ts";
 import { certificateOf, credentialsOf } from "./credentials.ts";
 
 /** The reason for abort(). Without one, abort() would create an exception for every finished request. */
-const DISCONNECTED = "the client has gone";
+const DISCONNECTED = "client disconnected";
 const AUDIT_ID_LENGTH_MAX = 64;
 
 interface CallDeps {

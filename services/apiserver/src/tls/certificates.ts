@@ -32,7 +32,7 @@ export class Certificates {
         this.renew(textsOf(changed));
         log.info("serving a renewed certificate");
       },
-      refused: (error) => log.warn("a changed certificate cannot be used yet", { error }),
+      onError: (error) => log.warn("a changed certificate cannot be used yet", { error }),
     });
   }
 

@@ -63,13 +63,13 @@ const worker: ContainerProgram = {
         const bytes = (await api.http("rng", 80, { path: `/${BYTES}` })).body;
         const hash = (await api.http("hasher", 80, { method: "POST", path: "/", body: bytes })).body;
         if (hash.startsWith("0")) {
-          await api.words("redis", 6379, ["HSET", "wallet", hash, bytes]);
+          await api.command("redis", 6379, ["HSET", "wallet", hash, bytes]);
           process.output.write(`coin found: ${hash.slice(0, 8)}…\n`);
         }
         units++;
         await process.sleep(PAUSE_MS);
         if (process.system.clock.monotonic() - reported_ms < REPORT_MS) continue;
-        await api.words("redis", 6379, ["INCRBY", "hashes", String(units)]);
+        await api.command("redis", 6379, ["INCRBY", "hashes", String(units)]);
         process.output.write(`${units} units of work done, updating hash counter\n`);
         units = 0;
         reported_ms = process.system.clock.monotonic();
@@ -86,7 +86,7 @@ const worker: ContainerProgram = {
 const webui: ContainerProgram = {
   names: ["webui"],
   run(process, api) {
-    const count = async (...words: string[]) => Number(/\d+/.exec(await api.words("redis", 6379, words))?.[0] ?? 0);
+    const count = async (...words: string[]) => Number(/\d+/.exec(await api.command("redis", 6379, words))?.[0] ?? 0);
     api.listen(process, 80, {
       async http({ path }) {
         const [coins, hashes] = [await count("HLEN", "wallet"), await count("GET", "hashes")];

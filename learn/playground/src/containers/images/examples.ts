@@ -61,8 +61,8 @@ const stress: ContainerProgram = {
     const [, size = "0", unit = ""] = /--vm-bytes[= ](\d+)([KMG]?)/.exec(line) ?? [];
     process.output.write(`stress: info: [${process.pid}] dispatching hogs\n`);
     await process.sleep(500);
-    api.needs(process, Number(size) * (UNITS[unit] ?? 1));
-    api.computes(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
+    api.setMemory(process, Number(size) * (UNITS[unit] ?? 1));
+    api.setCpu(process, Number(/(?:--cpu|-c|-cpus)[= ](\d+)/.exec(line)?.[1] ?? 0));
     const seconds = /(?:--timeout|-t)[= ](\d+)/.exec(line)?.[1];
     await (seconds === undefined ? process.unlessKilled(new Promise(() => {})) : process.sleep(Number(seconds) * 1000));
     return 0;

@@ -129,7 +129,7 @@ const client: ContainerProgram = {
     const [host, port] = [option("-h", "127.0.0.1"), Number(option("-p", String(PORT)))];
     const send = async (words: readonly string[]) => {
       try {
-        process.output.write(`${await process.unlessKilled(api.words(host, port, words))}\n`);
+        process.output.write(`${await process.unlessKilled(api.command(host, port, words))}\n`);
         return 0;
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;

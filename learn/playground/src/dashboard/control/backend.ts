@@ -38,7 +38,7 @@ export function controlBackend(playground: Playground): ControlBackend {
       const node = nodeNamed(name, "Starting");
       return steps.step("machine", `Starting ${name}`, async () => {
         node.powerOn();
-        while (node.parts.some(({ state }) => state === "exited")) await simulator.sleep(50);
+        while (node.components.some(({ state }) => state === "exited")) await simulator.sleep(50);
       });
     },
     async *logs({ target: text, tailLines, previous }) {

@@ -24,11 +24,11 @@ export const visit = ({ clock, cluster }: Playground, url: string): Promise<stri
     const { hostname, port, pathname, search } = new URL(url);
     const late = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     const request = { method: "GET", path: `${pathname}${search}`, headers: {}, body: "" };
-    const ask = async ({ http }: Server, client: string) => {
+    const send = async ({ http }: Server, client: string) => {
       if (!http) throw new NetworkError("this server doesn't understand HTTP");
       return http(request, client);
     };
-    const { status, body } = await Promise.race([cluster.pods.reach(OUTSIDE, hostname, Number(port || 80), ask), late]);
+    const { status, body } = await Promise.race([cluster.pods.reach(OUTSIDE, hostname, Number(port || 80), send), late]);
     if (status !== 200) throw new Error(`HTTP ${status}`);
     return body.trim();
   });

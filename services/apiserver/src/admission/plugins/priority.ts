@@ -32,15 +32,15 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
         if (found) spec.priorityClassName = found.metadata.name;
       }
       const value = found?.value ?? SYSTEM.get(spec.priorityClassName ?? "") ?? 0;
-      const refuseOther = (what: string, given: unknown, computed: unknown) => {
+      const rejectOther = (what: string, given: unknown, computed: unknown) => {
         if (given === undefined || given === computed) return;
         const detail = `priority admission controller computed ${computed} from the given PriorityClass name`;
         throw forbiddenError(attributes, object, `the ${what} (${given}) must not be provided in pod spec; ${detail}`);
       };
-      refuseOther("integer value of priority", spec.priority, value);
+      rejectOther("integer value of priority", spec.priority, value);
       spec.priority = value;
       const policy = found?.preemptionPolicy ?? "PreemptLowerPriority";
-      refuseOther("string value of PreemptionPolicy", spec.preemptionPolicy, policy);
+      rejectOther("string value of PreemptionPolicy", spec.preemptionPolicy, policy);
       spec.preemptionPolicy = policy;
     },
     validate({ definition, operation, name }, object) {

@@ -92,13 +92,13 @@ function checkNamespace(
   if (!errors.empty && (!before || texts(errors) !== texts(before.errors))) {
     throw invalidError("", "Namespace", attributes.name, errors);
   }
-  if (before && !mayRefuseMore(policy.enforce, before.policy.enforce)) return;
+  if (before && !mayRejectMore(policy.enforce, before.policy.enforce)) return;
   const { name, warnings } = attributes;
   if (settings.exemptions.namespaces.includes(name)) warnings.push(...ignoredLabels(settings, name, policy, namespace.metadata.labels));
   else if (before) warnings.push(...existingViolations(store, settings, name, policy.enforce));
 }
 
-const mayRefuseMore = (now: LevelVersion, then: LevelVersion): boolean =>
+const mayRejectMore = (now: LevelVersion, then: LevelVersion): boolean =>
   now.level !== "privileged" && (now.minor !== then.minor || LEVELS.indexOf(now.level) > LEVELS.indexOf(then.level));
 
 /** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */

@@ -68,7 +68,7 @@ export class QuotaLedger {
   private async write(key: string, batch: QuotaChange[]): Promise<void> {
     const attempt = async (entry: Entry | undefined): Promise<Attempt<Rejection[]>> => {
       if (!entry) return { result: [] };
-      const { object, refusals: rejections, changed } = apply(entry, batch);
+      const { object, rejections, changed } = apply(entry, batch);
       if (!changed) return { result: rejections, unchanged: rejections.some((rejection) => rejection !== undefined) };
       const written = await this.store.swap(key, entry.revision, encodeForStorage(object), entry.lease);
       return written.ok ? { result: rejections } : { newer: written.current };
@@ -79,7 +79,7 @@ export class QuotaLedger {
 }
 
 /** Applies the charges and refunds in their order to a copy of the quota. Those that don't fit are rejected. */
-function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; refusals: Rejection[]; changed: boolean } {
+function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; rejections: Rejection[]; changed: boolean } {
   const quota = entry.object as ResourceQuota;
   const hard = quota.status?.hard ?? {};
   let used = quota.status?.used ?? {};
@@ -94,5 +94,5 @@ function apply(entry: Entry, batch: QuotaChange[]): { object: KubeObject; refusa
     used = result.used;
     return undefined;
   });
-  return { object: { ...entry.object, status: { ...quota.status, used } } as KubeObject, refusals: rejections, changed };
+  return { object: { ...entry.object, status: { ...quota.status, used } } as KubeObject, rejections, changed };
 }

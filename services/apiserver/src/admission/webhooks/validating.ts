@@ -27,6 +27,6 @@ async function callAll(
   const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) => (selection ? [{ hook, selection }] : []));
   const responses = called.map(({ hook, selection }, index) => callWebhook(deps, { type: "validating", hook, index }, selection, subject));
   const settled = await Promise.allSettled(responses);
-  const refused = settled.find((one) => one.status === "rejected");
-  if (refused) throw refused.reason;
+  const denied = settled.find((one) => one.status === "rejected");
+  if (denied) throw denied.reason;
 }

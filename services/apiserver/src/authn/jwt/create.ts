@@ -45,7 +45,7 @@ export class JwtAuthenticator {
         this.use(parseAuthenticationDocument(text));
         deps.log.info("loaded new authentication config");
       },
-      refused: (error) => deps.log.error("failed to reload the authentication config, keeping the previous one", { error }),
+      onError: (error) => deps.log.error("failed to reload the authentication config, keeping the previous one", { error }),
     });
   }
 

@@ -33,7 +33,7 @@ export function createEncryption(
       transformer.replace(parseEncryptionConfig(text, random));
       log.info("loaded new encryption config");
     },
-    refused: (error) => log.error("failed to reload the encryption config, keeping the previous one", { error }),
+    onError: (error) => log.error("failed to reload the encryption config, keeping the previous one", { error }),
   });
   return { transformer, start: () => void (config.reload && reload.start()), stop: () => reload.stop() };
 }
