@@ -43,7 +43,7 @@ export class Balancer {
     this.addresses = deps.sourceAddresses;
   }
 
-  update(rule: Pick<Rule, "backends" | "serving" | "inside" | "affinity_ms" | "sources" | "visible">): void {
+  update(rule: Pick<Rule, "backends" | "serving" | "internal" | "affinity_ms" | "sources" | "preserveSource">): void {
     const { backends, internal, affinity_ms, sources, preserveSource } = rule;
     this.backends = backends;
     this.all = allBackends(rule);

@@ -30,7 +30,7 @@ export interface Raw {
   connectRequest(oncomplete: (status: number) => void): object;
   writeRequest(oncomplete: (status: number) => void): object;
   shutdownRequest(oncomplete: (status: number) => void): object;
-  /** Returns the number of bytes read or a negative errno. Only valid inside of `onread`. */
+  /** Returns the number of bytes read or a negative errno. Only valid inside `onread`. */
   lastRead(): number;
   /** Whether the last writeBuffer could not write all bytes at once. Only valid right after that call. */
   lastWriteWasAsync(): boolean;

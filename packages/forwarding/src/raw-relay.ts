@@ -66,7 +66,7 @@ class Direction {
       else close(pair, true);
       return;
     }
-    // If the previous write finished at once, its request was never used by libuv and can be reused.
+    // If the previous write completed synchronously, its request was never used by libuv and can be reused.
     const request = (this.request ??= pair.raw.writeRequest((status) => this.written(status)));
     const data = count === BUFFER_BYTES ? this.buffer! : this.buffer!.subarray(0, count);
     // Nagle's algorithm delays small packets until the previous ones are acknowledged. The first packet is never delayed, so short

@@ -28,5 +28,5 @@ export interface InternalTraffic {
 }
 
 /** Returns a rule's backends for both in-cluster and external clients. */
-export const allBackends = ({ backends, internal: inside }: Pick<Rule, "backends" | "inside">): readonly string[] =>
-  inside ? [...new Set([...backends, ...inside.backends])].sort() : backends;
+export const allBackends = ({ backends, internal }: Pick<Rule, "backends" | "internal">): readonly string[] =>
+  internal ? [...new Set([...backends, ...internal.backends])].sort() : backends;

@@ -33,11 +33,9 @@ async function setUp(
   t.after(() => listeners.closeAll());
   const port = await freePort();
   const key = `${protocol} ${HOST}:${port}`;
-  const visible = ["127.0.0.0/8"];
+  const preserveSource = ["127.0.0.0/8"];
   const route = async (...backends: string[]) => {
-    listeners.sync(
-      new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource: visible }]]),
-    );
+    listeners.sync(new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource }]]));
     await eventually("the rule holds", () => backends.length > 0 === listeners.listening().includes(key));
   };
   return { port, route, listeners };
@@ -154,7 +152,7 @@ for (const [how, binding] of [
       opened(_, client, target) {
         assert.match(client(), /^127\./);
         assert.equal(target, b.address);
-        const connection = { cut() {}, ended: () => connections.delete(connection) };
+        const connection = { abort() {}, onClosed: () => connections.delete(connection) };
         connections.add(connection);
         return connection;
       },
@@ -167,7 +165,7 @@ for (const [how, binding] of [
     const ended = once(open, "error");
     for (const connection of connections) connection.abort();
     assert.equal((await ended)[0].code, "ECONNRESET");
-    await eventually("every connection that ended is forgotten", () => connections.size === 0);
+    await eventually("closed connections are untracked", () => connections.size === 0);
   });
 
   test(`${how}: an endpoint sees the source address chosen for the client, except on hairpin connections`, async (t) => {
@@ -177,14 +175,14 @@ for (const [how, binding] of [
     await once(seen, "listening");
     t.after(() => seen.close());
     await route(`${HOST}:${(seen.address() as net.AddressInfo).port}`);
-    const ask = async (localAddress: string) => {
+    const request = async (localAddress: string) => {
       const socket = net.connect({ port, host: HOST, localAddress });
       const { localPort } = await once(socket, "connect").then(() => socket);
-      return { answer: String((await once(socket, "data"))[0]), localPort };
+      return { response: String((await once(socket, "data"))[0]), localPort };
     };
-    const { answer, localPort } = await ask("127.0.0.1");
-    assert.match(answer, binding ? new RegExp(`^127.9.9.9 ${localPort}$`) : /^127.9.9.9 /);
-    assert.doesNotMatch((await ask(HOST)).answer, /^127.9.9.9/);
+    const { response, localPort } = await request("127.0.0.1");
+    assert.match(response, binding ? new RegExp(`^127.9.9.9 ${localPort}$`) : /^127.9.9.9 /);
+    assert.doesNotMatch((await request(HOST)).response, /^127.9.9.9/);
   });
 
   test(`${how}: binding a port in use is retried until it is free`, async (t) => {
@@ -214,14 +212,14 @@ test("datagrams and replies are forwarded, and a flow gets another endpoint if i
   await route(a);
   const client = dgram.createSocket("udp4");
   t.after(() => client.close());
-  const ask = async (text: string) => {
+  const request = async (text: string) => {
     client.send(text, port, HOST);
     return String((await once(client, "message"))[0]);
   };
-  assert.equal(await ask("1"), "a:1");
-  assert.equal(await ask("2"), "a:2");
+  assert.equal(await request("1"), "a:1");
+  assert.equal(await request("2"), "a:2");
   await route(b);
-  assert.equal(await ask("3"), "b:3");
+  assert.equal(await request("3"), "b:3");
 });
 
 test("an endpoint sees the source address chosen for a UDP client, and no datagram is lost during the lookup", async (t) => {
@@ -237,6 +235,6 @@ test("an endpoint sees the source address chosen for a UDP client, and no datagr
   const responses: string[] = [];
   client.on("message", (data) => responses.push(String(data)));
   for (const text of ["1", "2"]) client.send(text, port, HOST);
-  await eventually("both are answered", () => responses.length >= 2);
+  await eventually("both get a response", () => responses.length >= 2);
   assert.deepEqual(responses, ["1 127.9.9.9", "2 127.9.9.9"]);
 });

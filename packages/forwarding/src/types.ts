@@ -16,7 +16,7 @@ export interface Listening {
  */
 export type Bind = (protocol: "TCP" | "UDP", address: string, port: number) => Promise<object>;
 
-/** An open connection between a client and an endpoint. The relay sets `cut`, and calls `ended` when the connection closes. */
+/** An open connection between a client and an endpoint. The relay sets `abort`, and calls `onClosed` when the connection closes. */
 export interface TrackedConnection {
   /** Aborts the connection. */
   abort: () => void;

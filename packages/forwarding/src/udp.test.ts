@@ -37,7 +37,7 @@ async function listener(t: TestContext, clock: FakeClock, backend: string) {
       balancer.update(rule);
       listening.changed();
     },
-    async ask(): Promise<string> {
+    async request(): Promise<string> {
       client.send("hello", port, HOST);
       return String((await once(client, "message"))[0]);
     },
@@ -46,7 +46,7 @@ async function listener(t: TestContext, clock: FakeClock, backend: string) {
 
 test("a single request/response flow expires quickly, but a longer stream survives long pauses", async (t) => {
   const clock = new FakeClock();
-  const { ask: request } = await listener(t, clock, await endpoint(t));
+  const { request } = await listener(t, clock, await endpoint(t));
   const pause = (seconds: number) => {
     for (let second = 0; second < seconds; second++) clock.advance(1000);
   };
@@ -63,7 +63,7 @@ test("a single request/response flow expires quickly, but a longer stream surviv
 
 test("a terminating endpoint keeps its flows while it is serving", async (t) => {
   const [old, next] = [await endpoint(t), await endpoint(t)];
-  const { ask: request, update } = await listener(t, new FakeClock(), old);
+  const { request, update } = await listener(t, new FakeClock(), old);
   const first = await request();
   update({ backends: [next], serving: [old, next] });
   assert.equal(await request(), first);

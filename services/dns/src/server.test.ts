@@ -134,12 +134,12 @@ test("an answer too large for UDP is truncated, and complete over TCP", async (t
 });
 
 test("external names fail over past a dead upstream, are cached, and resolve ExternalName targets", async (t) => {
-  const asked: string[] = [];
+  const queried: string[] = [];
   const upstream = dgram.createSocket("udp4");
   upstream.on("message", (data, from) => {
     const query = packet.decode(data);
     const [question] = query.questions!;
-    asked.push(question!.name);
+    queried.push(question!.name);
     const answers = [{ type: "A" as const, name: question!.name, ttl: 60, data: "192.0.2.1" }];
     upstream.send(packet.encode({ type: "response", id: query.id, questions: query.questions, answers }), from.port, from.address);
   });
@@ -153,7 +153,7 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
   const { port } = await setUp(t, [`127.0.0.1:${deadPort}`, `127.0.0.1:${upstream.address().port}`]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
-  assert.deepEqual(asked, ["www.example"]);
+  assert.deepEqual(queried, ["www.example"]);
   const away = await lookup(port, "A", "away.default.svc.cluster.local");
   assert.deepEqual(
     away.answers!.map((a) => `${a.type} ${(a as { data: string }).data}`),
@@ -162,11 +162,11 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
 });
 
 test("a new Corefile takes effect immediately, and an invalid one is ignored", async (t) => {
-  const asked: string[] = [];
+  const queried: string[] = [];
   const upstream = dgram.createSocket("udp4");
   upstream.on("message", (data, from) => {
     const query = packet.decode(data);
-    asked.push(query.questions![0]!.name);
+    queried.push(query.questions![0]!.name);
     const answers = [{ type: "MX" as const, name: query.questions![0]!.name, ttl: 60, data: { preference: 5, exchange: "mail.example" } }];
     upstream.send(packet.encode({ type: "response", id: query.id, questions: query.questions, answers }), from.port, from.address);
   });
@@ -196,7 +196,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   assert.deepEqual([short.answers![0]!.name, addresses(short)], ["web.short", ["10.96.0.7"]]);
   const mail = await lookup(port, "MX", "mail.short.example", 1232);
   assert.deepEqual(
-    [mail.questions![0]!.name, mail.answers![0]!.name, asked],
+    [mail.questions![0]!.name, mail.answers![0]!.name, queried],
     ["mail.short.example", "mail.short.example", ["other.example"]],
   );
   assert.equal((await lookup(port, "A", "x.refused.example")).rcode, "REFUSED");

@@ -64,15 +64,15 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
       ],
     },
   });
-  const ask = (url: string, headers = {}) => fixture.request({ path: url, headers, port: targetPort });
-  const reply = await eventually("an answer", async () => {
-    const found = await ask("/changed", { "x-set": "old", "x-add": "a", "x-remove": "c" });
+  const get = (url: string, headers = {}) => fixture.request({ path: url, headers, port: targetPort });
+  const reply = await eventually("a response", async () => {
+    const found = await get("/changed", { "x-set": "old", "x-add": "a", "x-remove": "c" });
     return found.code === 200 && found;
   });
   const { "x-set": set, "x-add": add, "x-remove": removed } = reply.echo.headers!;
   assert.deepEqual([set, add, removed, reply.headers["x-pod"]], ["new", "a, b", undefined, "hidden"]);
   await eventually("a copy for the mirror", () => copies.includes("/changed"));
-  assert.deepEqual([(await ask("/slow")).code, (await ask("/broken")).code, (await ask("/other")).code], [504, 500, 404]);
+  assert.deepEqual([(await get("/slow")).code, (await get("/broken")).code, (await get("/other")).code], [504, 500, 404]);
 
   const gateway = await eventually("the Gateway is programmed", () => {
     const [found] = fixture.api.all<Gateway>(Gateways);
@@ -89,7 +89,7 @@ test("a Gateway gets a Service and an address, and routes requests to pods", asy
   await fixture.api.delete(Gateways, "gw", { namespace: "default" });
   await eventually("the service is gone", () => !fixture.api.all(Services).some(({ metadata }) => metadata.name === "gateway-default-gw"));
   await eventually("the port is closed", () =>
-    ask("/changed").then(
+    get("/changed").then(
       () => false,
       () => true,
     ),

@@ -56,12 +56,12 @@ test("WebSockets", async () => {
   await fixture.requestUntil({ host: "chat.test" }, ({ code }) => code === 426);
   for (const origin of [`ws://127.0.0.1:${fixture.port()}`, `wss://127.0.0.1:${fixture.port(true)}`]) {
     const socket = new WebSocket(`${origin}/room`, { headers: { host: "chat.test" }, rejectUnauthorized: false });
-    const answer = new Promise((resolve, reject) => {
+    const echoed = new Promise((resolve, reject) => {
       socket.on("message", (data) => resolve(String(data)));
       socket.on("error", reject);
     });
     socket.on("open", () => socket.send("hello"));
-    assert.equal(await answer, "echo hello");
+    assert.equal(await echoed, "echo hello");
     socket.close();
     await new Promise((resolve) => socket.on("close", resolve));
   }
@@ -145,14 +145,14 @@ test("responses are streamed, and an upstream failure aborts them", async () => 
 test("an in-flight request completes during shutdown", async () => {
   const other = new IngressFixture();
   await other.start();
-  const asked = Promise.withResolvers<http.ServerResponse>();
+  const inFlight = Promise.withResolvers<http.ServerResponse>();
   await other.serve("last", [
-    http.createServer((request, response) => (request.url === "/last" ? asked.resolve(response) : response.end())),
+    http.createServer((request, response) => (request.url === "/last" ? inFlight.resolve(response) : response.end())),
   ]);
   other.ingress("last", "last.test", { "/": "last" });
   await other.requestUntil({ host: "last.test" }, ({ code }) => code === 200);
   const reply = other.request({ host: "last.test", path: "/last" });
-  const response = await asked.promise;
+  const response = await inFlight.promise;
   const stopped = other.stop();
   response.end("done");
   assert.equal((await reply).text, "done");

@@ -69,8 +69,8 @@ test("basic authentication accepts htpasswd hashes, and a missing Secret denies 
     const authorization = `Basic ${Buffer.from(text).toString("base64")}`;
     return (await fixture.request({ host: "login.test", headers: { authorization } })).code;
   };
-  const answers = await Promise.all(["md5:secret", "sha:secret", "slow:secret", "md5:wrong", "slow:wrong", "nobody:secret"].map(login));
-  assert.deepEqual(answers, [200, 200, 200, 401, 401, 401]);
+  const codes = await Promise.all(["md5:secret", "sha:secret", "slow:secret", "md5:wrong", "slow:wrong", "nobody:secret"].map(login));
+  assert.deepEqual(codes, [200, 200, 200, 401, 401, 401]);
   fixture.ingress("lost", "lost.test", { "/": "web" }, { "auth-type": "basic", "auth-secret": "missing" });
   await fixture.requestUntil({ host: "lost.test" }, ({ code }) => code === 401);
 });

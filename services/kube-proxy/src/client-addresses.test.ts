@@ -16,7 +16,7 @@ test("connections are masqueraded if the endpoint's responses couldn't be routed
 
 const isRoot = process.getuid?.() === 0;
 const UNSHARE = [...(isRoot ? [] : ["--user", "--map-root-user"]), "--net", "--mount"];
-const PROGRAM = fileURLToPath(new URL("testing/client-addresses.ts", import.meta.url));
+const SCRIPT_PATH = fileURLToPath(new URL("testing/client-addresses.ts", import.meta.url));
 /** Disables and hides bridge-nf-call-iptables, as if br_netfilter weren't loaded. */
 const HIDE = `
 settings=/proc/sys/net/bridge
@@ -36,12 +36,12 @@ for (const { how, prepare, skip } of [
 ]) {
   test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;
-    const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", script, process.execPath, PROGRAM]);
+    const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", script, process.execPath, SCRIPT_PATH]);
     assert.deepEqual(JSON.parse(stdout), {
       pod: "10.244.1.5",
       podOfOutsider: "203.0.113.9",
-      machine: "10.244.1.5",
-      otherMachine: "10.9.9.1",
+      node: "10.244.1.5",
+      otherNode: "10.9.9.1",
     });
   });
 }

@@ -136,7 +136,7 @@ test("endpoints for this node come first, then those for its zone, if every read
   assert.deepEqual(chosen({ "10.1.0.1": here, "10.1.0.3": {} }, "a"), ["10.1.0.1", "10.1.0.3"], "one endpoint has no hint at all");
   assert.deepEqual(chosen({ "10.1.0.2": near, "10.1.0.3": far }, "c"), ["10.1.0.2", "10.1.0.3"], "none for this zone");
   assert.deepEqual(chosen({ "10.1.0.2": near, "10.1.0.3": far }), ["10.1.0.2", "10.1.0.3"], "this node has no zone");
-  assert.deepEqual(chosen(all, "a", { internalTrafficPolicy: "Local" }), [], "a policy of Local asks where endpoints are, not for hints");
+  assert.deepEqual(chosen(all, "a", { internalTrafficPolicy: "Local" }), [], "a Local traffic policy ignores hints");
 });
 
 test("ports match by name and protocol", () => {

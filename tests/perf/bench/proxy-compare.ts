@@ -112,7 +112,7 @@ try {
 
 /** Lets the kernel forward connections as kube-proxy does with --proxy-mode=nftables. */
 async function forwardByKernel(port: number, backend: string): Promise<void> {
-  const surroundings = { podRanges: [], serviceRanges: [], unseen: [], families: ["IPv4"] as const };
+  const surroundings = { podRanges: [], serviceRanges: [], bridgedRanges: [], families: ["IPv4"] as const };
   const rule = {
     key: "",
     protocol: "TCP",
@@ -120,7 +120,7 @@ async function forwardByKernel(port: number, backend: string): Promise<void> {
     port,
     service: "bench",
     backends: [backend],
-    visible: ["0.0.0.0/0"],
+    preserveSource: ["0.0.0.0/0"],
   } as const;
   await runNft(replaceAll(render([rule], new EndpointNumbers(), surroundings)));
 }

@@ -118,7 +118,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     {
       ...{ key: "TCP 10.0.0.1:80", protocol: "TCP", address: "10.0.0.1", port: 80, service: "web:80" },
       backends: ["172.30.0.21:30080", "172.30.0.22:30080"],
-      ...{ affinity_ms: 60_000, sources: ["192.0.2.0/24"], visible: ["10.9.9.9/32"], healthPort: 31000 },
+      ...{ affinity_ms: 60_000, sources: ["192.0.2.0/24"], preserveSource: ["10.9.9.9/32"], healthPort: 31000 },
     },
   ]);
   assert.deepEqual((await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses, ["10.0.0.2"]);

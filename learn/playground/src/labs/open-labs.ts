@@ -36,7 +36,7 @@ export function labsOf(
   };
 }
 
-/** Connects the dashboard to the tutor, as `flotilla lab follow` does on a real host. */
+/** Connects the dashboard to the lab runner, as `flotilla lab follow` does on a real host. */
 async function serveLabs(opened: Promise<Classroom>, socket: DashboardSocket, language: "en" | "es"): Promise<void> {
   const send = (news: ClassroomUpdate) => socket.send(JSON.stringify(news));
   const over = new AbortController();

@@ -104,11 +104,11 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
         [await who("Bearer a"), await who("Bearer b"), await who()],
         ["kubelet, Bearer a", "kubelet, Bearer b", "kubelet, "],
       );
-      const gone = new AbortController();
-      const waiting = named.call(KVService.range, request("wait"), { signal: gone.signal });
-      gone.abort();
+      const controller = new AbortController();
+      const waiting = named.call(KVService.range, request("wait"), { signal: controller.signal });
+      controller.abort();
       await assert.rejects(waiting, { code: Code.CANCELLED });
-      await assert.rejects(named.call(KVService.range, request("a"), { signal: gone.signal }), { code: Code.CANCELLED });
+      await assert.rejects(named.call(KVService.range, request("a"), { signal: controller.signal }), { code: Code.CANCELLED });
       named.close();
     });
 
@@ -158,7 +158,7 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       for await (const { events } of channel.replies(ApiService.watch, { ...request, timeoutSeconds: COUNT })) {
         if (got === 0) {
           await new Promise((resolve) => setTimeout(resolve, 300));
-          assert.ok(sent < COUNT / 2, `${sent} were sent to nobody`);
+          assert.ok(sent < COUNT / 2, `${sent} were sent despite backpressure`);
         }
         got += events.length;
       }
@@ -180,7 +180,7 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       });
       const patient = open(running.port, { keepalive: { idle_ms: 20, timeout_ms: 60_000 } });
       const waiting = patient.call(KVService.range, request("wait"), { timeout_ms: 300 });
-      await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "a server that answers pings is waited for");
+      await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "the connection stays open while pings are acknowledged");
       for (const each of [guarded, patient]) each.close();
       for (const socket of sockets) socket.destroy();
       mute.close();

@@ -48,7 +48,7 @@ const SENT_TIMEOUT_MS_MAX = 99_999_999;
 
 /**
  * Makes calls to one gRPC server over a single HTTP/2 connection, which is opened when a call needs it. If the connection breaks,
- * its calls fail with UNAVAILABLE at once, and the next call opens a new one. There is no load balancing, and calls aren't
+ * its calls fail with UNAVAILABLE immediately, and the next call opens a new one. There is no load balancing, and calls aren't
  * retried.
  */
 export class Channel {
@@ -95,21 +95,21 @@ export class Channel {
     });
   }
 
-  /** Opens a bidirectional stream. `ended` is called once when it terminates, unless the caller cancels it. */
-  stream<Q, R>(method: ClientStreamMethod<Q, R>, message: (response: R) => void, ended: (error: RpcError) => void): RequestStream<Q> {
-    let cancelled = false;
+  /** Opens a bidirectional stream. `onClose` is called once when it terminates, unless the caller cancels it. */
+  stream<Q, R>(method: ClientStreamMethod<Q, R>, message: (response: R) => void, onClose: (error: RpcError) => void): RequestStream<Q> {
+    let canceled = false;
     const stream = this.start(
       method,
       {},
       {
-        onMessage: (bytes) => void (cancelled || message(method.responseDeserialize(bytes))),
-        onClose: (error) => void (cancelled || ended(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))),
+        onMessage: (bytes) => void (canceled || message(method.responseDeserialize(bytes))),
+        onClose: (error) => void (canceled || onClose(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))),
       },
     );
     return {
       write: (request) => stream.write(frame(method.requestSerialize(request)), false),
       cancel: () => {
-        cancelled = true;
+        canceled = true;
         stream.cancel();
       },
     };

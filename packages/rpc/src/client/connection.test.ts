@@ -80,7 +80,7 @@ for (const { what, bytes, code } of FORBIDDEN) {
 
 test("a response is decoded identically regardless of chunking, padding and framing", () =>
   withServer(async ({ connection, send, until }) => {
-    const answer = Buffer.concat([
+    const response = Buffer.concat([
       settingsFrame([]),
       frameOf(FRAME.headers, FLAG.padded | FLAG.priority, 1, Buffer.concat([Buffer.of(2, 0, 0, 0, 0, 7), STATUS_200, Buffer.alloc(2)])),
       frameOf(FRAME.continuation, 0, 1, Buffer.alloc(0)),
@@ -91,7 +91,7 @@ test("a response is decoded identically regardless of chunking, padding and fram
       frameOf(FRAME.headers, FLAG.endHeaders | FLAG.endStream, 1, encodeHeaders({ "grpc-status": "0" })),
     ]);
     const call = sendRequest(connection);
-    for (const byte of answer) {
+    for (const byte of response) {
       send(Buffer.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }

@@ -261,7 +261,7 @@ export class Http2Connection implements Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
+    if (this.socket.writableLength > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
     this.send(ack);
   }
 

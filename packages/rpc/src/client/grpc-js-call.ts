@@ -19,7 +19,7 @@ type Stream = grpc.ClientDuplexStream<Buffer, Buffer>;
 
 /**
  * One call on a grpc-js client. Every method is called as a bidirectional stream, since all four kinds are the same on the wire. Invariant:
- * `events.ended` and every `onFlushed` callback are called exactly once.
+ * `events.onClose` and every `onFlushed` callback are called exactly once.
  */
 export class GrpcJsCall implements OpenStream {
   waiting_bytes = 0;

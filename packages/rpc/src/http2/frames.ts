@@ -30,7 +30,7 @@ export const ERROR = {
   refused: 7,
   cancel: 8,
   compression: 9,
-  calm: 11,
+  enhanceYourCalm: 11,
 } as const;
 
 /** The bytes that a client sends before its first frame (§3.4). */

@@ -59,6 +59,6 @@ export class HeaderBlocks {
   }
 
   private bound(bytes: number): void {
-    if (bytes > this.block_bytes_max) throw new ConnectionError(ERROR.calm, "header block too large");
+    if (bytes > this.block_bytes_max) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
   }
 }

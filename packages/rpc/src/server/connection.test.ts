@@ -60,10 +60,10 @@ test("the buffer of a large response is reused, but not while a slow client is s
       });
       for (const letters of ["abc", "def", "ghi"]) {
         const responses = await Promise.all([...letters].map((letter) => echo(session, letter)));
-        for (const [i, answer] of responses.entries())
-          assert.ok(answer === letters[i]!.repeat(SIZE), `the answer to ${letters[i]} is damaged`);
+        for (const [i, response] of responses.entries())
+          assert.ok(response === letters[i]!.repeat(SIZE), `the response to ${letters[i]} is damaged`);
       }
-      assert.ok(used.size < 9, "every answer has had new memory");
+      assert.ok(used.size < 9, "no response buffer was reused");
     },
     { initialWindowSize: 1000 },
   );
@@ -127,7 +127,7 @@ test("a client that doesn't read applies backpressure, and gets everything once 
     stream.pause();
     await until(() => sent > 0);
     await pause(150);
-    assert.ok(sent < COUNT / 2, `${sent} were sent to nobody`);
+    assert.ok(sent < COUNT / 2, `${sent} were sent despite backpressure`);
     let bytes = 0;
     for await (const chunk of stream) bytes += (chunk as Buffer).length;
     assert.equal(bytes, COUNT * 10_005);

@@ -289,7 +289,8 @@ export class Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX) throw new ConnectionError(ERROR.calm, "the peer is not reading");
+    if (this.socket.writableLength + this.out_bytes > UNSENT_BYTES_MAX)
+      throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
     this.push(ack);
   }
 

@@ -19,7 +19,7 @@ const data = (stream: number, text: string, flags: number = FLAG.endStream) => f
 /** A client that can send any bytes and records the server's frames. */
 interface Client {
   readonly socket: Socket;
-  readonly heard: { type: number; flags: number; stream: number; payload: Buffer }[];
+  readonly receivedFrames: { type: number; flags: number; stream: number; payload: Buffer }[];
   send(...bytes: (Buffer | string)[]): void;
   until(what: () => unknown): Promise<unknown>;
   /** Waits until the server has closed the connection. Returns the error code of its GOAWAY. */
@@ -54,9 +54,9 @@ async function serve(scenario: (dial: () => Client, calls: { running: number; ha
 }
 
 function client(socket: Socket): Client {
-  const heard: Client["heard"] = [];
+  const receivedFrames: Client["receivedFrames"] = [];
   const reader = new FrameReader(1 << 20, (type, flags, stream, payload) =>
-    heard.push({ type, flags, stream, payload: Buffer.from(payload) }),
+    receivedFrames.push({ type, flags, stream, payload: Buffer.from(payload) }),
   );
   let closed = false;
   socket.on("data", (chunk: Buffer) => reader.read(chunk));
@@ -67,17 +67,18 @@ function client(socket: Socket): Client {
   const until = (what: () => unknown) => eventually(`${what}`, what);
   return {
     socket,
-    heard,
+    receivedFrames,
     until,
     send: (...bytes) => void socket.write(Buffer.concat(bytes.map((b) => Buffer.from(b)))),
     async goaway() {
       await until(() => closed);
-      return heard.find(({ type }) => type === FRAME.goaway)!.payload.readUInt32BE(4);
+      return receivedFrames.find(({ type }) => type === FRAME.goaway)!.payload.readUInt32BE(4);
     },
   };
 }
 
-const answers = ({ heard }: Client) => heard.filter(({ type }) => type === FRAME.data).map(({ payload }) => payload.toString("latin1", 5));
+const responses = ({ receivedFrames }: Client) =>
+  receivedFrames.filter(({ type }) => type === FRAME.data).map(({ payload }) => payload.toString("latin1", 5));
 
 for (const { what, bytes, code } of FORBIDDEN) {
   test(`a client that sends ${what} is disconnected with code ${code}, and other clients are not`, () =>
@@ -86,8 +87,8 @@ for (const { what, bytes, code } of FORBIDDEN) {
       bad.send(PREFACE, settingsFrame([]), headers(1), bytes);
       assert.equal(await bad.goaway(), code);
       good.send(PREFACE, settingsFrame([]), headers(1), data(1, "hello"));
-      await good.until(() => answers(good).length > 0);
-      assert.deepEqual(answers(good), ["hello"]);
+      await good.until(() => responses(good).length > 0);
+      assert.deepEqual(responses(good), ["hello"]);
     }));
 }
 
@@ -110,8 +111,8 @@ test("a preface and a call that arrive byte by byte are handled", () =>
       slow.send(Buffer.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await slow.until(() => answers(slow).length > 0);
-    assert.deepEqual(answers(slow), ["hello"]);
+    await slow.until(() => responses(slow).length > 0);
+    assert.deepEqual(responses(slow), ["hello"]);
   }));
 
 test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
@@ -129,11 +130,11 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
     for (let i = 0; i < RESETS; i++) hasty.send(...call(2 * i + 1));
     const last = 2 * RESETS + 1;
     hasty.send(headers(last), data(last, "still here"));
-    await hasty.until(() => answers(hasty).length > 0);
-    assert.deepEqual([answers(hasty), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
+    await hasty.until(() => responses(hasty).length > 0);
+    assert.deepEqual([responses(hasty), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
     // The server has sent neither responses nor resets for the canceled calls.
     assert.deepEqual(
-      hasty.heard.filter(({ stream }) => stream !== 0 && stream !== last),
+      hasty.receivedFrames.filter(({ stream }) => stream !== 0 && stream !== last),
       [],
     );
   }));

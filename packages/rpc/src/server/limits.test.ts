@@ -36,8 +36,10 @@ function announcement(length: number): Buffer {
 }
 
 function connect(router: Router) {
-  const heard: { type: number; stream: number; payload: Buffer }[] = [];
-  const reader = new FrameReader(1 << 20, (type, _flags, stream, payload) => heard.push({ type, stream, payload: Buffer.from(payload) }));
+  const receivedFrames: { type: number; stream: number; payload: Buffer }[] = [];
+  const reader = new FrameReader(1 << 20, (type, _flags, stream, payload) =>
+    receivedFrames.push({ type, stream, payload: Buffer.from(payload) }),
+  );
   /** While the client doesn't read, this holds the server's unfinished write. */
   const client = { reads: true, resume: () => {} };
   const socket = new Duplex({
@@ -55,8 +57,9 @@ function connect(router: Router) {
     connection.receive(Buffer.concat(frames));
     await nextTurn();
   };
-  const streamsWith = (wanted: number) => heard.filter(({ type, stream }) => type === wanted && stream !== 0).map(({ stream }) => stream);
-  return { socket, client, connection, heard, send, streamsWith };
+  const streamsWith = (wanted: number) =>
+    receivedFrames.filter(({ type, stream }) => type === wanted && stream !== 0).map(({ stream }) => stream);
+  return { socket, client, connection, receivedFrames, send, streamsWith };
 }
 
 function echoRouter(authenticate?: Authenticate): Router {
@@ -118,11 +121,11 @@ test("a server without authentication bounds unfinished messages too", async () 
 });
 
 test("streams beyond the advertised limit are refused, so that the client can retry them", async () => {
-  const { send, heard, streamsWith } = connect(echoRouter());
+  const { send, receivedFrames, streamsWith } = connect(echoRouter());
   const first = open(1);
   await send(ids(STREAMS_MAX + 1).map((id) => frameOf(FRAME.headers, FLAG.endHeaders, id, first.subarray(9))));
-  assert.ok(heard[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, STREAMS_MAX]]).subarray(9)));
-  assert.deepEqual([streamsWith(FRAME.reset), heard.at(-1)!.payload.readUInt32BE()], [[2 * STREAMS_MAX + 1], ERROR.refused]);
+  assert.ok(receivedFrames[0]!.payload.includes(settingsFrame([[SETTING.maxConcurrentStreams, STREAMS_MAX]]).subarray(9)));
+  assert.deepEqual([streamsWith(FRAME.reset), receivedFrames.at(-1)!.payload.readUInt32BE()], [[2 * STREAMS_MAX + 1], ERROR.refused]);
 });
 
 test("handlers of canceled calls count against the limit until they return (rapid reset)", async () => {

@@ -77,7 +77,7 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       const client = kv();
       assert.deepEqual(await Promise.all([request(client, "abc"), request(client, "k".repeat(2_000_000))]), [3, 2_000_000]);
       const error: ServiceError = await request(client, "refuse").then(
-        () => assert.fail("it was answered"),
+        () => assert.fail("the call succeeded"),
         (error) => error,
       );
       assert.deepEqual([error.code, error.details], [Code.ABORTED, "größer 😀"]);

@@ -14,7 +14,7 @@ function behind(token: string) {
   const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
-  access.run({ headers: { token }, session: undefined, gone: false, fail }, (who) => users.push(who.user));
+  access.run({ headers: { token }, session: undefined, canceled: false, fail }, (who) => users.push(who.user));
   return { clock, tokens, machine, users };
 }
 
@@ -42,9 +42,9 @@ test("requests that wait for the verification of a JWT keep their order, and lat
   const machine = { auth: { enabled: true, revision: 3 } };
   const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const log: string[] = [];
-  const run = (name: string, token: string, gone = false) => {
+  const run = (name: string, token: string, canceled = false) => {
     const fail = (error: unknown) => log.push(`${name} ${error}`);
-    access.run({ headers: { token }, session: undefined, gone, fail }, (who) => log.push(`${name} ${who.user}`));
+    access.run({ headers: { token }, session: undefined, canceled, fail }, (who) => log.push(`${name} ${who.user}`));
   };
   const verified = (token: string) => tokens.verify(token).then(() => setImmediate());
   const token = await tokens.issue({ user: "alice", revision: 3 });

@@ -23,7 +23,7 @@ export interface Caller {
   readonly headers: Headers;
   readonly session: Session | undefined;
   /** True if the client has canceled the call or disconnected. */
-  readonly gone: boolean;
+  readonly canceled: boolean;
   fail(error: unknown): void;
 }
 
@@ -77,7 +77,7 @@ export class Access {
       .then((who) => {
         if (!who) throw rpcError("invalidAuthToken");
         // Nothing would clean up the watch or lock of a call that has closed in the meantime.
-        if (!call.gone) action(who);
+        if (!call.canceled) action(who);
       })
       .catch((error) => call.fail(toRpcError(error)));
   }
@@ -92,7 +92,7 @@ export class Access {
   private retryLater(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
     const { machine, clock } = this.options;
     clock.setTimeout(() => {
-      if (call.gone) return;
+      if (call.canceled) return;
       try {
         if (!this.isAhead(token)) return this.run(call, action);
         if (waited_ms < CATCH_UP_MS) return this.retryLater(call, token, action, waited_ms + POLL_MS);

@@ -118,7 +118,7 @@ class WatchSession implements WatchSink {
     const caller = {
       headers: call.headers,
       session: call.session,
-      get gone() {
+      get canceled() {
         return call.canceled;
       },
       fail: reject,

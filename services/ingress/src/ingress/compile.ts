@@ -94,7 +94,7 @@ export function compileIngresses(input: CompileInput): Compiled {
   }
   const listeners = new HostTable<{ routes: typeof all }>("one");
   listeners.at("", () => ({ routes: all }));
-  const common = { listeners, missing: NOT_FOUND };
+  const common = { listeners, notFound: NOT_FOUND };
   return {
     entries: [
       { ...common, port: input.ports.http, publicPort: 80, certificates: undefined },

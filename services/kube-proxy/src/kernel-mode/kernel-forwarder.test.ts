@@ -9,7 +9,7 @@ import { KernelForwarder } from "./kernel-forwarder.ts";
 function setUp(protocol: Rule["protocol"] = "TCP") {
   const clock = new FakeClock();
   const scripts: string[] = [];
-  const forgotten: string[] = [];
+  const cleared: string[] = [];
   const kernel = { fails: false, takes_ms: 0 };
   const forwarder = new KernelForwarder({
     clock,
@@ -19,7 +19,7 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
       if (kernel.takes_ms > 0) await sleep(clock, kernel.takes_ms);
       if (kernel.fails) throw new Error("no such table");
     },
-    clearConntrackEntries: async (_, endpoints) => void forgotten.push(...endpoints),
+    clearConntrackEntries: async (_, endpoints) => void cleared.push(...endpoints),
     families: () => ["IPv4"],
     networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
@@ -28,7 +28,7 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
     forwarder.sync(new Map([["a", rule]]));
     await clock.advanceAsync(0);
   };
-  return { clock, scripts, forgotten, kernel, forwarder, sync };
+  return { clock, scripts, cleared, kernel, forwarder, sync };
 }
 
 test("clients keep their session affinity, because the table is never replaced without need", async () => {
@@ -57,17 +57,17 @@ test("a failure causes a full resync with only the newest rules", async () => {
 });
 
 test("UDP conntrack entries of a removed endpoint are cleared, even if the first sync failed", async () => {
-  const { clock, forgotten, kernel, sync } = setUp("UDP");
+  const { clock, cleared, kernel, sync } = setUp("UDP");
   await sync("10.244.1.2:80");
   kernel.fails = true;
   await sync("10.244.1.3:80");
   kernel.fails = false;
   await clock.advanceAsync(10_000);
-  assert.deepEqual(forgotten, ["10.244.1.2:80"]);
+  assert.deepEqual(cleared, ["10.244.1.2:80"]);
 });
 
 test("UDP clients stay on a terminating endpoint while it is serving", async () => {
-  const { clock, forgotten, forwarder } = setUp("UDP");
+  const { clock, cleared, forwarder } = setUp("UDP");
   const [old, next] = ["10.244.1.2:53", "10.244.1.3:53"];
   const sync = async (backends: string[], serving: string[]) => {
     forwarder.sync(new Map([["a", { key: "a", protocol: "UDP", address: "10.96.0.5", port: 53, service: "d/a:53", backends, serving }]]));
@@ -75,9 +75,9 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
   };
   await sync([old], [old]);
   await sync([next], [old, next]);
-  assert.deepEqual([...forgotten], []);
+  assert.deepEqual([...cleared], []);
   await sync([next], [next]);
-  assert.deepEqual(forgotten, [old]);
+  assert.deepEqual(cleared, [old]);
 });
 
 test("rules count as waiting from the first attempt that fails until one succeeds", async () => {

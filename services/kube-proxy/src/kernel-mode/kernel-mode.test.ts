@@ -6,17 +6,17 @@ import { promisify } from "node:util";
 
 /** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
-const PROGRAM = fileURLToPath(new URL("../testing/kernel-mode.ts", import.meta.url));
+const SCRIPT_PATH = fileURLToPath(new URL("../testing/kernel-mode.ts", import.meta.url));
 const can = (...command: string[]) => spawnSync("unshare", [...UNSHARE, ...command]).status === 0;
 const skip = can("nft", "list", "tables") && can("conntrack", "--version") ? false : "needs nft, conntrack and network namespaces";
 
 test("the kernel forwards connections to Services", { skip }, async () => {
-  const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, process.execPath, PROGRAM]);
+  const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, process.execPath, SCRIPT_PATH]);
   assert.deepEqual(JSON.parse(stdout), {
     service: "a 10.244.1.5, b 10.244.1.5",
     ownService: "client 10.244.1.1",
     closed: "ECONNREFUSED",
-    fromMachine: "10.244.1.1",
+    fromNode: "10.244.1.1",
     itself: "this 10.9.9.1",
     nodePort: "a 10.244.1.1",
     nodePortLocal: "a 10.9.9.2",

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 
 /** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
-const MACHINE = `
+const NODE_SETUP = `
 ip link set lo up
 ip link add eth0 type veth peer name other
 ip address add 10.9.9.1/24 dev eth0
@@ -20,8 +20,8 @@ const cannot = spawnSync("unshare", [...UNSHARE, "ip", "link"]).status === 0 ? f
 test("Services are served in their own namespace, next to a pod that binds the wildcard address on the same port", {
   skip: cannot,
 }, async () => {
-  const program = fileURLToPath(new URL("../testing/service-namespace.ts", import.meta.url));
-  const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", MACHINE, process.execPath, program]);
+  const scriptPath = fileURLToPath(new URL("../testing/service-namespace.ts", import.meta.url));
+  const { stdout } = await promisify(execFile)("unshare", [...UNSHARE, "sh", "-euc", NODE_SETUP, process.execPath, scriptPath]);
   assert.deepEqual(JSON.parse(stdout), {
     service: "endpoint, client 10.9.9.1",
     nodePort: "endpoint, client 10.9.9.1",

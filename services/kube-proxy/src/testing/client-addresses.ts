@@ -26,14 +26,8 @@ async function startPeer(address: string, gateway: string, link: string): Promis
 await ip("", "link set lo up", "link add cni0 type bridge", "address add 10.244.1.1/24 dev cni0", "link set cni0 up");
 await startPeer("10.244.1.5", "10.244.1.1", "client");
 await startPeer("10.244.1.6", "10.244.1.1", "pod");
-await startPeer("10.9.9.2", "10.9.9.1", "machines");
-await ip(
-  "",
-  "link set client master cni0 up",
-  "link set pod master cni0 up",
-  "address add 10.9.9.1/24 dev machines",
-  "link set machines up",
-);
+await startPeer("10.9.9.2", "10.9.9.1", "uplink");
+await ip("", "link set client master cni0 up", "link set pod master cni0 up", "address add 10.9.9.1/24 dev uplink", "link set uplink up");
 
 const addresses = new ClientAddresses({ clock: systemClock, log: silentLogger }, ["10.244.0.0/16"]);
 await addresses.sync({ metadata: { name: "a" }, spec: { podCIDRs: ["10.244.1.0/24"] } });
@@ -43,15 +37,15 @@ async function seenBy(host: string, client: string): Promise<string> {
   const localAddress = await new Promise<string | undefined>((resolve) => addresses.aliases.of(client, resolve));
   const socket = net.connect({ host, port: 8080, ...(localAddress ? { localAddress } : {}) });
   let got = "";
-  for await (const chunk of socket.setTimeout(10_000, () => socket.destroy(new Error(`${host} doesn't answer`)))) got += chunk;
+  for await (const chunk of socket.setTimeout(10_000, () => socket.destroy(new Error(`${host} timed out`)))) got += chunk;
   return got;
 }
 
 const results = {
   pod: await seenBy("10.244.1.6", "10.244.1.5"),
   podOfOutsider: await seenBy("10.244.1.6", "203.0.113.9"),
-  machine: await seenBy("10.244.1.1", "10.244.1.5"),
-  otherMachine: await seenBy("10.9.9.2", "10.244.1.5"),
+  node: await seenBy("10.244.1.1", "10.244.1.5"),
+  otherNode: await seenBy("10.9.9.2", "10.244.1.5"),
 };
 server.close();
 process.stdout.write(JSON.stringify(results), () => process.exit());

@@ -25,14 +25,14 @@ process.stdin.on("end", () => process.exit()).resume();`;
  * is three minutes, since a busy host may be slow.
  */
 const CLIENT = `
-const ask = (target) => new Promise((done) => {
+const request = (target) => new Promise((done) => {
   const [host, port, limit_ms = 180_000] = target.split(":");
   let got = "";
   const socket = net.connect({ host, port }).on("data", (data) => (got += data));
   socket.setTimeout(Number(limit_ms), () => socket.destroy(new Error("silence"))).on("error", (error) => (got = error.code ?? error.message));
   socket.on("close", () => done(got));
 });
-(async () => { for (const target of process.argv.slice(1)) console.log(await ask(target)); })();`;
+(async () => { for (const target of process.argv.slice(1)) console.log(await request(target)); })();`;
 /** Sends a datagram from a fixed port for each line on stdin, and prints the responses. */
 const UDP_CLIENT = `
 const udp = dgram.createSocket("udp4").bind(4000, () => console.log("ready"));
@@ -66,11 +66,11 @@ for (const [name, last] of Object.entries({ client: 5, a: 6, b: 7 })) {
   await startPeer(name, `10.244.1.${last}`, "10.244.1.1", `pod-${name}`);
   await ip("", `link set pod-${name} master cni0 up`, `link set pod-${name} type bridge_slave hairpin on`);
 }
-await startPeer("machine", "10.9.9.2", "10.9.9.1", "machines");
+await startPeer("node", "10.9.9.2", "10.9.9.1", "uplink");
 await ip(
   "",
-  "address add 10.9.9.1/24 dev machines",
-  "link set machines up",
+  "address add 10.9.9.1/24 dev uplink",
+  "link set uplink up",
   "route add default via 10.9.9.2",
   "route add local 10.96.0.0/12 dev lo src 10.9.9.1",
 );
@@ -102,41 +102,41 @@ async function serve(key: string, backends: string[], more: Partial<Rule> = {}):
 
 const server = net.createServer((socket) => socket.end(`this ${socket.remoteAddress}`)).listen(8081, "10.9.9.1");
 await once(server, "listening");
-const visible = ["10.244.0.0/16"];
+const podCidrs = ["10.244.0.0/16"];
 const allCidrs = ["0.0.0.0/0"];
-await serve("TCP 10.96.0.5 80", PODS, { preserveSource: visible });
-await serve("TCP 10.96.0.6 80", PODS, { preserveSource: visible, affinity_ms: 60_000 });
-await serve("TCP 10.96.0.7 80", [], { preserveSource: visible });
-await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { preserveSource: visible });
-await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { preserveSource: visible });
+await serve("TCP 10.96.0.5 80", PODS, { preserveSource: podCidrs });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.7 80", [], { preserveSource: podCidrs });
+await serve("TCP 10.96.0.8 80", ["10.244.1.5:8080"], { preserveSource: podCidrs });
+await serve("TCP 10.96.0.9 80", ["10.9.9.1:8081"], { preserveSource: podCidrs });
 await serve("TCP 10.9.9.1 30080", ["10.244.1.6:8080"]);
 await serve("TCP 127.0.0.1 30080", ["10.244.1.6:8080"]);
 await serve("TCP 10.9.9.1 30081", ["10.244.1.6:8080"], { preserveSource: allCidrs });
 await serve("TCP 10.9.9.1 30082", ["10.244.1.6:8080"], { sources: ["10.244.0.0/16"] });
 await serve("TCP 9.9.9.9 80", ["10.244.1.6:8080"]);
 await serve("TCP 9.9.9.8 80", []);
-await serve("TCP 10.9.9.1 30083", [], { preserveSource: allCidrs, internal: { clients: visible, backends: ["10.244.1.7:8080"] } });
+await serve("TCP 10.9.9.1 30083", [], { preserveSource: allCidrs, internal: { clients: podCidrs, backends: ["10.244.1.7:8080"] } });
 await serve("TCP 10.9.9.1 30084", PODS.slice(0, 1), {
   preserveSource: allCidrs,
   affinity_ms: 60_000,
-  internal: { clients: visible, backends: PODS.slice(1) },
+  internal: { clients: podCidrs, backends: PODS.slice(1) },
 });
-await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { preserveSource: visible });
+await serve("UDP 10.96.0.10 53", ["10.244.1.6:8080"], { preserveSource: podCidrs });
 
 const results: Record<string, string> = {
   service: unique(await request("client", ...times(20, "10.96.0.5:80"))),
   ownService: unique(await request("client", "10.96.0.8:80")),
   closed: unique(await request("client", "10.96.0.7:80", "10.96.0.99:80", "9.9.9.8:80")),
-  fromMachine: unique(
+  fromNode: unique(
     await request("", "10.96.0.5:80", "127.0.0.1:30080", "9.9.9.9:80").then((all) => all.map((text) => text.split(" ")[1]!)),
   ),
   itself: unique(await request("", "10.96.0.9:80")),
-  nodePort: unique(await request("machine", "10.9.9.1:30080")),
-  nodePortLocal: unique(await request("machine", "10.9.9.1:30081")),
-  restricted: unique(await request("machine", "10.9.9.1:30082")),
+  nodePort: unique(await request("node", "10.9.9.1:30080")),
+  nodePortLocal: unique(await request("node", "10.9.9.1:30081")),
+  restricted: unique(await request("node", "10.9.9.1:30082")),
   localPolicyFromPod: unique(await request("client", ...times(5, "10.9.9.1:30083"), ...times(5, "10.9.9.1:30084"))),
   localPolicyFromHere: unique(await request("", "10.9.9.1:30083", "10.9.9.1:30084")),
-  localPolicyFromOutside: unique(await request("machine", "10.9.9.1:30083", "10.9.9.1:30084")),
+  localPolicyFromOutside: unique(await request("node", "10.9.9.1:30083", "10.9.9.1:30084")),
   allowed: unique(await request("client", "10.9.9.1:30082")),
 };
 
@@ -144,15 +144,15 @@ const results: Record<string, string> = {
 const secret = net.createServer((socket) => socket.end("secret")).listen(8082, "127.0.0.1");
 await once(secret, "listening");
 const route = "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip address flush dev lo; ip route add 127.0.0.1 via 10.9.9.1";
-await promisify(execFile)("nsenter", [namespaces.get("machine")!, "sh", "-euc", route]);
-results.localhost = unique(await request("machine", "127.0.0.1:8082:10000"));
+await promisify(execFile)("nsenter", [namespaces.get("node")!, "sh", "-euc", route]);
+results.localhost = unique(await request("node", "127.0.0.1:8082:10000"));
 
 const [first = ""] = await request("client", "10.96.0.6:80");
 const stays = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 const other = PODS.filter((pod) => (pod === PODS[0]) !== first.startsWith("a"));
-await serve("TCP 10.96.0.6 80", other, { preserveSource: visible, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", other, { preserveSource: podCidrs, affinity_ms: 60_000 });
 const next = await request("client", "10.96.0.6:80");
-await serve("TCP 10.96.0.6 80", PODS, { preserveSource: visible, affinity_ms: 60_000 });
+await serve("TCP 10.96.0.6 80", PODS, { preserveSource: podCidrs, affinity_ms: 60_000 });
 const after = new Set(await request("client", ...times(10, "10.96.0.6:80")));
 results.affinity = [
   stays.size === 1 && stays.has(first),
@@ -168,7 +168,7 @@ const send = () => {
   return line();
 };
 const before = await send();
-await serve("UDP 10.96.0.10 53", ["10.244.1.7:8080"], { preserveSource: visible });
+await serve("UDP 10.96.0.10 53", ["10.244.1.7:8080"], { preserveSource: podCidrs });
 await eventually("the client gets the other endpoint", async () => (await send()) !== before);
 results.udp = `${before}, ${await send()}`;
 process.stdout.write(JSON.stringify({ ...results, problems }), () => process.exit());

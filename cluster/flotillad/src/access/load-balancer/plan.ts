@@ -32,8 +32,8 @@ function rulesOf(service: Service, address: string, targets: readonly string[], 
   const sources = sourceRangesOf(service);
   const seconds = spec.sessionAffinity === "ClientIP" ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined;
   // Only the host's address is preserved: nodes would reply to each other directly and bypass the load balancer.
-  const visible =
-    spec.externalTrafficPolicy === "Local" ? { visible: [familyOf(address) === "IPv6" ? `${ipv6Of(host)}/128` : `${host}/32`] } : {};
+  const preserveSource =
+    spec.externalTrafficPolicy === "Local" ? { preserveSource: [familyOf(address) === "IPv6" ? `${ipv6Of(host)}/128` : `${host}/32`] } : {};
   return (spec.ports ?? []).flatMap(({ name, port = 0, protocol = "TCP", nodePort }) => {
     if (!nodePort || (protocol !== "TCP" && protocol !== "UDP")) return [];
     return {
@@ -45,7 +45,7 @@ function rulesOf(service: Service, address: string, targets: readonly string[], 
       backends: targets.map((target) => joinHostPort(target, nodePort)),
       ...(seconds ? { affinity_ms: seconds * 1000 } : {}),
       ...(sources.length > 0 ? { sources } : {}),
-      ...visible,
+      ...preserveSource,
       healthPort: spec.healthCheckNodePort || KUBE_PROXY_HEALTH_PORT,
     };
   });

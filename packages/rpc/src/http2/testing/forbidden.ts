@@ -11,7 +11,7 @@ export interface Forbidden {
   readonly code: number;
 }
 
-const { protocol, flowControl, frameSize, compression, calm } = ERROR;
+const { protocol, flowControl, frameSize, compression, enhanceYourCalm } = ERROR;
 const PART_BYTES = 16_384;
 const times = (count: number, bytes: Buffer) => Buffer.alloc(count * bytes.length, bytes);
 const headers = (block: Buffer, flags: number = FLAG.endHeaders) => frameOf(FRAME.headers, flags, 1, block);
@@ -39,8 +39,8 @@ export const FORBIDDEN: readonly Forbidden[] = [
     headers(Buffer.of(0x82), 0),
     frameOf(FRAME.continuation, FLAG.endHeaders, 3, Buffer.alloc(1)),
   ),
-  forbidden("CONTINUATIONs without end", calm, headers(Buffer.of(0x82), 0), times(40, more(PART_BYTES))),
-  forbidden("empty CONTINUATIONs without end", calm, headers(Buffer.of(0x82), 0), times(300_000, more(0))),
+  forbidden("CONTINUATIONs without end", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(40, more(PART_BYTES))),
+  forbidden("empty CONTINUATIONs without end", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(300_000, more(0))),
   forbidden("an invalid header block", compression, headers(Buffer.of(0x80))),
   forbidden("an invalid Huffman code", compression, headers(Buffer.from("0001618400000000", "hex"))),
   forbidden("a header table beyond what was allowed", compression, headers(tableSize(4097))),

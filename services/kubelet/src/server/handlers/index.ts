@@ -17,7 +17,7 @@ const STREAM = ["GET", "POST"];
 
 /** Returns all routes of the kubelet server. The paths with a UID are legacy forms. */
 export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
-  const { components: components } = kubelet;
+  const { components } = kubelet;
   const [exec, attach, portForward, run] = [
     commandHandler(components, "exec"),
     commandHandler(components, "attach"),
