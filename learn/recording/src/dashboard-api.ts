@@ -4,17 +4,17 @@
 // 127.0.0.1:7070 to all other ports of 127.0.0.1 as well, such as a web site in a pod that was forwarded there, and that site must
 // not get them. The dashboard therefore uses only relative URLs.
 //
-//   GET    /?token=T                sets the cookie and leads to the page at /SECRET/ (headers Refresh and Location)
-//   GET    /                        the page
+//   GET    /?token=T                sets the cookie and redirects to /SECRET/ (headers Refresh and Location)
+//   GET    /                        the dashboard
 //   GET    /assets/NAME             its scripts and styles
 //   GET    /stream                  WebSocket: Frame after Frame as JSON, the first one full
 //   GET    /history?from=A&to=B     History
-//   GET    /table?at=A              a full Frame: the cluster as it was at that moment
-//   GET    /object?key=K&at=A       a whole Kubernetes object as it was at that moment (without `at`: now)
+//   GET    /table?at=A              a full Frame: the cluster as it was at that time
+//   GET    /object?key=K&at=A       a whole Kubernetes object as it was at that time (without `at`: now)
 //   GET    /trace?request=ID        Trace
-//   GET    /file?from=A&to=B        an HTML file with the page and an Excerpt, for somebody who has no cluster
+//   GET    /file?from=A&to=B        an HTML file with the dashboard and an Excerpt, for viewing without a cluster
 //   GET    /logs?key=K&lines=N      the last lines of a log as text: of a process, or of a pod (and `container=C`)
-//   GET    /lines?key=K&until=A     LogLine[]: the last lines that the same log had at that moment (without `until`: now)
+//   GET    /lines?key=K&until=A     LogLine[]: the last lines that the same log had at that time (without `until`: now)
 //   GET    /kinds                   Outcome<ObjectKind[]>: the kinds of objects that the API server has
 //   GET    /list?type=T&namespace=N Outcome<ObjectList>: what `kubectl get` prints (without `namespace`: of all namespaces)
 //   GET    /yaml?type=T&namespace=N&name=X   Outcome<string>: an object as it is now. Only `values=true` shows the values of a Secret.
@@ -25,7 +25,7 @@
 //   GET    /experiment              ExperimentRun: the newest experiment, whether it was started here or by a command
 //   POST   /experiment              ExperimentRequest -> ActionReply: starts one
 //   DELETE /experiment              stops what runs -> ActionReply
-//   GET    /reports                 ExperimentReport[]: the reports of former experiments, the newest first
+//   GET    /reports                 ExperimentReport[]: the reports of past experiments, the newest first
 //   GET    /report?page=P           the HTML page of a report
 //   POST   /act                     ActionRequest -> ActionReply
 //   POST   /faults                  FaultRequest -> ActionReply

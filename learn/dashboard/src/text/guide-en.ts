@@ -44,15 +44,14 @@ export const guideEn = {
       title: "Partition the network",
       task: ({ isolated }: Roles) =>
         `${isolated} can't tell whether the other nodes are down or just unreachable. Try a network partition: all nodes run again, but ${isolated} can't reach the other two.`,
-      choices: ({ isolated: isolated }: Roles) => [`Isolate ${isolated}`],
+      choices: ({ isolated }: Roles) => [`Isolate ${isolated}`],
       result: ({ isolated }: Roles, { leader, other }: Roles, _choice: number) =>
         `The cluster is now partitioned. ${leader} and ${other} have a quorum, so they keep accepting writes. ${isolated} is in the minority, so it accepts none. **If one member were enough, both sides would commit conflicting writes**. This is called split brain.`,
     },
     heal: {
       title: "Heal the partition",
-      task: ({ isolated: isolated }: Roles) =>
-        `The other two members have continued without ${isolated}. What happens when it can reach them again?`,
-      choices: ({ isolated: isolated }: Roles) => [`Reconnect ${isolated}`],
+      task: ({ isolated }: Roles) => `The other two members have continued without ${isolated}. What happens when it can reach them again?`,
+      choices: ({ isolated }: Roles) => [`Reconnect ${isolated}`],
       result: ({ isolated }: Roles, _after: Roles, _choice: number) =>
         `${isolated} has caught up with the leader's log. So why does etcd need a quorum? **Any two quorums share at least one member**, so only one side of a partition can make progress, and every quorum includes a member with the latest committed entry. With five members, the quorum is three, and two can fail.`,
     },

@@ -35,14 +35,14 @@ export const guideEs: typeof guideEn = {
       title: "Particiona la red",
       task: ({ isolated }) =>
         `${isolated} no puede saber si los otros nodos están caídos o solo inaccesibles. Prueba una partición de red: todos los nodos vuelven a funcionar, pero ${isolated} no puede comunicarse con los otros dos.`,
-      choices: ({ isolated: isolated }) => [`Aislar ${isolated}`],
+      choices: ({ isolated }) => [`Aislar ${isolated}`],
       result: ({ isolated }, { leader, other }) =>
         `El clúster está particionado. ${leader} y ${other} tienen quórum, así que siguen aceptando escrituras. ${isolated} está en minoría y no acepta ninguna. **Si bastara un miembro, los dos lados confirmarían escrituras contradictorias**. Esto se llama split brain.`,
     },
     heal: {
       title: "Repara la red",
-      task: ({ isolated: isolated }) => `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
-      choices: ({ isolated: isolated }) => [`Reconectar ${isolated}`],
+      task: ({ isolated }) => `Los otros dos miembros han continuado sin ${isolated}. ¿Qué pasa cuando recupera la conexión?`,
+      choices: ({ isolated }) => [`Reconectar ${isolated}`],
       result: ({ isolated }) =>
         `${isolated} se ha puesto al día con el log del líder. ¿Por qué etcd necesita quórum? **Dos quórums siempre comparten al menos un miembro**, así que solo un lado de una partición puede avanzar, y todo quórum incluye un miembro con la última entrada confirmada. Con cinco miembros, el quórum es de tres y pueden fallar dos.`,
     },

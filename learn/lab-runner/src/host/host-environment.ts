@@ -136,7 +136,7 @@ export class HostLabEnvironment implements LabEnvironment {
   makeImages(names: LabSpec["images"], scripts: Scripts, notify: (text: string) => void): Promise<void> {
     const { control, dir } = this;
     const { labs, dist, env } = this.config;
-    return makeImages(names, { control, dir: dir, root: join(labs, ".."), dist, scripts, env, notify });
+    return makeImages(names, { control, dir, root: join(labs, ".."), dist, scripts, env, notify });
   }
 
   namespaces(): Promise<Record<string, string>> {

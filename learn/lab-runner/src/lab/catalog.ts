@@ -22,7 +22,7 @@ export function readLabDir(dir: string, language: Language, readFile: (path: str
   };
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));
   const guide = read(`${language}.md`, (text) => checked(readGuide(text, language), lab));
-  return { dir: dir, number: /^\d+/.exec(nameOf(dir))?.[0] ?? "", lab, guide };
+  return { dir, number: /^\d+/.exec(nameOf(dir))?.[0] ?? "", lab, guide };
 }
 
 const nameOf = (dir: string): string => afterLast(dir, "/");

@@ -97,7 +97,7 @@ async function createNamespace({ api, deps }: LabEnvironment, name: string): Pro
 }
 
 /** Deletes a lab's namespace. Returns "foreign" and keeps it if no lab created it. */
-async function removeNamespace({ api, deps: deps }: LabEnvironment, name: string, wait: boolean): Promise<"removed" | "foreign"> {
+async function removeNamespace({ api, deps }: LabEnvironment, name: string, wait: boolean): Promise<"removed" | "foreign"> {
   const ignoreNotFound = (error: unknown) => {
     if (!isNotFound(error)) throw error;
   };
