@@ -7,10 +7,10 @@ import { HASH_LABEL, hashOf } from "./template.ts";
 
 const set = (image: string, revisionHistoryLimit = 10): Stored<DaemonSet> => {
   const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image }] } };
-  return {
+  return asStored({
     metadata: { name: "d", namespace: "ns", uid: "u" },
     spec: { revisionHistoryLimit, selector: { matchLabels: { app: "d" } }, template },
-  } as Stored<DaemonSet>;
+  } as DaemonSet);
 };
 const past = (image: string, revision: number) => asStored<ControllerRevision>({ ...planHistory(set(image), [], []).create!, revision });
 const pod = (image: string): Pod => ({ metadata: { name: image, labels: { [HASH_LABEL]: hashOf(set(image)) } }, spec: { containers: [] } });

@@ -297,7 +297,7 @@ test("a missing adapter is distinguished from one that lacks the metric", async 
   const start = "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
   await w.look();
   assert.ok(w.events().includes(`${start}: no custom metrics API (custom.metrics.k8s.io) registered`));
-  w.pages.read = (path) => Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
+  w.extensionServer.read = (path) => Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
   await w.look();
   assert.ok(w.events().includes(`${start}: no metric hits`));
   w.stop.abort();

@@ -155,7 +155,7 @@ function world(random: Random) {
     },
     second: async () => {
       const other = startControllers([startNamespaceController], {}, c);
-      other.pages.read = c.extensionServer.read;
+      other.extensionServer.read = c.extensionServer.read;
       await c.run(pick(100, 2_000));
       other.stop.abort();
     },
