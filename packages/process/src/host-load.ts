@@ -88,6 +88,6 @@ export class HostLoad {
 
 /** Formats a summary for humans. */
 export const loadText = ({ cores, perCore, mostPerCore, late_ms }: LoadSummary): string =>
-  `on each of its ${cores} cores, ${round(perCore)} processes wanted to run at the same time (at most ${round(mostPerCore)}), and timers came up to ${Math.round(late_ms)} ms late`;
+  `on each of its ${cores} cores, ${round(perCore)} processes were runnable (peak ${round(mostPerCore)}), and timers fired up to ${Math.round(late_ms)} ms late`;
 
 const round = (value: number): string => String(Math.round(value * 10) / 10);

@@ -18,5 +18,5 @@ test("a user's subordinate ranges are found by name and by UID, and are mapped c
 
 test("a command runs as root in its user namespace and gets its stdin, and its stderr is in the error", { skip: cannot }, async () => {
   await runMapped(["sh", "-c", 'test "$(id -u) $(id -g) $(cat)" = "0 0 hello"'], "hello");
-  await assert.rejects(runMapped(["sh", "-c", "echo broken >&2; exit 3"]), /sh ended with 3: broken/);
+  await assert.rejects(runMapped(["sh", "-c", "echo broken >&2; exit 3"]), /sh exited with 3: broken/);
 });

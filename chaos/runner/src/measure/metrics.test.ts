@@ -134,7 +134,7 @@ test("on a busy host, slowness is inconclusive, but incorrect data still fails",
   assert.deepEqual(judge(busy, limits), {
     verdict: "inconclusive",
     reasons: [
-      "the host was busy: on each of its 2 cores, 12 processes wanted to run at the same time (at most 20), and timers came up to 480 ms late",
+      "the host was busy: on each of its 2 cores, 12 processes were runnable (peak 20), and timers fired up to 480 ms late",
       "leader elected: 230 ms, and the limit is 200 ms",
     ],
   });

@@ -92,9 +92,9 @@ function runtimeInfo({ docker, network, version }: DockerContext) {
 
 function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }: BackendDeps) {
   const inSandbox = async (id: string) => (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
-  const withUid = async (id: string) => ({ id, uid: (await sandboxes.facts(id)).metadata.uid });
+  const withUid = async (id: string) => ({ id, uid: (await sandboxes.criData(id)).metadata.uid });
   return {
-    ownsSandbox: (id) => exists(sandboxes.facts(id)),
+    ownsSandbox: (id) => exists(sandboxes.criData(id)),
     async runSandbox(sandbox) {
       if (!sandbox.metadata) throw criErrors.missing("config.metadata");
       const id = await lists.afterCreation("sandbox", sandboxes.run(sandbox));
@@ -158,7 +158,7 @@ function streamCalls({ context, sandboxes, containers }: BackendDeps) {
       return attachSession(context, id, { ...options, tty: criDataOf<ContainerData>(Config.Labels).tty, stdinOnce: Config.StdinOnce });
     },
     async dial(id, port) {
-      const data = await sandboxes.facts(id);
+      const data = await sandboxes.criData(id);
       if (data.hostNetwork) return dialHost("127.0.0.1", port);
       return dialPod(`/proc/${await sandboxes.pid(id)}/ns/net`, sandboxes.ips(id)[0], port);
     },

@@ -137,7 +137,7 @@ export class Sandboxes {
       .filter((s) => matchesSandbox(s, filter));
   }
 
-  async facts(id: string): Promise<SandboxData> {
+  async criData(id: string): Promise<SandboxData> {
     return criDataOf<SandboxData>((await this.inspect(id)).Config.Labels);
   }
 

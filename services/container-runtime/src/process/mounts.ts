@@ -170,13 +170,13 @@ function makeStage(path: string, isFile: boolean): void {
 
 function deviceMounts({ dir, hasOtherUsers, hostIpc, ids }: RootInput, nodev: boolean): KernelMount[] {
   const group = hasOtherUsers ? `,gid=${toNodeId(ids, 5)}` : ""; // the group 5 is "tty" in all distributions
-  const own = (at: string, type: string, flags: number, options: string) => ({ at, type, source: type, flags, options });
+  const kernelFs = (at: string, type: string, flags: number, options: string) => ({ at, type, source: type, flags, options });
   return [
     { at: "/dev", type: "bind", source: `${dir}/dev`, flags: nodev ? MS.NODEV : 0, options: "" },
     ...DEVICES.map((name) => ({ at: `/dev/${name}`, type: "bind", source: `/dev/${name}`, flags: 0, options: "", isFile: true })),
-    own("/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, `newinstance,ptmxmode=0666,mode=0620${group}`),
-    own("/dev/shm", "tmpfs", RESTRICTED_FLAGS, `mode=1777,size=${SHM_BYTES}`),
-    ...(hostIpc ? [] : [own("/dev/mqueue", "mqueue", RESTRICTED_FLAGS, "")]),
+    kernelFs("/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, `newinstance,ptmxmode=0666,mode=0620${group}`),
+    kernelFs("/dev/shm", "tmpfs", RESTRICTED_FLAGS, `mode=1777,size=${SHM_BYTES}`),
+    ...(hostIpc ? [] : [kernelFs("/dev/mqueue", "mqueue", RESTRICTED_FLAGS, "")]),
   ];
 }
 
@@ -190,13 +190,13 @@ function sysMounts({ privileged, inUserNamespace, hostNetwork, cgroups }: RootIn
   // A user namespace may only mount a new /sys together with a network of its own.
   if (hostNetwork && inUserNamespace) return [all(MS.RDONLY | RESTRICTED_FLAGS)];
   const sysfs: KernelMount = { at: "/sys", type: "sysfs", source: "sysfs", flags: MS.RDONLY | RESTRICTED_FLAGS, options: "" };
-  const own = cgroups.filter((path) => path.startsWith(`${CGROUPS}/`));
-  if (!isNonEmpty(own)) return [sysfs];
+  const visible = cgroups.filter((path) => path.startsWith(`${CGROUPS}/`));
+  if (!isNonEmpty(visible)) return [sysfs];
   const bind = (path: string, at: string): KernelMount => {
     return { at, type: "bind", source: realpathSync(path), flags: MS.RDONLY | RESTRICTED_FLAGS, options: "" };
   };
-  if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(own[0], CGROUPS)];
-  const hierarchies = own.map((path) => bind(path, `${CGROUPS}/${beforeFirst(path.slice(CGROUPS.length + 1), "/")}`));
+  if (existsSync(`${CGROUPS}/cgroup.controllers`)) return [sysfs, bind(visible[0], CGROUPS)];
+  const hierarchies = visible.map((path) => bind(path, `${CGROUPS}/${beforeFirst(path.slice(CGROUPS.length + 1), "/")}`));
   return [
     sysfs,
     { at: CGROUPS, type: "tmpfs", source: "tmpfs", flags: RESTRICTED_FLAGS, options: "mode=755", sealed: true },
