@@ -59,7 +59,7 @@ export function parseCommand(command: string): { programs: Program[]; input: str
 /** Runs a command as `sh` would, with both outputs in one. */
 export async function runCommand(
   { programs, input }: NonNullable<ReturnType<typeof parseCommand>>,
-  env: Omit<Environment, "print" | "complain" | "input">,
+  env: Omit<Environment, "print" | "printErr" | "input">,
 ): Promise<{ output: string; code: number }> {
   let output = "";
   let code = 0;

@@ -27,14 +27,14 @@ export function nodeEnvironment({ clock, random, home, kubeconfig, editor, signa
     connect: (context) => connection(context, path),
     input: () => text(process.stdin),
     stdin: process.stdin,
-    ...(process.stdin.isTTY ? { terminal: { enterRawMode: takeKeys } } : {}),
+    ...(process.stdin.isTTY ? { terminal: { enterRawMode } } : {}),
     print: (output) => void process.stdout.write(output),
     printErr: (output) => void process.stderr.write(output),
     edit: (content) => edit(content, editor),
   };
 }
 
-function takeKeys(): () => void {
+function enterRawMode(): () => void {
   process.stdin.setRawMode(true);
   return () => process.stdin.setRawMode(false);
 }

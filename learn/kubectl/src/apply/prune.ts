@@ -36,7 +36,7 @@ export interface PruneFlags {
   readonly selector: string;
   readonly "server-side": boolean;
 }
-type PruneCall = Pick<Call, "kinds" | "server" | "env" | "complain"> & { readonly flags: PruneFlags };
+type PruneCall = Pick<Call, "kinds" | "server" | "env" | "printErr"> & { readonly flags: PruneFlags };
 
 /** @throws CommandError if the flags conflict */
 export function checkPrune({ all, selector, prune, "server-side": serverSide }: PruneFlags): void {

@@ -38,11 +38,11 @@ export const cp = command({
 
 async function copyFrom(call: CopyCall, from: Remote, to: string): Promise<void> {
   const { env, path } = call;
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   // As upstream, tar's stderr goes to stdout.
-  await runIn(call, from, ["tar", "cf", "-", from.path], { print: (piece) => pieces.push(piece), printErr: call.print });
+  await runIn(call, from, ["tar", "cf", "-", from.path], { print: (chunk) => chunks.push(chunk), printErr: call.print });
   const instead = `${path.split(" ")[0]} exec -n ${JSON.stringify(from.namespace ?? "")} ${JSON.stringify(from.pod)} -- tar cf - ${JSON.stringify(from.path)} | tar xf -`;
-  await unpack(env.files, pieces, { from: from.path, to, instead, printErr: call.printErr });
+  await unpack(env.files, chunks, { from: from.path, to, instead, printErr: call.printErr });
 }
 
 async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
@@ -57,12 +57,12 @@ async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
   const dir = slash < 0 ? "." : target.slice(0, slash) || "/";
   const plain = call.flags["no-preserve"] ? ["--no-same-permissions", "--no-same-owner"] : [];
   const keys = packFiles(files, from, target.slice(slash + 1));
-  const print = (piece: Uint8Array) => call.env.print(piece);
+  const print = (chunk: Uint8Array) => call.env.print(chunk);
   await runIn(call, to, ["tar", ...plain, "-xmf", "-", "-C", dir], { print, printErr: call.printErr, keys });
 }
 
 interface Streams {
-  print(piece: Uint8Array): void;
+  print(chunk: Uint8Array): void;
   printErr(text: string): void;
   readonly keys?: AsyncIterable<Uint8Array>;
 }
@@ -82,7 +82,10 @@ async function runIn(
     throw new CommandError(`cannot exec into a container in a completed pod; current phase is ${phase}`);
   const container = containerOf(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
-  const print = (piece: string | Uint8Array) => streams.print(typeof piece === "string" ? encoder.encode(piece) : piece);
-  const own = { ...env, print, complain: streams.printErr, ...(streams.keys && { keys: streams.keys }) };
-  await runRemote({ env: own, server }, { path: `${path}/exec`, query: { container }, command: words, stdin: streams.keys !== undefined });
+  const print = (chunk: string | Uint8Array) => streams.print(typeof chunk === "string" ? encoder.encode(chunk) : chunk);
+  const streamEnv = { ...env, print, printErr: streams.printErr, ...(streams.keys && { stdin: streams.keys }) };
+  await runRemote(
+    { env: streamEnv, server },
+    { path: `${path}/exec`, query: { container }, command: words, stdin: streams.keys !== undefined },
+  );
 }

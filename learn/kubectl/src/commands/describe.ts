@@ -34,7 +34,7 @@ export const describe = command({
       throw new CommandError(
         'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
       );
-    const options = { allNamespaces: flags["all-namespaces"], selector: flags.selector, typeAlone: true };
+    const options = { allNamespaces: flags["all-namespaces"], selector: flags.selector, selectAllByDefault: true };
     const targets = await findTargets(call, args, options);
     const onlyMissing = targets.errors.length > 0 && targets.errors.every((error) => isNotFound(error));
     if (targets.found.length === 0 && onlyMissing) return byPrefix(call, targets);

@@ -16,7 +16,7 @@ async function built(files: Record<string, string>, dir = "over"): Promise<{ tex
       read: async (path: string) => (path in files ? new TextEncoder().encode(files[path]) : undefined),
       list: async (path: string) => list(path),
     },
-    complain: (text: string) => void (warnings += text),
+    printErr: (text: string) => void (warnings += text),
   } as unknown as Environment; // it uses nothing else
   return { text: (await build(env, dir)).map(yamlText).join("---\n"), warnings };
 }

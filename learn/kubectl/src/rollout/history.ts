@@ -45,7 +45,7 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
       cause,
       template: { ...template, metadata: { ...template.metadata, annotations } },
       current: sameTemplate(template, deployment.spec?.template),
-      keeper: { apiVersion: "apps/v1", kind: "ReplicaSet", ...set },
+      source: { apiVersion: "apps/v1", kind: "ReplicaSet", ...set },
     };
   });
 }
@@ -61,7 +61,7 @@ async function ofOthers(read: Reader, { metadata, spec }: StatefulSet): Promise<
       cause: revision.metadata.annotations?.[CHANGE_CAUSE],
       template: template as PodTemplateSpec,
       current: jsonEqual(template, spec?.template),
-      keeper: { apiVersion: "apps/v1", kind: "ControllerRevision", ...revision },
+      source: { apiVersion: "apps/v1", kind: "ControllerRevision", ...revision },
     };
   });
 }

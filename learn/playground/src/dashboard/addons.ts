@@ -23,8 +23,8 @@ export async function createAddons(clock: Clock, api: ApiClient): Promise<void> 
     () => api.create(ClusterRoles, role as ClusterRole),
     () => api.create(ClusterRoleBindings, binding as ClusterRoleBinding),
   ];
-  for (const one of create) {
+  for (const item of create) {
     // Retry, because the API servers are still starting.
-    while (!(await one().then(() => true, isAlreadyExists))) await sleep(clock, RETRY_MS);
+    while (!(await item().then(() => true, isAlreadyExists))) await sleep(clock, RETRY_MS);
   }
 }

@@ -13,39 +13,39 @@ const LIMITS = { requestTimeout_ms: 60_000, goawayChance: 0 };
 /** @param server returns the API server for the next request, or undefined if none is running */
 export function httpTransport(server: () => RunningServer | undefined): HttpTransport & Required<Connection> {
   const httpHandlers = new WeakMap<RunningServer, HttpHandler>();
-  const httpHandlerOf = (one: RunningServer): HttpHandler => {
-    const { clock, random, log } = one.process;
-    const httpHandler = httpHandlers.get(one) ?? new HttpHandler({ clock, random, log, metrics: one.metrics }, LIMITS, one.handle);
-    httpHandlers.set(one, httpHandler);
+  const httpHandlerOf = (item: RunningServer): HttpHandler => {
+    const { clock, random, log } = item.process;
+    const httpHandler = httpHandlers.get(item) ?? new HttpHandler({ clock, random, log, metrics: item.metrics }, LIMITS, item.handle);
+    httpHandlers.set(item, httpHandler);
     return httpHandler;
   };
   return {
     request: (request) =>
       new Promise((resolve, reject) => {
-        const one = server();
-        if (!one) return reject(new Error("no API server is running"));
+        const item = server();
+        if (!item) return reject(new Error("no API server is running"));
         const incoming = new FakeRequest(request);
         const response = new FakeResponse(resolve);
         request.signal?.addEventListener("abort", () => {
           response.destroy();
           reject(request.signal?.reason);
         });
-        one.process.enter(() => {
+        item.process.enter(() => {
           // The handler only uses members that these fakes implement.
-          void httpHandlerOf(one).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
+          void httpHandlerOf(item).request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse);
           incoming.send();
         });
       }),
     upgrade: (path, headers, protocols) =>
       new Promise<Channel>((resolve, reject) => {
-        const one = server();
-        if (!one) return reject(new Error("no API server is running"));
+        const item = server();
+        if (!item) return reject(new Error("no API server is running"));
         const upgradeHeaders = { upgrade: "websocket", "sec-websocket-protocol": protocols.join(", ") };
         const incoming = new FakeRequest({ path, method: "GET", headers: { ...headers, ...upgradeHeaders } });
         const socket = new FakeSocket(protocols, resolve, reject);
-        one.process.enter(() => {
+        item.process.enter(() => {
           // As above. Only the simulated kubelet client uses the socket itself.
-          void httpHandlerOf(one).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
+          void httpHandlerOf(item).upgrade(incoming as unknown as IncomingMessage, socket as unknown as Duplex, Buffer.alloc(0));
         });
       }),
     close() {},

@@ -15,9 +15,9 @@ test("finished recording segments are compressed and read back unchanged, also a
     { start: 2, bytes: 4 },
   ]);
   const after = new MemoryFiles(JSON.parse(JSON.stringify(files.save()))).of("events");
-  for (const one of [events, after]) {
-    assert.equal(await one.read(1), text);
-    assert.equal(await one.read(2), "new\n");
+  for (const item of [events, after]) {
+    assert.equal(await item.read(1), text);
+    assert.equal(await item.read(2), "new\n");
   }
 });
 

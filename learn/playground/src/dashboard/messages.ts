@@ -23,7 +23,7 @@ type Request = Extract<ToWorker, { kind: "request" }>;
 export function serve({ handlers, sockets }: Routes, post: (message: FromWorker) => void): (message: ToWorker) => void {
   const open = new Map<number, { event: string; listener: (text: string) => void }[]>();
   const emit = (id: number, event: string, text = "") => {
-    for (const one of open.get(id) ?? []) if (one.event === event) one.listener(text);
+    for (const item of open.get(id) ?? []) if (item.event === event) item.listener(text);
   };
   return (message) => {
     const { id } = message as { id: number };

@@ -74,7 +74,7 @@ export class PodNetwork {
   listen(pod: PodEndpoint, port: number, server: Server): () => void {
     const key = `${pod.address}:${port}`;
     if (this.servers.has(key)) throw new NetworkError("Address already in use");
-    const entry = { place: pod, server };
+    const entry = { pod, server };
     this.servers.set(key, entry);
     return () => {
       if (this.servers.get(key) === entry) this.servers.delete(key);

@@ -119,9 +119,9 @@ export class BrowserCluster {
     this.pods = new PodNetwork(this.network, services);
     this.services = new Supervised(simulator, this.network, "services", services.program);
     this.machines = facts.map((one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)));
-    const planes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
-    this.addEtcd(planes);
-    for (const [at, machine] of planes.entries()) this.addControlPlane(machine, at, serving);
+    const controlPlaneNodes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
+    this.addEtcd(controlPlaneNodes);
+    for (const [at, machine] of controlPlaneNodes.entries()) this.addControlPlane(machine, at, serving);
     for (const [at, machine] of this.machines.entries()) this.addKubelet(machine, at);
   }
 
@@ -180,10 +180,10 @@ export class BrowserCluster {
     };
   }
 
-  private addEtcd(planes: readonly SimulatedNode[]): void {
+  private addEtcd(controlPlaneNodes: readonly SimulatedNode[]): void {
     const { simulator, network } = this;
-    const initialCluster = planes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
-    for (const { facts, components: processes, urls } of planes) {
+    const initialCluster = controlPlaneNodes.map(({ facts: { name } }) => `${name}=http://${name}:2380`).join(",");
+    for (const { facts, components: processes, urls } of controlPlaneNodes) {
       const { name } = facts;
       const onViolation = (what: string) => simulator.note(name, what);
       const member = new SimMember(simulator, network, {
@@ -205,7 +205,7 @@ export class BrowserCluster {
   private addControlPlane(machine: SimulatedNode, at: number, serving: ClusterDeps["serving"]): void {
     const { name, address } = machine.facts;
     const own = rotated(this.servers, at);
-    const store = rotated([...this.members.values()], at).map(({ url }) => url);
+    const etcdServers = rotated([...this.members.values()], at).map(({ url }) => url);
     const nodes = this.machines.map(({ facts }) => facts.name);
     const onViolation = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
     const started = (server: RunningServer) => serving(name, server);
@@ -213,7 +213,7 @@ export class BrowserCluster {
       machine,
       "kube-apiserver",
       apiServer({
-        ...{ address, etcdServers: store, nodes, tamper() {}, onWrong: onViolation, started },
+        ...{ address, etcdServers, nodes, tamper() {}, onWrong: onViolation, started },
         kubelets: (one) => this.kubelets.get(one),
         retention: RETENTION,
       }),

@@ -18,14 +18,14 @@ export const KUBECONFIG = "/root/.kube/config";
 
 /** kubectl as a program of the shell. */
 export function kubectlProgram({ clock, random, connection, terminal, forward }: KubectlDeps): Program {
-  const memory = new Map<string, unknown>();
+  const cache = new Map<string, unknown>();
   return {
     names: ["kubectl", "k"],
     run(process) {
       const { signal, input, output, errors, variables } = process;
       const decoder = new TextDecoder();
       return kubectl(process.args, {
-        ...{ clock, random, signal, cache: memory, files: filesOf(process), ...(terminal && { terminal }), ...(forward && { forward }) },
+        ...{ clock, random, signal, cache, files: filesOf(process), ...(terminal && { terminal }), ...(forward && { forward }) },
         kubeconfig: variables.get("KUBECONFIG") || KUBECONFIG,
         connect: () => connection,
         edit: (text) => edited(process, text),

@@ -27,7 +27,7 @@ export function openShell({ show, programs = [], ...deps }: TerminalDeps): (text
       return 0;
     },
   });
-  const terminal = { takeKeys: () => interactive.enterRawMode() };
+  const terminal = { enterRawMode: () => interactive.enterRawMode() };
   const own = [shows("clear", "\x1b[2J\x1b[H"), shows("help", HELP)];
   const system = hostSystem({ ...deps, terminal, programs: [...programs, ...own] });
   const output = { write: print };

@@ -60,7 +60,7 @@ test("an execution error reports its position and keeps the earlier output", () 
   const run = (template: string, strict = false) => executeGoTemplate(parseGoTemplate(template), POD, strict);
   assert.deepEqual(run("x{{.kind.foo}}"), {
     text: "x",
-    mistake: `template: output:1:8: executing "output" at <.kind.foo>: can't evaluate field foo in type interface {}`,
+    failure: `template: output:1:8: executing "output" at <.kind.foo>: can't evaluate field foo in type interface {}`,
   });
   assert.match(run("{{.nix}}", true).failure!, /at <\.nix>: map has no entry for key "nix"$/);
   assert.match(run("{{eq .kind 1}}").failure!, /error calling eq: incompatible types for comparison: string and int$/);

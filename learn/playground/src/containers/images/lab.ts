@@ -17,7 +17,7 @@ export const LAB_WEB: readonly Image[] = ["v1", "v2"].map((version) => ({
   args: ["/bin/web"],
   variables: { VERSION: version },
   files: { "/bin/web": WEB },
-  folders: ["/www", "/data"],
+  directories: ["/www", "/data"],
 }));
 
 /** The image for labs that run their own etcd. */
