@@ -27,7 +27,7 @@ export interface ServerContext {
 declare const cachesAreFilled: unique symbol;
 
 /**
- * A server context whose caches are synced. The server's controllers require this type, because with empty caches they would create or delete the
+ * A context with synced caches. The server's controllers require this type, because with empty caches they would create or delete the
  * wrong objects. Only `fillCaches` returns it.
  */
 export type SyncedServerContext = ServerContext & { readonly [cachesAreFilled]: true };
