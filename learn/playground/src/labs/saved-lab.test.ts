@@ -10,7 +10,7 @@ import { NO_STORAGE } from "./storage.ts";
 
 const STEP_MS = 100;
 const LIMIT_MS = 90_000;
-const isReady = ({ playground: playground }: Opened) => playground.observation.live.get("machine/worker1")?.ready || undefined;
+const isReady = ({ playground }: Opened) => playground.observation.live.get("machine/worker1")?.ready || undefined;
 
 const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
 
