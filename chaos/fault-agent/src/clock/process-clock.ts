@@ -11,7 +11,8 @@ import { readVdso } from "./vdso.ts";
  *     clock_gettime:  jmp ───────────┐      after the library:    expiry and offset
  *     gettimeofday:   jmp ───────────┤                            the overwritten bytes
  *     time:           jmp ───────────┴────────────────────────▶   the patch code
- *  Forked children inherit the patch until they call exec. Direct system calls bypass it and return the real time.
+ *
+ * Forked children inherit the patch until they call exec. Direct system calls bypass it and return the real time.
  */
 
 const JUMP_BYTES = 5;

@@ -25,8 +25,9 @@ export async function divertAll(id: string, diversions: readonly Diversion[], wo
  * Diverts the egress packets of a network interface through this process:
  *
  *   sender ──▶ interface, egress hook ──▶ tap ──▶ this process ──▶ tap, ingress hook ──▶ interface ──▶ receiver
- *  This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
- *  the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
+ *
+ * This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
+ * the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
  */
 async function divert(id: string, index: number, { card, receive }: Diversion, workDir: string): Promise<HeldRules> {
   const name = `flt-${id}-${index}`;

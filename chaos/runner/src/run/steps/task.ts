@@ -18,8 +18,9 @@ type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: str
 
 /**
  * Runs a task's pod to completion. Resolves to the names of the templates that follow.
- *  A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch without an expression follows any result, so
- *  it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
+ *
+ * A nonzero exit code fails the experiment, unless a branch's expression matches it. A branch without an expression follows any result, so
+ * it doesn't handle a failure. The workflow continues in either case, as in Chaos Mesh.
  */
 export async function runTask({ name, task, deadline, conditionalBranches = [] }: Template, deps: StepDeps): Promise<string[]> {
   const { requests, progress, report, clock, signal } = deps;
