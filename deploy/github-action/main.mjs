@@ -1,10 +1,10 @@
-// Installs Flotilla, starts a cluster, and tells the next steps of the job how to reach it.
+// Installs Flotilla, starts a cluster, and exports its kubeconfig to the job's later steps.
 import { spawnSync } from "node:child_process";
 import { appendFileSync, chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const input = (name) => (process.env[`INPUT_${name.toUpperCase()}`] ?? "").trim();
-/** Writes a value into one of the files in which GitHub expects it. */
+/** Appends a line to one of GitHub's environment files. */
 const tell = (variable, line) => appendFileSync(process.env[variable], `${line}\n`);
 
 function run(command, args) {

@@ -1,5 +1,5 @@
-// Usage: node strip-types.mjs SERVICE FOLDER
-// Writes a service as JavaScript into a folder: its own sources without their types, and in `shared` those that all services use.
+// Usage: node strip-types.mjs SERVICE DIRECTORY
+// Writes a service's sources to a directory as JavaScript, and the common sources to its subdirectory `shared`.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { imports, sources, TEST_FOLDER, WORKSPACES } from "./sources.ts";
 
-/** For each room, the Flotilla rooms that it may import. docs/design/packages.md explains why. */
+/** For each workspace, the workspaces that it may import. docs/design/packages.md explains why. */
 const ARROWS: Record<string, string[]> = {
   "packages/base": [],
   "packages/raft": ["base"],
@@ -99,7 +99,7 @@ const ARROWS: Record<string, string[]> = {
   "learn/dashboard": ["base", "api", "labs", "recording"],
 };
 
-/** Rooms that must not import node: modules, because they also run in browsers or contain only pure decisions. */
+/** Workspaces that must not import node: modules, because they also run in browsers or contain only pure logic. */
 const NO_NODE = [
   "packages/base",
   "packages/raft",
@@ -113,7 +113,7 @@ const NO_NODE = [
   "learn/labs",
 ];
 
-test("rooms import only the rooms that they may import", () => {
+test("workspaces have only allowed imports", () => {
   const wrong: string[] = [];
   for (const source of sources()) {
     const allowed = ARROWS[source.room];
@@ -154,7 +154,7 @@ test("workspaces do not depend on each other in a cycle", () => {
   assert.deepEqual([...remaining.keys()], []);
 });
 
-test("no source reaches into another room by a relative path", () => {
+test("no source imports from another workspace by a relative path", () => {
   const wrong: string[] = [];
   for (const source of sources()) {
     const depth = source.path.split("/").length - source.room.split("/").length - 1;
@@ -166,7 +166,7 @@ test("no source reaches into another room by a relative path", () => {
   assert.deepEqual(wrong, []);
 });
 
-test("pure rooms do not import node:", () => {
+test("pure workspaces do not import node:", () => {
   const wrong = sources()
     .filter((s) => NO_NODE.includes(s.room) && !s.isTest)
     .flatMap((s) =>

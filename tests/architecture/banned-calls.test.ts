@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { codeOnly, sources } from "./sources.ts";
 
-/** Only these rooms may use real time, random numbers and the environment. All others get them through ports. */
+/** Only these workspaces may use real time, randomness and the environment. All others have them injected. */
 const REAL_WORLD = ["packages/process"];
-/** Files that may do so, too: a main.ts creates the real ports, and browser.ts those of the two programs that run in a browser.
- * hot-path.ts reads the variable that selects the gRPC transport of a whole process. */
+/**
+ * Exempt files: a main.ts creates the real dependencies, and browser.ts does so for the two programs that run in a browser. hot-path.ts
+ * reads the variable that selects a process's gRPC transport.
+ */
 const MAY = [
   /^packages\/rpc\/src\/hot-path\.ts$/,
   /\/src\/((etcdctl|kubectl|host|cni|relay|watchdog)\/)?main\.ts$/,
@@ -22,7 +24,7 @@ const BANNED: [RegExp, string][] = [
   [/\bconsole\.(log|error|warn|info)\s*\(/, "console: take a Logger"],
 ];
 
-test("time, random numbers and the environment are taken from ports", () => {
+test("time, randomness and the environment are injected", () => {
   const wrong: string[] = [];
   for (const source of sources()) {
     if (source.isTest || REAL_WORLD.includes(source.room) || MAY.some((m) => m.test(source.path))) continue;
@@ -35,11 +37,11 @@ test("time, random numbers and the environment are taken from ports", () => {
   assert.deepEqual(wrong, []);
 });
 
-/** Rooms that read objects of the API, in which users store whole numbers of 64 bits. */
+/** Workspaces that parse API objects, in which users can store 64-bit integers. */
 const READS_OBJECTS =
   /^(packages\/(api|cel|client|controller|kube-cel)|learn\/(explain|kubectl)|services\/(apiserver|controller-manager|scheduler))$/;
 
-test("objects of the API are read by readJson, because JSON.parse rounds large numbers", () => {
+test("API objects are parsed with readJson, because JSON.parse rounds large integers", () => {
   const rounding = sources().filter(
     ({ room, text, isTest }) => !isTest && READS_OBJECTS.test(room) && /\bJSON\.parse\b/.test(codeOnly(text)),
   );
@@ -60,7 +62,7 @@ test("a comment explains each cast that the compiler cannot check", () => {
   assert.deepEqual(silent, [], "give the value its right type, or say in a comment why the types cannot");
 });
 
-test("the API server defines the keys of its store in one file", () => {
+test("the API server defines its etcd keys in one file", () => {
   const spelled = sources().filter(
     ({ room, text }) => room === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
   );

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { leftOfNode } from "@flotilla/testing/programs.ts";
 
 /**
- * What the cluster in a browser's tab still names of Node's modules. Nothing calls it there, since it belongs to sockets, files and
- * certificates of real machines. The list may only become shorter: hand such things in, or put them into files of their own.
+ * The Node.js APIs that the playground's bundle still refers to. They are never called in a browser, since they are for real sockets, files
+ * and certificates. The list may only shrink: inject such dependencies, or move them to separate files.
  */
 const ONLY_ON_MACHINES = {
   crypto: "X509Certificate createCipheriv createDecipheriv createPrivateKey createPublicKey sign",
@@ -18,10 +18,10 @@ const ONLY_ON_MACHINES = {
   "stream/promises": "pipeline",
   tls: "checkServerIdentity connect createSecureContext",
 };
-/** Libraries and lazy imports name these as a whole. */
+/** Libraries and lazy imports refer to these modules in their entirety. */
 const WHOLE = new Set(["util", "zlib"]);
 
-test("the cluster in a browser's tab needs nothing of Node but what has a stand-in", () => {
+test("the playground uses only Node.js APIs that have a shim", () => {
   const named = leftOfNode()
     .map((name) => name.split(".") as [string, string])
     .filter(([module]) => !WHOLE.has(module));

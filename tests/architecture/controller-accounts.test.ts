@@ -4,7 +4,7 @@ import { BINDINGS } from "@flotilla/apiserver/bootstrap-policy";
 import { permissions } from "@flotilla/cluster-spec/addons/index.ts";
 import { CONTROLLERS } from "@flotilla/controller-manager";
 
-test("the service account of each controller has a role, either upstream's or one of our add-ons", () => {
+test("each controller's service account has a role, from upstream or from one of our addons", () => {
   const bindings = [...BINDINGS, ...permissions()] as { subjects?: { kind: string; name: string }[] }[];
   const accounts = new Set(
     bindings.flatMap(({ subjects = [] }) => subjects.filter(({ kind }) => kind === "ServiceAccount").map((s) => s.name)),

@@ -6,7 +6,7 @@ import { allFiles, allSources, ROOT, WORKSPACES } from "./sources.ts";
 
 /** Files that are not imported but run or used from outside: programs, tests, and the index.ts of each library. */
 const ENTRY = /\.test\.tsx?$|\/src\/(main|index)\.ts$|^tools\/|\.config\.[mc]?[jt]s$/;
-/** Tools find these files by themselves: git, GitHub, npm, Docker, Helm, the compiler and the linter. */
+/** Tools discover these files by convention: git, GitHub, npm, Docker, Helm, the compiler and the linter. */
 const FOR_TOOLS =
   /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|\.gitattributes|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
 /** Examples are programs of their own, which documents and other programs name. */
@@ -38,15 +38,15 @@ test("every file is used by a program or a test", () => {
 });
 
 /**
- * Data, documents, pictures and scripts have no imports. They count as used if another file contains their name, or the name of
- * the folder that a program reads as a whole. Each document needs a link, since nobody finds it otherwise.
+ * Data, documents, images and scripts aren't imported. They count as used if another file mentions their name, or the name of a directory
+ * that is read in its entirety. Each document needs a link to be discoverable.
  */
-test("every file that is no source is named by another file", () => {
+test("every non-source file is referenced by another file", () => {
   const paths = allFiles();
   const texts = paths.filter((path) => !PICTURE.test(path)).map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
   const isUsed = (path: string): boolean => {
     const folder = dirname(path);
-    const name = basename(path, ".ts"); // build scripts name programs without their ending
+    const name = basename(path, ".ts"); // build scripts omit the extension
     const room = WORKSPACES.find(({ directory }) => path.startsWith(`${directory}/`))?.directory ?? path.split("/", 2).join("/");
     const segment = new RegExp(`["'\`/]${basename(folder)}["'\`/]`);
     return texts.some((other) => {

@@ -15,7 +15,7 @@ test("Docker gets every file that deploy/Dockerfile copies", () => {
   assert.deepEqual(missing, [], "add them to .dockerignore");
 });
 
-test("for another processor, this one installs the libraries and builds the sources", () => {
+test("a cross-architecture build installs dependencies and bundles natively", () => {
   const stages = [...withNativeStages(dockerfile).matchAll(/^FROM --platform=\$BUILDPLATFORM \S+ AS (\w+)$/gm)].map(([, stage]) => stage);
   assert.deepEqual(stages, ["manifests", "bundles"]);
 });

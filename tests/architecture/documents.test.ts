@@ -28,7 +28,7 @@ test("every link of a document leads to a file, and to a heading in it", () => {
   assert.deepEqual(broken, []);
 });
 
-test("each room has a README, to which ARCHITECTURE.md links, and which links to the decisions about it", () => {
+test("each workspace has a README that is linked from ARCHITECTURE.md and links to its design decisions", () => {
   const rooms = new Set(sources().map(({ room }) => room));
   const overview = new Set(parts(documents.get("ARCHITECTURE.md")!).links);
   const missing = [...rooms].filter((room) => {
@@ -44,7 +44,7 @@ test("docs/README.md links to every page in docs/", () => {
   assert.deepEqual(missing, []);
 });
 
-test("paths are found in whole, short and with wildcards, and wrong ones are reported", () => {
+test("full, abbreviated and wildcard paths are resolved, and missing ones are reported", () => {
   const known = new Set([
     "packages",
     "packages/a",

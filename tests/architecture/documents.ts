@@ -1,16 +1,16 @@
 import { dirname, join } from "node:path/posix";
 import { marked } from "marked";
 
-/** A path that starts with one of these folders is a path from the repository's root. */
+/** A path that starts with one of these directories is relative to the repository root. */
 const FROM_ROOT = /^(packages|services|cluster|chaos|learn|extras|tests|tools|docs|examples|labs|proto|deploy)\//;
 /** Kubernetes writes the versions of its API groups like paths, and `apps` is one of the groups. */
 const API_VERSION = /^\w+\/v\d/;
-/** Shorter paths of sources are known by their ending. */
+/** Abbreviated source paths are recognized by their extension. */
 const SOURCE = /^(\.\.\/|[\w*<{])[^:$]*\.(tsx?|mjs|proto)$/;
-/** So are folders and documents. But in texts for users, `seccomp/` can be a folder of the user's machine. */
+/** So are directories and documents. In user documentation, however, `seccomp/` can be a directory on the user's host. */
 const FOLDER_OR_DOCUMENT = /^[\w*<{][^:$]*(\/|\.md)$/;
 const FOR_USERS = /^(docs|labs)\//;
-/** Paths of other places start at a root of their own, such as `/run/…`, `~/…` or `<state>/…`. Programs are built into `dist`. */
+/** Paths outside the repository have their own root, such as `/run/…`, `~/…` or `<state>/…`. `dist` is build output. */
 const ELSEWHERE = /^(<\w+>|[A-Z_]+)\/|\/dist\//;
 
 /** Returns what a document says about files: the words of its code, by section, and the targets of its links. */
@@ -49,7 +49,7 @@ export function anchors(text: string): Set<string> {
   return found;
 }
 
-/** Returns whether a path with `*`, `<name>` or `{a,b}` in it, or a plain one, is among the files and folders. */
+/** Returns whether a path exists. It may contain `*`, `<name>` or `{a,b}`. */
 function exists(path: string, paths: ReadonlySet<string>): boolean {
   const plain = path.replace(/\/$/, "");
   if (!/[*<{]/.test(plain)) return paths.has(plain);
@@ -58,14 +58,14 @@ function exists(path: string, paths: ReadonlySet<string>): boolean {
   return [...paths].some((candidate) => pattern.test(candidate));
 }
 
-/** Returns the folders in which a reader looks for a short path: those above a path that was named before, with their sources. */
+/** Returns the directories against which an abbreviated path is resolved: the ancestors of a previously mentioned path, and their `src`. */
 function above(path: string): string[] {
   const folders = [path.replace(/\/$/, "")];
   while (folders.at(-1)!.includes("/")) folders.push(dirname(folders.at(-1)!));
   return folders.flatMap((folder) => [folder, join(folder, "src")]);
 }
 
-/** Returns the paths of this repository that a document names and that are not among its files and folders. */
+/** Returns the repository paths that a document mentions but that don't exist. */
 export function missingPaths(document: string, text: string, paths: ReadonlySet<string>): string[] {
   const missing: string[] = [];
   const isShort = (word: string): boolean => SOURCE.test(word) || (!FOR_USERS.test(document) && FOLDER_OR_DOCUMENT.test(word));

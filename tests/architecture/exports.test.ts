@@ -5,10 +5,10 @@ import { test } from "node:test";
 import { allSources, ROOT, WORKSPACES } from "./sources.ts";
 
 /**
- * The exports in a package's package.json are what others may rely on. Everything else can change without looking at other rooms. So no
- * package exports all of its files.
+ * The exports in package.json are a workspace's public API. Everything else can change without affecting other workspaces, so no package
+ * exports all of its files.
  */
-test("packages export only files that somebody imports", () => {
+test("packages export only files that are imported", () => {
   const texts = [...allSources().values()];
   const unused = readdirSync(join(ROOT, "packages")).flatMap((name) => {
     const { exports } = JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));

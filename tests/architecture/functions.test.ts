@@ -5,10 +5,10 @@ import type { Node, SourceFile } from "typescript/unstable/ast";
 import { API } from "typescript/unstable/sync";
 import { ROOT, type Source, sources } from "./sources.ts";
 
-/** A function of this length fits a screen. Other rooms can be added when it holds there, too. */
+/** A function of this length fits on a screen. Add other workspaces once they comply. */
 const LIMIT_LINES = 60;
 const ROOMS = ["services/controller-manager", "services/kubelet", "services/scheduler"];
-/** In the other rooms, functions may be as long as this. */
+/** The limit in all other workspaces. */
 const OTHERS_LINES = 100;
 
 test(`no function of the controllers, the kubelet and the scheduler is longer than ${LIMIT_LINES} lines, and no other than ${OTHERS_LINES}`, () => {

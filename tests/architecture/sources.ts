@@ -18,10 +18,10 @@ export const WORKSPACES = workspaces();
 
 const SKIPPED = new Set(["node_modules", "dist", "gen", "testdata", "public"]);
 
-/** Folders that only tests import: simulations, test helpers, fakes and examples. Another test checks this. */
+/** Directories that only tests import: simulations, test helpers, fakes and examples. Another test enforces this. */
 export const TEST_FOLDER = /\/(test|testing|fake|simulation|integration|examples)\//;
 
-/** Returns every TypeScript source of the rooms, except generated code. */
+/** Returns every TypeScript source in the workspaces, except generated code. */
 export function sources(): Source[] {
   return WORKSPACES.flatMap(({ directory }) =>
     [...walk(join(ROOT, directory))].map((file) => {
@@ -37,8 +37,8 @@ export function sources(): Source[] {
 }
 
 /**
- * Returns the text of every source, by path. This includes scripts and tests outside of the rooms, since they use files in the
- * rooms and may be unused themselves.
+ * Returns the text of every source, by path. This includes scripts and tests outside the workspaces, since they import workspace files and
+ * may be unused themselves.
  */
 export function allSources(): Map<string, string> {
   const files = new Map(sources().map(({ path, text }) => [path, text]));

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
 
 /**
- * The layers of the API server, from top to bottom. Files of one layer may only import files of lower layers.
- * docs/design/api-server.md shows the path of a request through them. New folders must be added here.
+ * The layers of the API server, from top to bottom. A file may only import from lower layers. docs/design/api-server.md follows a request
+ * through them. New directories must be added here.
  */
 const API_SERVER: readonly string[][] = [
   ["main.ts", "index.ts", "embedded.ts"],
@@ -27,7 +27,7 @@ const API_SERVER: readonly string[][] = [
   ["file-reload.ts", "request"],
 ];
 
-/** The layers of flotillad, in the same way. The index of each folder says what it is for, and what others may use of it. */
+/** The layers of flotillad. Each directory's index documents its purpose and defines its public API. */
 const FLOTILLAD: readonly string[][] = [
   ["main.ts", "index.ts", "relay", "watchdog"],
   ["assemble.ts"],
@@ -46,9 +46,9 @@ const FLOTILLAD: readonly string[][] = [
 ];
 
 interface Arrow {
-  /** The folder that contains both ends. */
+  /** The closest common parent directory. */
   within: string;
-  /** The two files or folders in it. */
+  /** The importing and the imported entry of that directory. */
   from: string;
   to: string;
   /** An example for error messages, as "file imports file". */
@@ -56,8 +56,8 @@ interface Arrow {
 }
 
 /**
- * Converts a file's imports to arrows between folders. If `src/http/handler.ts` imports `src/request/call.ts`, there is an arrow
- * from `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
+ * Converts a file's imports to edges between directories. If `src/http/handler.ts` imports `src/request/call.ts`, there is an edge from
+ * `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
  */
 function arrowsOf({ path, room, text }: Source): Arrow[] {
   const name = WORKSPACES.find(({ directory }) => directory === room)?.manifest.name;
@@ -74,7 +74,7 @@ function arrowsOf({ path, room, text }: Source): Arrow[] {
 
 const shipped = () => sources().filter(({ isTest }) => !isTest);
 
-/** Returns the shortest path along the arrows from `start` back to it, or undefined if there is none. */
+/** Returns the shortest cycle through `start`, or undefined if there is none. */
 function circleAt(start: string, arrows: readonly Arrow[]): Arrow[] | undefined {
   const ways: Arrow[][] = arrows.filter(({ from }) => from === start).map((arrow) => [arrow]);
   const seen = new Set<string>();
@@ -88,10 +88,10 @@ function circleAt(start: string, arrows: readonly Arrow[]): Arrow[] | undefined 
   return undefined;
 }
 
-test("within every room, folders do not import each other in circles", () => {
+test("no workspace has import cycles between directories", () => {
   const circles = new Set<string>();
   for (const arrows of Map.groupBy(shipped().flatMap(arrowsOf), ({ within }) => within).values()) {
-    // One arrow for each pair is enough. Circles between files of the same folder are allowed, because these may belong together.
+    // One edge per pair is enough. Cycles between files of the same directory are allowed, because these may belong together.
     const pairs = [...new Map(arrows.map((arrow) => [`${arrow.from} ${arrow.to}`, arrow])).values()];
     for (const folder of new Set(pairs.map(({ from }) => from).filter((name) => !name.includes(".")))) {
       const circle = circleAt(folder, pairs);
@@ -101,7 +101,7 @@ test("within every room, folders do not import each other in circles", () => {
   assert.deepEqual([...circles], [], "a circle of folders: put what both need below them, or hand it in from above");
 });
 
-/** Returns the imports of a room that don't lead from a higher layer to a lower one. */
+/** Returns the imports in a workspace that don't go from a higher layer to a lower one. */
 function climbing(room: string, layers: readonly string[][]): string[] {
   const floors = new Map(layers.flatMap((names, depth) => names.map((name) => [name, depth] as const)));
   return shipped()

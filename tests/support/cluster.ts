@@ -13,11 +13,11 @@ import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.
 
 const FOLLOW_MS_MAX = 300_000;
 
-/** These commands wait for the cluster, by default for two minutes. On a busy machine it may need longer. */
+/** These commands wait for the cluster, by default for two minutes. A busy host may need longer. */
 const WAITING = ["up", "start"];
 const patient = (args: string[]): string[] => (WAITING.includes(args[0]!) ? [...args, "--timeout", "600"] : args);
 
-/** A cluster for a test. Its state folder, name and kubeconfig are separate from the user's. */
+/** A test cluster. Its state directory, name and kubeconfig are separate from the user's. */
 export class TestCluster {
   readonly name: string;
   readonly uid: number | undefined;
@@ -38,7 +38,7 @@ export class TestCluster {
     if (uid !== undefined) chownSync(this.home, uid, uid);
   }
 
-  /** Makes the state folder a separate file system that a test can fill. This must be called before `up`, and requires root. */
+  /** Mounts a small tmpfs on the state directory, for tests to fill. Must be called before `up`, and requires root. */
   async useSmallDisk(size: string): Promise<void> {
     mkdirSync(this.stateFolder);
     await ok("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", this.stateFolder]);
@@ -56,7 +56,7 @@ export class TestCluster {
   /** Environment variables with which flotilla and kubectl use this cluster. */
   get environment(): Record<string, string> {
     const own = { FLOTILLA_HOME: this.stateFolder, KUBECONFIG: this.kubeconfig, HOME: this.home };
-    // `su` keeps root's PATH, which contains folders that the new user may not read. This PATH does the same.
+    // Mimics `su`, which keeps root's PATH, with directories that the new user can't read.
     return this.uid === undefined ? own : { ...own, PATH: `/root/bin:${process.env["PATH"]}` };
   }
 
@@ -87,7 +87,7 @@ export class TestCluster {
     return run(kubectl(), args, { ...options, env: { ...this.forKubectl, ...options.env } });
   }
 
-  /** Like `kubectl`, for what a test doesn't test but only needs. This takes a hundredth of the processor time, see `quickKubectl`. */
+  /** Like `kubectl`, for setup and assertions. It takes a hundredth of the CPU time; see `quickKubectl`. */
   async quick(...args: string[]): Promise<string> {
     const result = await this.tryQuick(args);
     if (result.code !== 0) throw failure("kubectl", args, result);
@@ -98,7 +98,7 @@ export class TestCluster {
     return quickKubectl(args, this.kubeconfig, this.learned, stdin);
   }
 
-  /** Runs a command in a pod with our own kubectl, for tests that look at the pod, not at kubectl. */
+  /** Runs a command in a pod with our own kubectl, for tests of the pod rather than of kubectl. */
   exec(pod: string, ...command: string[]): Promise<Result> {
     return this.tryQuick(["exec", pod, "--", ...command]);
   }
@@ -124,8 +124,8 @@ export class TestCluster {
   }
 
   /**
-   * Returns the same cluster with a kubeconfig and a namespace of its own, so that several groups of tests can run side by side.
-   * `createNamespace` must be called before it is used.
+   * Returns a view of the cluster with its own kubeconfig and namespace, so that test groups can run concurrently. Call `createNamespace`
+   * before using it.
    */
   within(namespace: string): TestCluster {
     const kubeconfig = { value: join(this.home, `kubeconfig-${namespace}`) };
@@ -148,8 +148,8 @@ export class TestCluster {
   }
 
   /**
-   * Runs a kubectl that doesn't end by itself until it has printed what is expected, and returns its output.
-   * @param begun called after the first output
+   * Runs a streaming kubectl command until it has printed the expected output, and returns that output.
+   * @param onStart called after the first output
    */
   async follow(args: string[], isComplete: (printed: string) => boolean, begun: () => unknown = () => {}): Promise<string> {
     const child = spawn(kubectl(), args, { env: { ...process.env, ...this.forKubectl }, stdio: ["ignore", "pipe", "pipe"] });
@@ -192,7 +192,7 @@ export class TestCluster {
     }
   }
 
-  /** Returns what `flotilla status` shows. It asks flotillad directly, which takes much less processor time than the command. */
+  /** Returns what `flotilla status` shows. It calls flotillad directly, which takes much less CPU time than the CLI. */
   async status(): Promise<StatusReply> {
     const channel = new Channel(`unix://${join(this.stateFolder, this.name, "run/control.sock")}`, { clock: systemClock });
     try {
@@ -202,7 +202,7 @@ export class TestCluster {
     }
   }
 
-  /** Returns the leader of a component such as "etcd". If it is just being elected, this waits. */
+  /** Returns the leader of a component such as "etcd". Waits if an election is in progress. */
   leaderOf(component: string) {
     return eventually(`${component} has a leader`, async () =>
       (await this.status()).components.find(({ name, leader }) => leader && name.startsWith(`${component}-`)),

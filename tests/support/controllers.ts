@@ -22,7 +22,7 @@ export const UPSTREAM = {
 export const NO_UPSTREAM =
   "skipped: upstream's kube-controller-manager and kube-scheduler are not here. Put them on the PATH, or name them in KUBE_CONTROLLER_MANAGER and KUBE_SCHEDULER.";
 
-/** Returns what a program of upstream says about its version, such as "Kubernetes v1.36.2". */
+/** Returns the version of an upstream binary, such as "Kubernetes v1.36.2". */
 export const versionOf = (program: string): string => spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
 
 function found(variable: string, program: string): string | undefined {

@@ -1,15 +1,15 @@
 import { after, before, describe } from "node:test";
 import type { TestCluster } from "./cluster.ts";
 
-/** So many groups of tests run side by side in a cluster. More would only wait for the processors. */
+/** How many test groups run concurrently in a cluster. More would only compete for CPU. */
 export const GROUPS_AT_ONCE = 3;
 
 /** Adds tests for a cluster whose pods can use an image. */
 export type Suite = (cluster: TestCluster, image: string) => void;
 
 /**
- * Adds suites that run one after another in a namespace of their own. Such groups can run side by side in one cluster, which saves much
- * time, because most tests wait.
+ * Adds suites that run sequentially in their own namespace. Such groups can run concurrently in one cluster, which saves time because tests
+ * mostly wait.
  */
 export function inNamespace(cluster: TestCluster, namespace: string, image: string, ...suites: Suite[]): void {
   describe(namespace, { concurrency: 1 }, () => {

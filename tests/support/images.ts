@@ -40,7 +40,7 @@ const APPLETS = [
   "trap",
 ];
 
-/** Creates a folder with a small root file system that contains only busybox. */
+/** Creates a directory with a minimal busybox root file system. */
 export function busyboxRootfs(parent = tmpdir()): string {
   const root = mkdtempSync(join(parent, "flotilla-busybox-"));
   for (const folder of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) mkdirSync(join(root, folder));

@@ -2,15 +2,15 @@ import { existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { eventually } from "@flotilla/testing";
 
-/** Settings of the kernel that upstream's kubelet changes for the whole machine (`setupKernelTunables`). */
+/** The host-wide sysctls that upstream's kubelet sets (`setupKernelTunables`). */
 const SETTINGS = ["vm/overcommit_memory", "vm/panic_on_oom", "kernel/panic", "kernel/panic_on_oops", "kernel/keys/root_maxkeys"];
 
-/** The folder with links to the containers' logs. Its path is fixed. */
+/** The fixed directory of symlinks to container logs. */
 const LOGS = "/var/log/containers";
 
 /**
- * Returns a function that takes back what upstream's kubelet changes outside of its folder and its network. It also ends the pods that
- * are left.
+ * Returns a function that reverts what upstream's kubelet changes outside of its directory and network namespace. It also kills leftover
+ * pods.
  */
 export function rememberKernel(): () => Promise<void> {
   const settings = SETTINGS.map((name) => `/proc/sys/${name}`).map((file) => ({ file, value: readFileSync(file, "utf8") }));
@@ -28,7 +28,7 @@ export function rememberKernel(): () => Promise<void> {
   };
 }
 
-/** Removes a control group with its processes and the groups inside. @throws Error as long as a process hasn't ended */
+/** Removes a cgroup with its processes and child cgroups. @throws Error while a process hasn't exited */
 function removeGroup(group: string): void {
   for (const entry of readdirSync(group, { withFileTypes: true })) if (entry.isDirectory()) removeGroup(join(group, entry.name));
   for (const pid of readFileSync(join(group, "cgroup.procs"), "utf8").split("\n").filter(Boolean)) process.kill(Number(pid), "SIGKILL");

@@ -5,12 +5,12 @@ import type { Result } from "./run.ts";
 /** The file for the logs of this test process. It is set by tools/test/scheduler.ts. */
 const FILE = process.env["FLOTILLA_TEST_LOGS"];
 const LINES_MAX = 5000;
-/** Prints the end of each log of flotillad, of the machines and of their pods, each below its path. */
+/** Prints the tail of each flotillad, node and pod log, below its path. */
 const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */machines/*/var/log -type f -exec tail -v -n ${LINES_MAX} {} +`;
 
 /**
- * Adds the logs of a cluster to the file. It never rejects, because the cluster must be deleted in any case.
- * @param runInCluster runs a program where FLOTILLA_HOME names the cluster's state folder
+ * Appends a cluster's logs to the file. It never rejects, because the cluster must be deleted in any case.
+ * @param runInCluster runs a command with FLOTILLA_HOME set to the cluster's state directory
  */
 export async function keepLogs(runInCluster: (program: string, args: string[]) => Promise<Result>): Promise<void> {
   if (FILE === undefined) return;

@@ -4,12 +4,12 @@ import { COMMANDS } from "@flotilla/kubectl";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { ROOT } from "./run.ts";
 
-/** Arguments that our own kubectl refuses in commands that it has otherwise. */
+/** Arguments that our kubectl doesn't support in commands that it otherwise implements. */
 const REFUSED = ["*go-template*", "*--raw*", "port-forward*", "*--prune*", "*' -k '*", "*' -v='*"];
 
 /**
- * Makes a program `kubectl` that is our own one, and returns its folder. What ours can't do yet, the real one does, so that a session
- * can go on.
+ * Creates a `kubectl` wrapper that runs our implementation, and returns its directory. Unsupported commands fall back to the real kubectl,
+ * so that a session can continue.
  */
 export function ownKubectl(within: string): string {
   const folder = join(within, ".own");

@@ -1,10 +1,10 @@
-/** The address of a live page, and the headers with which a program may use it. */
+/** The dashboard's URL, and the headers that authenticate a client. */
 export interface PageAccess {
   url: URL;
   headers: { cookie: string; origin: string };
 }
 
-/** Opens the link of a live page once, as a browser does, which gives a cookie for its token. */
+/** Opens the dashboard link as a browser does, exchanging its token for a cookie. */
 export async function openPage(link: string): Promise<PageAccess> {
   const entrance = await fetch(link, { redirect: "manual" });
   const url = new URL(entrance.headers.get("location")!, link);

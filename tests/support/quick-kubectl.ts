@@ -5,13 +5,13 @@ import type { Result } from "./run.ts";
 
 const LIMIT_MS = 600_000;
 
-/** What commands have learned about the server, such as its kinds. */
+/** The discovery cache that commands share. */
 type Memory = Map<string, unknown>;
 
 /**
- * Runs our own kubectl in this process. The real one needs 0.2 s of processor time for each command and this one a hundredth of that, so
- * tests use it to prepare and to look. What they test, they do with the real one.
- * @param memory of the same cluster
+ * Runs our own kubectl in this process. The real one takes 0.2 s of CPU time per command and this one a hundredth of that, so tests use it
+ * for setup and assertions, and the real one for the behavior under test.
+ * @param cache of the same cluster
  */
 export async function quickKubectl(args: string[], kubeconfig: string, memory: Memory, stdin = ""): Promise<Result> {
   let [stdout, stderr] = ["", ""];

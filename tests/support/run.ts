@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 export const FLOTILLA = join(ROOT, "node_modules/.bin/flotilla");
 
-/** On a busy machine, a command may take many times as long as usual. */
+/** On a busy host, a command may take many times as long as usual. */
 const LIMIT_MS = 600_000;
 
 export interface Result {
@@ -23,7 +23,7 @@ export interface RunOptions {
   cwd?: string;
 }
 
-/** Runs a command until it ends. After a time-out the command is killed, and the code is 124. */
+/** Runs a command to completion. On timeout it is killed, and the exit code is 124. */
 export function run(command: string, args: string[], options: RunOptions = {}): Promise<Result> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {

@@ -103,7 +103,7 @@ const NORMAL: [RegExp, string][] = [
   [/\bkube-proxy-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, "kube-proxy-<id>"],
   [/\bkube-api-access-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, "kube-api-access-<id>"],
   [/\bdebugger-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, "debugger-<id>"],
-  // The ranges differ if other clusters run on this machine.
+  // The CIDRs differ if other clusters run on this host.
   [/\b10\.(24[4-9]|25[0-4]|3[2-9]|[4-8]\d|9[0-5])\.\d+\.\d+\b/g, "<pod-ip>"],
   [/\b10\.(9[6-9]|1\d\d|2[0-3]\d)\.\d+\.\d+\b/g, "<cluster-ip>"],
   [/\b172\.30\.\d+\.(2[0-4]\d|250)\b/g, "<external-ip>"],
@@ -111,7 +111,7 @@ const NORMAL: [RegExp, string][] = [
   [/https:\/\/127\.0\.0\.1:\d+/g, "<server>"],
   [/:3[0-2]\d{3}\/(TCP|UDP)/g, ":<node-port>/$1"],
   [/GitCommit:"[0-9a-f]*"/g, 'GitCommit:"<commit>"'],
-  [/GitTreeState:"dirty"/g, 'GitTreeState:"clean"'], // while somebody works on the sources
+  [/GitTreeState:"dirty"/g, 'GitTreeState:"clean"'], // with uncommitted changes
   [/resourceVersion: "\d+"/g, 'resourceVersion: "<version>"'],
   [/\bin \d+(\.\d+)?m?s \(\d+(\.\d+)?m?s including waiting\)/g, "in <time>"],
   [/\/[^\s"]*\/(LIVE|MERGED)-\d+/g, "/tmp/$1"],

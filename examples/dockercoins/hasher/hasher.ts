@@ -1,4 +1,4 @@
-// Hashes as a service: POST / answers the SHA-256 of the body in hex.
+// Hashing service: POST / returns the SHA-256 of the body in hex.
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 import { serve, sleep } from "../shared/serve.ts";

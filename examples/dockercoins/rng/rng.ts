@@ -1,9 +1,9 @@
-// Random bytes as a service: GET /32 answers 32 of them.
+// Random number service: GET /32 returns 32 random bytes.
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { serve, sleep } from "../shared/serve.ts";
 
-/** Pretended effort, so that there is something to watch. */
+/** Simulated work, so that the service has visible latency. */
 const EFFORT_MS = 100;
 const LIMIT_BYTES = 65_536;
 

@@ -1,6 +1,6 @@
 import net from "node:net";
 
-/** Longest wait for one answer: a server that moved away with its machine says nothing at all. */
+/** Per-command timeout. A server whose node is down doesn't even reset the connection. */
 const ANSWER_LIMIT_MS = 2_000;
 
 interface Waiting {
@@ -24,7 +24,7 @@ export class Redis {
     this.port = port;
   }
 
-  /** Rejects when the server cannot be reached, says no, or is silent for two seconds. */
+  /** Rejects if the server is unreachable, returns an error, or doesn't respond within two seconds. */
   call(...args: (string | number)[]): Promise<string | number | null> {
     const socket = (this.socket ??= this.connect());
     const parts = args.map((arg) => `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`);

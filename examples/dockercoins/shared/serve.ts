@@ -2,11 +2,11 @@ import http from "node:http";
 
 export type Handler = (request: http.IncomingMessage, body: Buffer) => Promise<{ type: string; body: string | Buffer; code?: number }>;
 
-/** Longest request body taken, in bytes. */
+/** Maximum request body size. */
 const BODY_LIMIT_BYTES = 1 << 20;
 const PORT = Number(process.env["PORT"] || 80);
 
-/** An HTTP server on $PORT (80) that ends at SIGTERM, as the first process of a container must by itself. */
+/** Serves HTTP on $PORT (80) and exits on SIGTERM, which PID 1 of a container must handle explicitly. */
 export function serve(name: string, handle: Handler): void {
   const server = http.createServer(async (request, response) => {
     try {
@@ -20,7 +20,7 @@ export function serve(name: string, handle: Handler): void {
   endOnSignal(() => server.close(() => process.exit(0)));
 }
 
-/** How long requests under way may take to finish once we were told to end. */
+/** How long in-flight requests may take to finish after SIGTERM. */
 const GRACE_MS = 2_000;
 
 export function endOnSignal(close: () => void): void {

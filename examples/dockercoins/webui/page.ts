@@ -1,4 +1,4 @@
-/** The whole page: no file, font or script from anywhere else. */
+/** The self-contained page: it loads no external files, fonts or scripts. */
 export const PAGE = `<!doctype html>
 <html lang="en">
 <head>

@@ -28,7 +28,7 @@ serve("webui", async (request) => {
   return { code: 404, type: "text/plain", body: "not found\n" };
 });
 
-// A page that is opened late shows the last two minutes all the same.
+// Sample continuously, so that a newly opened page shows the last two minutes.
 for (;;) {
   try {
     history.push(await sample());

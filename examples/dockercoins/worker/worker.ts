@@ -13,7 +13,7 @@ const REPORT_MS = 1_000;
 const RETRY_MS = 1_000;
 const ANSWER_LIMIT_MS = 3_000;
 
-/** One request on a connection of its own, so that a service's endpoints take turns. */
+/** Sends a request on a new connection, so that requests are balanced across a Service's endpoints. */
 function ask(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);

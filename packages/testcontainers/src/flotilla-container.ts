@@ -2,10 +2,10 @@ import { GenericContainer, Wait } from "testcontainers";
 import { StartedFlotillaContainer } from "./started-container.ts";
 
 const IMAGE = "flotilla/machine:dev";
-/** The ports of the API and of the live page inside of the container. */
+/** The container ports of the API server and the dashboard. */
 const PORTS = [6443, 7069];
 const START_MS_MAX = 180_000;
-/** What the container logs as soon as all nodes are ready and DNS answers. */
+/** The log line that signals that all nodes are Ready and DNS is serving. */
 export const IS_UP = /Cluster ".*" is up after/;
 
 /** A whole Kubernetes cluster in one container. The default is one control plane and one worker. */
@@ -17,7 +17,7 @@ export class FlotillaContainer extends GenericContainer {
   constructor(image = IMAGE) {
     super(image);
     this.withExposedPorts(...PORTS);
-    // The container makes networks and containers of its own. These are the parts of privileged mode that this needs.
+    // The container creates networks and nested containers. This is the subset of privileged mode that it needs.
     this.withAddedCapabilities("NET_ADMIN", "SYS_ADMIN", "SYS_NICE", "SYS_PTRACE");
     this.withSecurityOpt("apparmor=unconfined", "seccomp=unconfined", "label=disable");
     this.hostConfig.DeviceCgroupRules = ["c 10:200 rwm"]; // /dev/net/tun
@@ -25,7 +25,7 @@ export class FlotillaContainer extends GenericContainer {
     this.withStartupTimeout(START_MS_MAX);
   }
 
-  /** With three, one may fail while the cluster goes on. */
+  /** With three, the cluster tolerates the failure of one. */
   withControlPlanes(count: number): this {
     this.controlPlanes = count;
     return this;

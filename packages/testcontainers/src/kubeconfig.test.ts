@@ -14,15 +14,15 @@ clusters:
 `;
 const clusterFor = (host: string) => parse(withServer(INSIDE, host, 32768)).clusters[0].cluster;
 
-test("a kubeconfig for this machine has the published port, and no addresses that only exist in the container", () => {
+test("a kubeconfig for the host has the published port, and no container-internal addresses", () => {
   assert.deepEqual(clusterFor("localhost"), { server: "https://localhost:32768", "certificate-authority-data": "Y2E=" });
 });
 
-test("for other hosts, clients check the certificate for a name that it has", () => {
+test("for remote hosts, tls-server-name is set to a name in the certificate", () => {
   assert.equal(clusterFor("docker.example.org")["tls-server-name"], "localhost");
 });
 
-test("the API's port inside of the container and its authority are read from the cluster's own kubeconfig", () => {
+test("the API server's container port and CA are read from the cluster's kubeconfig", () => {
   assert.equal(portOf(INSIDE), 6443);
   assert.equal(authorityOf(INSIDE), "ca");
 });

@@ -12,13 +12,13 @@ const clusterOf = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clus
 /** Returns the port of the API server. */
 export const portOf = (kubeconfig: string): number => Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
 
-/** Returns the certificate of the cluster's authority, as PEM. */
+/** Returns the cluster's CA certificate as PEM. */
 export const authorityOf = (kubeconfig: string): string =>
   Buffer.from(String(clusterOf(kubeconfig)["certificate-authority-data"]), "base64").toString();
 
 /**
- * Returns the kubeconfig with another address of the API server. Docker may be on another machine, for whose name the certificate isn't
- * valid, so clients check it for "localhost" then.
+ * Returns the kubeconfig with a different server address. Docker may run on a remote host that isn't in the certificate's SANs, so clients
+ * then verify it against "localhost".
  */
 export function withServer(kubeconfig: string, host: string, port: number): string {
   const parsed = parse(kubeconfig) as Kubeconfig;

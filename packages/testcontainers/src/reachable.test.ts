@@ -12,7 +12,7 @@ import { reachableHost } from "./reachable.ts";
 const folder = mkdtempSync(join(tmpdir(), "flotilla-reachable-"));
 after(() => rmSync(folder, { recursive: true }));
 
-/** Makes a certificate for "localhost" that is its own authority. */
+/** Creates a self-signed certificate for "localhost". */
 function certificate(name: string): { cert: string; key: string } {
   const [cert, key] = [join(folder, `${name}.crt`), join(folder, `${name}.key`)];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
@@ -21,7 +21,7 @@ function certificate(name: string): { cert: string; key: string } {
   return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };
 }
 
-test("an address counts if the cluster answers there, and not another program", async (t) => {
+test("an address is reachable only if the cluster listens there, not another process", async (t) => {
   const [cluster, other] = [certificate("cluster"), certificate("other")];
   const server = createServer(cluster, (socket) => socket.on("error", () => {}));
   await once(server.listen(0, "127.0.0.2"), "listening");

@@ -1,12 +1,12 @@
 import { connect } from "node:tls";
 
-/** How long an address may take to answer. Addresses behind a firewall never do. */
+/** Connections to addresses behind a firewall hang until this timeout. */
 const PATIENCE_MS = 5000;
 
 /**
- * Returns the first of these hosts at whose port the cluster answers, or undefined if none does. Another program may listen there, so the
- * server has to prove itself by a certificate of this authority.
- * @param authority its certificate, as PEM
+ * Returns the first host on which the cluster serves this port, or undefined. Another process may listen there, so the server's certificate
+ * is verified against the CA.
+ * @param ca the CA certificate, as PEM
  */
 export async function reachableHost(hosts: readonly string[], port: number, authority: string): Promise<string | undefined> {
   for (const host of hosts) if (await answers(host, port, authority)) return host;

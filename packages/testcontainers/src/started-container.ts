@@ -3,9 +3,9 @@ import { authorityOf, portOf, withServer } from "./kubeconfig.ts";
 import { reachableHost } from "./reachable.ts";
 
 export interface CutOptions {
-  /** When the connection works again, unless it is healed before. The default is 60 seconds. */
+  /** How long the partition lasts, unless it is healed earlier. The default is 60 seconds. */
   readonly for_s?: number;
-  /** If true, only what the first machine sends to the second one is lost. */
+  /** If true, only packets from the first node to the second are dropped. */
   readonly oneWay?: boolean;
 }
 
@@ -16,19 +16,19 @@ export interface Fault {
 }
 
 /**
- * A running cluster in a container, which `FlotillaContainer` or Docker Compose has started. Targets are machines ("worker1"),
- * components ("etcd@cp1", "kubelet@worker2") and leaders ("etcd-leader", "scheduler-leader", "controller-manager-leader").
+ * A running cluster in a container, started by `FlotillaContainer` or Docker Compose. Targets are nodes ("worker1"), components
+ * ("etcd@cp1", "kubelet@worker2") and leaders ("etcd-leader", "scheduler-leader", "controller-manager-leader").
  */
 export class StartedFlotillaContainer extends AbstractStartedContainer {
   /**
    * Returns a kubeconfig.
-   * @param host where the kubeconfig's users reach the ports that Docker publishes. By default, it is for this machine: "localhost" if
-   * the cluster answers there, or else the address that Testcontainers supposes.
+   * @param host where clients reach Docker's published ports. Defaults to "localhost" if the cluster is reachable there, and otherwise to
+   *   the address that Testcontainers detects.
    */
   async getKubeConfig(host?: string): Promise<string> {
     const inside = await this.flotilla("kubeconfig");
     const port = this.getMappedPort(portOf(inside));
-    // In a container, Testcontainers supposes the gateway of Docker's network, where ports that are only for localhost don't answer.
+    // Inside a container, Testcontainers uses the Docker network's gateway, where ports bound to localhost are unreachable.
     const local = host ?? (await reachableHost(["localhost", this.getHost()], port, authorityOf(inside)));
     return withServer(inside, local ?? this.getHost(), port);
   }
@@ -39,12 +39,12 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
     return withServer(inside, networkAlias, portOf(inside));
   }
 
-  /** Ends a component, or everything on a machine, with SIGKILL. Components come back by themselves, as after a crash. */
+  /** Sends SIGKILL to a component, or to every process on a node. Components restart automatically, as after a crash. */
   async kill(target: string): Promise<void> {
     await this.flotilla("kill", target);
   }
 
-  /** Freezes a component or a machine until `resume` is called. */
+  /** Freezes a component or a node until `resume` is called. */
   async pause(target: string): Promise<void> {
     await this.flotilla("pause", target);
   }
@@ -53,7 +53,7 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
     await this.flotilla("resume", target);
   }
 
-  /** Lets nothing get from one machine to the other. */
+  /** Partitions two nodes from each other. */
   async cut(from: string, to: string, { for_s = 60, oneWay = false }: CutOptions = {}): Promise<Fault> {
     const command = ["chaos", "inject", "cut", from, to, `--for=${for_s}s`, ...(oneWay ? ["--one-way"] : [])];
     const { id } = JSON.parse(await this.flotilla(...command, "-o", "json")) as { id: string };

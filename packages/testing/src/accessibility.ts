@@ -1,7 +1,7 @@
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 
-/** Returns what keeps people with a screen reader, a keyboard or weak eyes from using the page as it is now, as axe-core finds it. */
+/** Returns the accessibility violations that axe-core finds on the page in its current state. */
 export async function barriersIn(page: Page, rules?: string[]): Promise<string[]> {
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axe.source);
   return page.evaluate(async (only) => {

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 
-/** Chromium without its own user interface. It needs less processor time than the complete browser. */
+/** Chromium without its UI, which uses less CPU time than the full browser. */
 const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
 
-/** Starts the machine's Chromium without a window. It contacts no servers of its own. */
+/** Launches the host's Chromium in headless mode, with background networking disabled. */
 export function launchBrowser(executablePath = existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : "/usr/bin/chromium"): Promise<Browser> {
   return chromium.launch({
     executablePath,
@@ -22,8 +22,8 @@ export function launchBrowser(executablePath = existsSync(HEADLESS_SHELL) ? HEAD
 }
 
 /**
- * Lends pages of a browser to tests, one after another or side by side. A page that was lent before takes a third of the processor time
- * of a new one, because its process runs already and has compiled the same scripts.
+ * A pool of browser pages for sequential or concurrent tests. A reused page takes a third of the CPU time of a new one, because its process
+ * is already running and has compiled the same scripts.
  */
 export class Pages {
   private readonly idle: Page[] = [];

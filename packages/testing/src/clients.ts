@@ -22,7 +22,7 @@ const PACKAGES: Record<string, string> = {
 };
 const NEWEST = "1.36";
 
-/** The folder for the programs, which all clones of the repository share. */
+/** The cache directory for the binaries, shared by all clones of the repository. */
 const FOLDER = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "flotilla", "clients");
 
 /**
@@ -35,10 +35,10 @@ export function kubectlVersions(): string[] {
 }
 
 /**
- * With this environment, a short command of a Go program needs half of the processor time.
- * - It ends before it has garbage to collect.
- * - kubectl unpacks all messages of a language whenever it starts, also the English ones. In Korean there are only seven, in the help of
- *   `kubectl config`, and the others remain English. LANGUAGE lets other programs speak English.
+ * This environment halves the CPU time of a short-lived Go command.
+ * - It exits before it needs garbage collection.
+ * - kubectl unpacks a locale's entire message catalog at startup, even for English. The Korean one has only seven messages, in the help of
+ *   `kubectl config`; the rest stay English. LANGUAGE keeps other programs in English.
  */
 export const SHORT_GO_COMMAND = {
   GOGC: "off",

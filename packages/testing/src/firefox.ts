@@ -18,7 +18,7 @@ export interface FirefoxTab {
   prepare(script: string): Promise<void>;
   /** Returns the value of an expression in the page, or what its promise resolves to, as text. Undefined becomes "". */
   evaluate(expression: string): Promise<string>;
-  /** Does the same in the browser itself, which knows more than a page. Needs the option `system`. */
+  /** Like `evaluate`, but in the browser's privileged chrome context. Requires the option `system`. */
   evaluateInBrowser(expression: string): Promise<string>;
   /** Returns a PNG in Base64. */
   screenshot(): Promise<string>;
@@ -26,8 +26,8 @@ export interface FirefoxTab {
 }
 
 /**
- * Starts the machine's Firefox without a window. Playwright only drives a Firefox of its own, so this uses the protocol that every
- * Firefox speaks (WebDriver BiDi).
+ * Launches the host's Firefox in headless mode. Playwright only drives its own Firefox build, so this uses WebDriver BiDi, which every
+ * Firefox supports.
  */
 export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab> {
   const profile = mkdtempSync(join(tmpdir(), "flotilla-firefox-"));

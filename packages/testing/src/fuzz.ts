@@ -3,7 +3,7 @@ import fc from "fast-check";
 
 /** How many inputs are tried by default. */
 const RUNS = 1500;
-/** No input may take longer than this. The limit leaves enough time for busy machines. */
+/** The time limit per input, with headroom for busy hosts. */
 const INPUT_MS_MAX = 2000;
 
 /**

@@ -28,10 +28,10 @@ export const buildSiteWithDocs = (directory: string, base: string): string => bu
 /** Bundles a program for browsers, into one file. */
 export const buildForBrowser = (program: string, file: string): string => build("playground", "--entry", program, file);
 
-/** Returns the functions of Node that the cluster in the browser names, although they don't exist there. */
+/** Returns the Node.js APIs without a shim that the playground's bundle refers to. */
 export const leftOfNode = (): string[] => build("playground", "--list-missing-apis").trim().split("\n");
 
-/** Returns the folder with the built live page. */
+/** Returns the directory of the built dashboard. */
 export function builtPage(): string {
   if (!isBuilt) build("dashboard");
   return join(ROOT, "dist/dashboard");

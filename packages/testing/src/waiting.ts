@@ -1,17 +1,16 @@
 import { randomInt } from "node:crypto";
 import { createServer, type ListenOptions, type Server } from "node:net";
 
-/** On a busy machine, even what usually takes a moment may take this long. A test with less patience would depend on the machine's speed. */
+/** The minimum timeout. On a busy host even quick operations can take this long, so shorter timeouts would make tests flaky. */
 const PATIENCE_MS = 180_000;
 /** After a slow attempt, the pause is at most this long. */
 const LONG_PAUSE_MS = 1000;
 
 /**
- * Repeats `attempt` until it neither throws nor returns false, and returns its result. The pauses in between grow from 5 ms to
- * `pause_ms`. After a slow attempt, for example by kubectl, they are twice as long as that took, because it needs processor time that
- * what it waits for may need, too.
- * @param limit_ms for what takes long on any machine. A shorter limit than three minutes has no effect.
- * @throws the last attempt's error when the time is up
+ * Retries `attempt` until it neither throws nor returns false, and returns its result. The backoff grows from 5 ms to `pause_ms`. After a
+ * slow attempt, such as a kubectl call, it is twice the attempt's duration, so that polling doesn't starve the system under test.
+ * @param limit_ms the timeout. Values below three minutes have no effect.
+ * @throws the last attempt's error on timeout
  */
 export async function until<T>(attempt: () => T | Promise<T>, limit_ms = PATIENCE_MS, pause_ms = 250): Promise<T> {
   const patience_ms = Math.max(limit_ms, PATIENCE_MS);
@@ -31,9 +30,9 @@ export async function until<T>(attempt: () => T | Promise<T>, limit_ms = PATIENC
 }
 
 /**
- * Repeats `look` until it returns a true value, and returns that. If `look` throws, it is repeated as well.
+ * Polls `condition` until it returns a truthy value, and returns that. Errors are retried, too.
  * @param what the expected event, such as "the pod runs"
- * @throws Error with `what` and the last error when the time is up
+ * @throws Error with `what` and the last error on timeout
  */
 export async function eventually<T>(
   what: string,
@@ -49,9 +48,8 @@ export async function eventually<T>(
 }
 
 /**
- * Test servers listen on ports of this range, up to but not including the second. Ports that the kernel chooses (32768 and above
- * on Linux) would not do: between the choice and the start of the test's server, any outgoing connection of this machine can
- * take them. The default range of NodePorts, which starts at 30000, is left out as well.
+ * The half-open port range for test servers. Ephemeral ports (32768 and above on Linux) won't do: any outgoing connection could take one
+ * before the server binds it. The default NodePort range, from 30000, is excluded as well.
  */
 const PORTS = [15_000, 30_000] as const;
 
@@ -69,8 +67,8 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Reserves a port for this process. The reservation is a socket with a name instead of a file (the zero byte at the start makes it so,
- * see unix(7)). Only one process can have it, and it disappears with the process.
+ * Reserves a port for this process by binding an abstract Unix socket (see unix(7)). Only one process can hold it, and it is released on
+ * exit.
  */
 async function reserve(port: number): Promise<boolean> {
   const server = await listen({ path: `\0flotilla-test-port-${port}` });

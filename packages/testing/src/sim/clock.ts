@@ -44,14 +44,14 @@ export class FakeClock implements Clock {
     return next && next.at_ms - this.current_ms;
   }
 
-  /** Lets `delta_ms` pass and runs all timers that become due, in order. Promises don't continue in between. */
+  /** Advances the clock by `delta_ms` and fires all due timers in order. Microtasks don't run in between. */
   advance(delta_ms: number): void {
     const end = this.current_ms + delta_ms;
     for (let next = this.next(); next && next.at_ms <= end; next = this.next()) this.fire(next);
     this.current_ms = end;
   }
 
-  /** Does the same as `advance`, but lets promises continue after each timer. */
+  /** Like `advance`, but flushes microtasks after each timer. */
   async advanceAsync(delta_ms: number): Promise<void> {
     const end = this.current_ms + delta_ms;
     await settle();
