@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { codeOnly, sources } from "./sources.ts";
 
 /** Only these workspaces may use real time, randomness and the environment. All others have them injected. */
-const REAL_WORLD = ["packages/process"];
+const EXEMPT_WORKSPACES = ["packages/process"];
 /**
  * Exempt files: a main.ts creates the real dependencies, and browser.ts does so for the two programs that run in a browser. hot-path.ts
  * reads the variable that selects a process's gRPC transport.
  */
-const MAY = [
+const EXEMPT_FILES = [
   /^packages\/rpc\/src\/hot-path\.ts$/,
   /\/src\/((etcdctl|kubectl|host|cni|relay|watchdog)\/)?main\.ts$/,
   /^learn\/dashboard\/src\/browser\.ts$/,
@@ -25,16 +25,16 @@ const BANNED: [RegExp, string][] = [
 ];
 
 test("time, randomness and the environment are injected", () => {
-  const wrong: string[] = [];
+  const violations: string[] = [];
   for (const source of sources()) {
-    if (source.isTest || REAL_WORLD.includes(source.room) || MAY.some((m) => m.test(source.path))) continue;
+    if (source.isTest || EXEMPT_WORKSPACES.includes(source.workspace) || EXEMPT_FILES.some((m) => m.test(source.path))) continue;
     codeOnly(source.text)
       .split("\n")
       .forEach((line, i) => {
-        for (const [pattern, why] of BANNED) if (pattern.test(line)) wrong.push(`${source.path}:${i + 1}: ${why}`);
+        for (const [pattern, why] of BANNED) if (pattern.test(line)) violations.push(`${source.path}:${i + 1}: ${why}`);
       });
   }
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });
 
 /** Workspaces that parse API objects, in which users can store 64-bit integers. */
@@ -43,7 +43,7 @@ const READS_OBJECTS =
 
 test("API objects are parsed with readJson, because JSON.parse rounds large integers", () => {
   const rounding = sources().filter(
-    ({ room, text, isTest }) => !isTest && READS_OBJECTS.test(room) && /\bJSON\.parse\b/.test(codeOnly(text)),
+    ({ workspace, text, isTest }) => !isTest && READS_OBJECTS.test(workspace) && /\bJSON\.parse\b/.test(codeOnly(text)),
   );
   assert.deepEqual(
     rounding.map(({ path }) => path),
@@ -64,7 +64,8 @@ test("a comment explains each cast that the compiler cannot check", () => {
 
 test("the API server defines its etcd keys in one file", () => {
   const spelled = sources().filter(
-    ({ room, text }) => room === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
+    ({ workspace: workspace, text }) =>
+      workspace === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
   );
   assert.deepEqual(
     spelled.map(({ path }) => path),

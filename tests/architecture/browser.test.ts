@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { leftOfNode } from "@flotilla/testing/programs.ts";
+import { missingNodeApis } from "@flotilla/testing/programs.ts";
 
 /**
  * The Node.js APIs that the playground's bundle still refers to. They are never called in a browser, since they are for real sockets, files
  * and certificates. The list may only shrink: inject such dependencies, or move them to separate files.
  */
-const ONLY_ON_MACHINES = {
+const UNSHIMMED_APIS = {
   crypto: "X509Certificate createCipheriv createDecipheriv createPrivateKey createPublicKey sign",
   fs: "close createReadStream createWriteStream existsSync fstatSync ftruncate mkdirSync openSync readFileSync readdirSync write",
   "fs/promises": "readdir rename rm",
@@ -19,12 +19,12 @@ const ONLY_ON_MACHINES = {
   tls: "checkServerIdentity connect createSecureContext",
 };
 /** Libraries and lazy imports refer to these modules in their entirety. */
-const WHOLE = new Set(["util", "zlib"]);
+const ENTIRE_MODULES = new Set(["util", "zlib"]);
 
 test("the playground uses only Node.js APIs that have a shim", () => {
-  const named = leftOfNode()
+  const named = missingNodeApis()
     .map((name) => name.split(".") as [string, string])
-    .filter(([module]) => !WHOLE.has(module));
+    .filter(([module]) => !ENTIRE_MODULES.has(module));
   const lists = [...Map.groupBy(named, ([module]) => module)].map(([module, all]) => [module, all.map(([, name]) => name).join(" ")]);
-  assert.deepEqual(Object.fromEntries(lists), ONLY_ON_MACHINES);
+  assert.deepEqual(Object.fromEntries(lists), UNSHIMMED_APIS);
 });

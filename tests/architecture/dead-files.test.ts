@@ -45,15 +45,15 @@ test("every non-source file is referenced by another file", () => {
   const paths = allFiles();
   const texts = paths.filter((path) => !PICTURE.test(path)).map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
   const isUsed = (path: string): boolean => {
-    const folder = dirname(path);
+    const dir = dirname(path);
     const name = basename(path, ".ts"); // build scripts omit the extension
-    const room = WORKSPACES.find(({ directory }) => path.startsWith(`${directory}/`))?.directory ?? path.split("/", 2).join("/");
-    const segment = new RegExp(`["'\`/]${basename(folder)}["'\`/]`);
+    const workspace = WORKSPACES.find(({ directory }) => path.startsWith(`${directory}/`))?.directory ?? path.split("/", 2).join("/");
+    const segment = new RegExp(`["'\`/]${basename(dir)}["'\`/]`);
     return texts.some((other) => {
       if (other.path === path) return false;
       if (other.text.includes(name)) return true;
-      if (/^(docs|tools)\/|\/src\/[^/]+$/.test(path) || !folder.includes("/")) return false;
-      return other.text.includes(folder) || (other.path.startsWith(`${room}/`) && SOURCE.test(other.path) && segment.test(other.text));
+      if (/^(docs|tools)\/|\/src\/[^/]+$/.test(path) || !dir.includes("/")) return false;
+      return other.text.includes(dir) || (other.path.startsWith(`${workspace}/`) && SOURCE.test(other.path) && segment.test(other.text));
     });
   };
   const unused = paths.filter((path) => !SOURCE.test(path) && !FOR_TOOLS.test(path) && !isUsed(path));

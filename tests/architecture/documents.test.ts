@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { test } from "node:test";
-import { anchors, missingPaths, parts } from "./documents.ts";
+import { anchors, missingPaths, parseReferences } from "./documents.ts";
 import { allFiles, ROOT, sources } from "./sources.ts";
 
 const files = allFiles();
@@ -16,7 +16,7 @@ test("every path that a document names exists", () => {
 
 test("every link of a document leads to a file, and to a heading in it", () => {
   const broken = [...documents].flatMap(([document, text]) =>
-    parts(text)
+    parseReferences(text)
       .links.filter((link) => !/^[a-z]+:/.test(link))
       .filter((link) => {
         const [path = "", anchor] = link.split("#");
@@ -29,17 +29,17 @@ test("every link of a document leads to a file, and to a heading in it", () => {
 });
 
 test("each workspace has a README that is linked from ARCHITECTURE.md and links to its design decisions", () => {
-  const rooms = new Set(sources().map(({ room }) => room));
-  const overview = new Set(parts(documents.get("ARCHITECTURE.md")!).links);
-  const missing = [...rooms].filter((room) => {
-    const links = parts(documents.get(`${room}/README.md`) ?? "").links;
-    return !overview.has(`${room}/README.md`) || !links.some((link) => link.includes("../docs/design/"));
+  const workspaceDirs = new Set(sources().map(({ workspace }) => workspace));
+  const overview = new Set(parseReferences(documents.get("ARCHITECTURE.md")!).links);
+  const missing = [...workspaceDirs].filter((workspace) => {
+    const links = parseReferences(documents.get(`${workspace}/README.md`) ?? "").links;
+    return !overview.has(`${workspace}/README.md`) || !links.some((link) => link.includes("../docs/design/"));
   });
   assert.deepEqual(missing, []);
 });
 
 test("docs/README.md links to every page in docs/", () => {
-  const listed = new Set(parts(documents.get("docs/README.md")!).links.map((link) => join("docs", link)));
+  const listed = new Set(parseReferences(documents.get("docs/README.md")!).links.map((link) => join("docs", link)));
   const missing = [...documents.keys()].filter((path) => path.startsWith("docs/") && path !== "docs/README.md" && !listed.has(path));
   assert.deepEqual(missing, []);
 });

@@ -8,13 +8,13 @@ const API_VERSION = /^\w+\/v\d/;
 /** Abbreviated source paths are recognized by their extension. */
 const SOURCE = /^(\.\.\/|[\w*<{])[^:$]*\.(tsx?|mjs|proto)$/;
 /** So are directories and documents. In user documentation, however, `seccomp/` can be a directory on the user's host. */
-const FOLDER_OR_DOCUMENT = /^[\w*<{][^:$]*(\/|\.md)$/;
+const DIRECTORY_OR_DOCUMENT = /^[\w*<{][^:$]*(\/|\.md)$/;
 const FOR_USERS = /^(docs|labs)\//;
 /** Paths outside the repository have their own root, such as `/run/…`, `~/…` or `<state>/…`. `dist` is build output. */
 const ELSEWHERE = /^(<\w+>|[A-Z_]+)\/|\/dist\//;
 
 /** Returns what a document says about files: the words of its code, by section, and the targets of its links. */
-export function parts(text: string): { sections: { words: string[]; programs: string[] }[]; links: string[] } {
+export function parseReferences(text: string): { sections: { words: string[]; programs: string[] }[]; links: string[] } {
   const sections = [{ words: [] as string[], programs: [] as string[] }];
   const links: string[] = [];
   marked.walkTokens(marked.lexer(text), (token) => {
@@ -60,22 +60,22 @@ function exists(path: string, paths: ReadonlySet<string>): boolean {
 
 /** Returns the directories against which an abbreviated path is resolved: the ancestors of a previously mentioned path, and their `src`. */
 function above(path: string): string[] {
-  const folders = [path.replace(/\/$/, "")];
-  while (folders.at(-1)!.includes("/")) folders.push(dirname(folders.at(-1)!));
-  return folders.flatMap((folder) => [folder, join(folder, "src")]);
+  const dirs = [path.replace(/\/$/, "")];
+  while (dirs.at(-1)!.includes("/")) dirs.push(dirname(dirs.at(-1)!));
+  return dirs.flatMap((dir) => [dir, join(dir, "src")]);
 }
 
 /** Returns the repository paths that a document mentions but that don't exist. */
 export function missingPaths(document: string, text: string, paths: ReadonlySet<string>): string[] {
   const missing: string[] = [];
-  const isShort = (word: string): boolean => SOURCE.test(word) || (!FOR_USERS.test(document) && FOLDER_OR_DOCUMENT.test(word));
-  for (const { words, programs } of parts(text).sections) {
-    const folders = new Set([dirname(document), join(dirname(document), "src")]);
+  const isShort = (word: string): boolean => SOURCE.test(word) || (!FOR_USERS.test(document) && DIRECTORY_OR_DOCUMENT.test(word));
+  for (const { words, programs } of parseReferences(text).sections) {
+    const dirs = new Set([dirname(document), join(dirname(document), "src")]);
     for (const word of words.map((raw) => raw.replace(/[,;:]$/, ""))) {
       if (ELSEWHERE.test(word) || API_VERSION.test(word) || !(FROM_ROOT.test(word) || isShort(word))) continue;
-      const found = ["", ...folders].map((folder) => join(folder, word)).find((path) => exists(path, paths));
+      const found = ["", ...dirs].map((dir) => join(dir, word)).find((path) => exists(path, paths));
       if (found === undefined) missing.push(word);
-      else for (const folder of above(found)) folders.add(folder);
+      else for (const dir of above(found)) dirs.add(dir);
     }
     const inPrograms = programs.filter((word) => FROM_ROOT.test(word) && !API_VERSION.test(word) && !ELSEWHERE.test(word));
     missing.push(...inPrograms.filter((word) => !exists(word, paths)));

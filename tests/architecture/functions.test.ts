@@ -7,7 +7,7 @@ import { ROOT, type Source, sources } from "./sources.ts";
 
 /** A function of this length fits on a screen. Add other workspaces once they comply. */
 const LIMIT_LINES = 60;
-const ROOMS = ["services/controller-manager", "services/kubelet", "services/scheduler"];
+const STRICT_WORKSPACES = ["services/controller-manager", "services/kubelet", "services/scheduler"];
 /** The limit in all other workspaces. */
 const OTHERS_LINES = 100;
 
@@ -16,7 +16,8 @@ test(`no function of the controllers, the kubelet and the scheduler is longer th
   const checked = sources().filter(({ path, text }) => !path.endsWith(".test.ts") && text.split("\n").length > LIMIT_LINES);
   const all = functionsOf(checked);
   assert.ok(all.length > checked.length, "the functions are found");
-  const isLong = ({ at, lines }: Measured) => lines > (ROOMS.some((room) => at.startsWith(`${room}/`)) ? LIMIT_LINES : OTHERS_LINES);
+  const isLong = ({ at, lines }: Measured) =>
+    lines > (STRICT_WORKSPACES.some((workspace) => at.startsWith(`${workspace}/`)) ? LIMIT_LINES : OTHERS_LINES);
   const long = all
     .filter(isLong)
     .map(({ at, lines }) => `${at}: ${lines} lines; can what it reads, what it decides and what it does be apart?`);

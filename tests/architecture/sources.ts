@@ -9,7 +9,7 @@ export interface Source {
   /** Path from the repository's root, with forward slashes. */
   path: string;
   /** "packages/raft", "services/etcd", … */
-  room: string;
+  workspace: string;
   text: string;
   isTest: boolean;
 }
@@ -19,7 +19,7 @@ export const WORKSPACES = workspaces();
 const SKIPPED = new Set(["node_modules", "dist", "gen", "testdata", "public"]);
 
 /** Directories that only tests import: simulations, test helpers, fakes and examples. Another test enforces this. */
-export const TEST_FOLDER = /\/(test|testing|fake|simulation|integration|examples)\//;
+export const TEST_DIRECTORY = /\/(test|testing|fake|simulation|integration|examples)\//;
 
 /** Returns every TypeScript source in the workspaces, except generated code. */
 export function sources(): Source[] {
@@ -30,7 +30,7 @@ export function sources(): Source[] {
         path,
         room: directory,
         text: readFileSync(file, "utf8"),
-        isTest: /\.test\.tsx?$/.test(path) || TEST_FOLDER.test(path) || path.startsWith("packages/testing/"),
+        isTest: /\.test\.tsx?$/.test(path) || TEST_DIRECTORY.test(path) || path.startsWith("packages/testing/"),
       };
     }),
   );
@@ -42,8 +42,8 @@ export function sources(): Source[] {
  */
 export function allSources(): Map<string, string> {
   const files = new Map(sources().map(({ path, text }) => [path, text]));
-  for (const folder of ["tests", "tools"]) {
-    for (const entry of readdirSync(join(ROOT, folder), { withFileTypes: true, recursive: true })) {
+  for (const dir of ["tests", "tools"]) {
+    for (const entry of readdirSync(join(ROOT, dir), { withFileTypes: true, recursive: true })) {
       const path = relative(ROOT, join(entry.parentPath, entry.name)).split(sep).join("/");
       if (entry.isFile() && /\.(ts|mjs)$/.test(path) && !path.includes("node_modules"))
         files.set(path, readFileSync(join(ROOT, path), "utf8"));
@@ -55,24 +55,24 @@ export function allSources(): Map<string, string> {
 /** Returns the paths of all files in the repository, except those that .gitignore names. */
 export function allFiles(): string[] {
   const ignored = readFileSync(join(ROOT, ".gitignore"), "utf8").split("\n");
-  const folders = new Set([".git", ...ignored.filter((line) => line.endsWith("/")).map((line) => line.slice(0, -1))]);
-  const endings = ignored.filter((line) => line.startsWith("*")).map((line) => line.slice(1));
+  const dirs = new Set([".git", ...ignored.filter((line) => line.endsWith("/")).map((line) => line.slice(0, -1))]);
+  const extensions = ignored.filter((line) => line.startsWith("*")).map((line) => line.slice(1));
   const found: string[] = [];
-  const visit = (folder: string): void => {
-    for (const entry of readdirSync(join(ROOT, folder), { withFileTypes: true })) {
-      if (folders.has(entry.name) || endings.some((ending) => entry.name.endsWith(ending))) continue;
-      if (entry.isDirectory()) visit(join(folder, entry.name));
-      else if (entry.isFile()) found.push(join(folder, entry.name).split(sep).join("/"));
+  const visit = (dir: string): void => {
+    for (const entry of readdirSync(join(ROOT, dir), { withFileTypes: true })) {
+      if (dirs.has(entry.name) || extensions.some((extension) => entry.name.endsWith(extension))) continue;
+      if (entry.isDirectory()) visit(join(dir, entry.name));
+      else if (entry.isFile()) found.push(join(dir, entry.name).split(sep).join("/"));
     }
   };
   visit("");
   return found;
 }
 
-function* walk(folder: string): Generator<string> {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+function* walk(dir: string): Generator<string> {
+  for (const entry of readdirSync(dir, { withFileTypes: true })) {
     if (SKIPPED.has(entry.name)) continue;
-    const path = join(folder, entry.name);
+    const path = join(dir, entry.name);
     if (entry.isDirectory()) yield* walk(path);
     else if (/\.tsx?$/.test(entry.name)) yield path;
   }

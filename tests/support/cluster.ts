@@ -15,7 +15,7 @@ const FOLLOW_MS_MAX = 300_000;
 
 /** These commands wait for the cluster, by default for two minutes. A busy host may need longer. */
 const WAITING = ["up", "start"];
-const patient = (args: string[]): string[] => (WAITING.includes(args[0]!) ? [...args, "--timeout", "600"] : args);
+const withLongTimeout = (args: string[]): string[] => (WAITING.includes(args[0]!) ? [...args, "--timeout", "600"] : args);
 
 /** A test cluster. Its state directory, name and kubeconfig are separate from the user's. */
 export class TestCluster {
@@ -25,11 +25,11 @@ export class TestCluster {
   readonly kubeconfig = join(this.home, "kubeconfig");
   /** The namespace in which kubectl works. */
   readonly namespace: string = "default";
-  readonly stateFolder = join(this.home, "state");
+  readonly stateDir = join(this.home, "state");
   /** The command line with which the cluster is controlled. */
   program = FLOTILLA;
   private hasOwnDisk = false;
-  private readonly learned = new Map<string, unknown>();
+  private readonly discoveryCache = new Map<string, unknown>();
 
   /** @param uid the user as which everything runs; by default that is the current one */
   constructor(name: string, uid?: number) {
@@ -40,8 +40,8 @@ export class TestCluster {
 
   /** Mounts a small tmpfs on the state directory, for tests to fill. Must be called before `up`, and requires root. */
   async useSmallDisk(size: string): Promise<void> {
-    mkdirSync(this.stateFolder);
-    await ok("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", this.stateFolder]);
+    mkdirSync(this.stateDir);
+    await ok("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", this.stateDir]);
     this.hasOwnDisk = true;
   }
 
@@ -55,7 +55,7 @@ export class TestCluster {
 
   /** Environment variables with which flotilla and kubectl use this cluster. */
   get environment(): Record<string, string> {
-    const own = { FLOTILLA_HOME: this.stateFolder, KUBECONFIG: this.kubeconfig, HOME: this.home };
+    const own = { FLOTILLA_HOME: this.stateDir, KUBECONFIG: this.kubeconfig, HOME: this.home };
     // Mimics `su`, which keeps root's PATH, with directories that the new user can't read.
     return this.uid === undefined ? own : { ...own, PATH: `/root/bin:${process.env["PATH"]}` };
   }
@@ -66,14 +66,14 @@ export class TestCluster {
   }
 
   flotilla(args: string[], options: RunOptions = {}): Promise<string> {
-    return ok(...this.command([...patient(args), "--name", this.name]), {
+    return ok(...this.command([...withLongTimeout(args), "--name", this.name]), {
       ...options,
       env: { ...this.environment, ...options.env },
     });
   }
 
   tryFlotilla(args: string[], options: RunOptions = {}): Promise<Result> {
-    return run(...this.command([...patient(args), "--name", this.name]), {
+    return run(...this.command([...withLongTimeout(args), "--name", this.name]), {
       ...options,
       env: { ...this.environment, ...options.env },
     });
@@ -95,7 +95,7 @@ export class TestCluster {
   }
 
   tryQuick(args: string[], stdin?: string): Promise<Result> {
-    return quickKubectl(args, this.kubeconfig, this.learned, stdin);
+    return quickKubectl(args, this.kubeconfig, this.discoveryCache, stdin);
   }
 
   /** Runs a command in a pod with our own kubectl, for tests of the pod rather than of kubectl. */
@@ -151,20 +151,20 @@ export class TestCluster {
    * Runs a streaming kubectl command until it has printed the expected output, and returns that output.
    * @param onStart called after the first output
    */
-  async follow(args: string[], isComplete: (printed: string) => boolean, begun: () => unknown = () => {}): Promise<string> {
+  async follow(args: string[], isComplete: (printed: string) => boolean, onStart: () => unknown = () => {}): Promise<string> {
     const child = spawn(kubectl(), args, { env: { ...process.env, ...this.forKubectl }, stdio: ["ignore", "pipe", "pipe"] });
-    const late = setTimeout(() => child.kill(), FOLLOW_MS_MAX);
+    const timedOut = setTimeout(() => child.kill(), FOLLOW_MS_MAX);
     let printed = "";
     let errors = "";
     child.stderr.setEncoding("utf8").on("data", (text) => (errors += text));
     try {
       for await (const text of child.stdout.setEncoding("utf8")) {
-        if (printed === "") await begun();
+        if (printed === "") await onStart();
         printed += text;
         if (isComplete(printed)) return printed;
       }
     } finally {
-      clearTimeout(late);
+      clearTimeout(timedOut);
       child.kill();
     }
     throw new Error(`kubectl ${args.join(" ")} only printed:\n${printed}${errors}`);
@@ -194,7 +194,7 @@ export class TestCluster {
 
   /** Returns what `flotilla status` shows. It calls flotillad directly, which takes much less CPU time than the CLI. */
   async status(): Promise<StatusReply> {
-    const channel = new Channel(`unix://${join(this.stateFolder, this.name, "run/control.sock")}`, { clock: systemClock });
+    const channel = new Channel(`unix://${join(this.stateDir, this.name, "run/control.sock")}`, { clock: systemClock });
     try {
       return await channel.call(ControlService.status, {});
     } finally {
@@ -213,7 +213,7 @@ export class TestCluster {
   async destroy(): Promise<void> {
     await keepLogs((program, args) => run(program, args, { env: this.environment }));
     await this.tryFlotilla(["down"]);
-    if (this.hasOwnDisk) await ok("umount", ["--lazy", this.stateFolder]);
+    if (this.hasOwnDisk) await ok("umount", ["--lazy", this.stateDir]);
     rmSync(this.home, { recursive: true, force: true });
   }
 }

@@ -7,7 +7,7 @@ import { kubeconfigYaml } from "@flotilla/pki";
 import type { BenchApiServer } from "../perf/bench/api-server.ts";
 import { ROOT } from "./run.ts";
 
-export type Maker = "ours" | "upstream";
+export type Implementation = "ours" | "upstream";
 
 const DIST = join(ROOT, "dist");
 const STOP_MS_MAX = 5_000;
@@ -27,12 +27,12 @@ export const versionOf = (program: string): string => spawnSync(program, ["--ver
 
 function found(variable: string, program: string): string | undefined {
   const { env } = process;
-  const places = [env[variable] ?? "", ...(env["PATH"] ?? "").split(":").map((folder) => join(folder, program))];
-  return places.find((path) => path !== "" && existsSync(path));
+  const candidates = [env[variable] ?? "", ...(env["PATH"] ?? "").split(":").map((dir) => join(dir, program))];
+  return candidates.find((path) => path !== "" && existsSync(path));
 }
 
 export interface ControllersOptions {
-  maker: Maker;
+  maker: Implementation;
   /** Defaults to the port of the first API server. */
   port?: number;
   managerFlags?: readonly string[];
@@ -51,8 +51,8 @@ export class Controllers {
   /** Starts both programs with administrator rights, since their permissions are not compared. */
   static start(server: BenchApiServer, options: ControllersOptions): Controllers {
     const { maker, port = server.ports[0]!, nodeFlags = [] } = options;
-    const { folder, identity } = server;
-    const file = (name: string) => join(folder, name);
+    const { folder: dir, identity } = server;
+    const file = (name: string) => join(dir, name);
     const config = file(`${maker}.conf`);
     const credentials = { cert: identity.cert.toString(), key: identity.key.toString() };
     const grpcServers = maker === "ours" ? [`127.0.0.1:${server.grpcPorts[0]}`] : [];
@@ -83,12 +83,8 @@ export class Controllers {
     const command = (component: string, theirs: string | undefined): string[] =>
       maker === "upstream" ? [theirs!] : ownCommand(component, nodeFlags);
     return new Controllers([
-      run(file(`${maker}-controller-manager.log`), folder, [
-        ...command("kube-controller-manager", UPSTREAM.manager),
-        ...common,
-        ...manager,
-      ]),
-      run(file(`${maker}-scheduler.log`), folder, [...command("kube-scheduler", UPSTREAM.scheduler), ...common, ...scheduler]),
+      run(file(`${maker}-controller-manager.log`), dir, [...command("kube-controller-manager", UPSTREAM.manager), ...common, ...manager]),
+      run(file(`${maker}-scheduler.log`), dir, [...command("kube-scheduler", UPSTREAM.scheduler), ...common, ...scheduler]),
     ]);
   }
 
@@ -100,18 +96,18 @@ export class Controllers {
     await Promise.all(
       this.children.map((child) => {
         if (child.exitCode !== null || child.signalCode !== null) return undefined;
-        const ended = new Promise((resolve) => child.once("exit", resolve));
+        const exited = new Promise((resolve) => child.once("exit", resolve));
         const limit = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
         child.kill("SIGTERM");
-        return ended.finally(() => clearTimeout(limit));
+        return exited.finally(() => clearTimeout(limit));
       }),
     );
   }
 }
 
-function run(log: string, folder: string, [program, ...args]: string[]): ChildProcess {
+function run(log: string, dir: string, [program, ...args]: string[]): ChildProcess {
   const output = openSync(log, "a");
-  return spawn(program!, args, { stdio: ["ignore", output, output], cwd: folder });
+  return spawn(program!, args, { stdio: ["ignore", output, output], cwd: dir });
 }
 
 /**

@@ -2,7 +2,7 @@ import { after, before, describe } from "node:test";
 import type { TestCluster } from "./cluster.ts";
 
 /** How many test groups run concurrently in a cluster. More would only compete for CPU. */
-export const GROUPS_AT_ONCE = 3;
+export const GROUP_CONCURRENCY = 3;
 
 /** Adds tests for a cluster whose pods can use an image. */
 export type Suite = (cluster: TestCluster, image: string) => void;

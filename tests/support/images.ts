@@ -43,7 +43,7 @@ const APPLETS = [
 /** Creates a directory with a minimal busybox root file system. */
 export function busyboxRootfs(parent = tmpdir()): string {
   const root = mkdtempSync(join(parent, "flotilla-busybox-"));
-  for (const folder of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) mkdirSync(join(root, folder));
+  for (const dir of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) mkdirSync(join(root, dir));
   cpSync("/bin/busybox", join(root, "bin/busybox"));
   for (const applet of APPLETS) symlinkSync("busybox", join(root, "bin", applet));
   return root;

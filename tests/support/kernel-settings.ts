@@ -15,7 +15,7 @@ const LOGS = "/var/log/containers";
 export function rememberKernel(): () => Promise<void> {
   const settings = SETTINGS.map((name) => `/proc/sys/${name}`).map((file) => ({ file, value: readFileSync(file, "utf8") }));
   const root = "/sys/fs/cgroup";
-  const groups = [root, ...readdirSync(root).map((name) => join(root, name))].map((folder) => join(folder, "kubepods"));
+  const groups = [root, ...readdirSync(root).map((name) => join(root, name))].map((dir) => join(dir, "kubepods"));
   const missing = groups.filter((group) => !existsSync(group));
   const hadLogs = existsSync(LOGS);
   return async () => {

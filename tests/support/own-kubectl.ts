@@ -12,13 +12,13 @@ const REFUSED = ["*go-template*", "*--raw*", "port-forward*", "*--prune*", "*' -
  * so that a session can continue.
  */
 export function ownKubectl(within: string): string {
-  const folder = join(within, ".own");
-  mkdirSync(folder);
+  const dir = join(within, ".own");
+  mkdirSync(dir);
   const script = `#!/bin/sh
 case "$*" in ${REFUSED.join("|")}) exec ${kubectl()} "$@";; esac
 case "$1" in ${COMMANDS.map(({ name }) => name).join("|")}) exec ${process.execPath} ${join(ROOT, "dist/kubectl.mjs")} "$@";; esac
 exec ${kubectl()} "$@"
 `;
-  writeFileSync(join(folder, "kubectl"), script, { mode: 0o755 });
-  return folder;
+  writeFileSync(join(dir, "kubectl"), script, { mode: 0o755 });
+  return dir;
 }

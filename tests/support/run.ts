@@ -33,11 +33,11 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
     });
     let stdout = "";
     let stderr = "";
-    let late = false;
+    let timedOut = false;
     child.stdout!.setEncoding("utf8").on("data", (text) => (stdout += text));
     child.stderr!.setEncoding("utf8").on("data", (text) => (stderr += text));
     const timer = setTimeout(() => {
-      late = true;
+      timedOut = true;
       child.kill("SIGKILL");
     }, options.timeout_ms ?? LIMIT_MS);
     child.on("error", (error) => {
@@ -46,7 +46,7 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
     });
     child.on("close", (code, signal) => {
       clearTimeout(timer);
-      resolve({ code: late ? 124 : (code ?? (signal ? 137 : 1)), stdout, stderr: late ? `${stderr}\n(timed out)` : stderr });
+      resolve({ code: timedOut ? 124 : (code ?? (signal ? 137 : 1)), stdout, stderr: timedOut ? `${stderr}\n(timed out)` : stderr });
     });
     if (options.stdin !== undefined) child.stdin!.end(options.stdin);
   });

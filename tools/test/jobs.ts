@@ -73,7 +73,7 @@ const LARGE = [
   "tests/e2e/cluster/process-cluster.test.ts",
 ];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
-const NO_CLUSTER = /^tests\/(e2e\/cluster\/store-|(e2e\/browsers|packaging\/(image|packages))\/smoke)/;
+const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/browsers|packaging\/(image|packages))\/smoke)/;
 
 /** Returns the jobs for the test files of a stage, in the order in which they should start. */
 export function jobsOf(stage: string, files: string[]): Job[] {

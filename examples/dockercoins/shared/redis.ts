@@ -1,7 +1,7 @@
 import net from "node:net";
 
 /** Per-command timeout. A server whose node is down doesn't even reset the connection. */
-const ANSWER_LIMIT_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 
 interface Waiting {
   resolve(value: string | number | null): void;
@@ -29,7 +29,7 @@ export class Redis {
     const socket = (this.socket ??= this.connect());
     const parts = args.map((arg) => `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.fail(socket, new Error("redis does not answer")), ANSWER_LIMIT_MS);
+      const timer = setTimeout(() => this.fail(socket, new Error("redis does not answer")), TIMEOUT_MS);
       const settle =
         <T>(then: (value: T) => void) =>
         (value: T) => {

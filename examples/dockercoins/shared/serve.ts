@@ -10,20 +10,20 @@ const PORT = Number(process.env["PORT"] || 80);
 export function serve(name: string, handle: Handler): void {
   const server = http.createServer(async (request, response) => {
     try {
-      const answer = await handle(request, await readBody(request));
-      response.writeHead(answer.code ?? 200, { "content-type": answer.type }).end(answer.body);
+      const result = await handle(request, await readBody(request));
+      response.writeHead(result.code ?? 200, { "content-type": result.type }).end(result.body);
     } catch (error) {
       response.writeHead(500, { "content-type": "text/plain" }).end(`${(error as Error).message}\n`);
     }
   });
   server.listen(PORT, () => console.log(`${name} listens on port ${PORT}`));
-  endOnSignal(() => server.close(() => process.exit(0)));
+  exitOnSignal(() => server.close(() => process.exit(0)));
 }
 
 /** How long in-flight requests may take to finish after SIGTERM. */
 const GRACE_MS = 2_000;
 
-export function endOnSignal(close: () => void): void {
+export function exitOnSignal(close: () => void): void {
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
       setTimeout(() => process.exit(0), GRACE_MS).unref();

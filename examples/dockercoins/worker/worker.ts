@@ -1,7 +1,7 @@
 // Mines: random bytes from rng, their hash from hasher; a hash that starts with 0 is a coin. Counts in Redis.
 import http from "node:http";
 import { Redis } from "../shared/redis.ts";
-import { endOnSignal, sleep } from "../shared/serve.ts";
+import { exitOnSignal, sleep } from "../shared/serve.ts";
 
 const RNG = process.env["RNG_URL"] || "http://rng";
 const HASHER = process.env["HASHER_URL"] || "http://hasher";
@@ -11,12 +11,12 @@ const redis = new Redis(process.env["REDIS_HOST"] || "redis");
 const PAUSE_MS = 50;
 const REPORT_MS = 1_000;
 const RETRY_MS = 1_000;
-const ANSWER_LIMIT_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 
 /** Sends a request on a new connection, so that requests are balanced across a Service's endpoints. */
-function ask(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffer> {
+function send(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     const request = http.request(url, { method, agent: false, signal }, async (response) => {
       try {
         const chunks: Buffer[] = [];
@@ -28,15 +28,15 @@ function ask(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffer
       }
     });
     request.on("error", (error) => {
-      reject(new Error(signal.aborted ? `${url} did not answer in ${ANSWER_LIMIT_MS / 1000} s` : `${url}: ${error.message}`));
+      reject(new Error(signal.aborted ? `${url} did not answer in ${TIMEOUT_MS / 1000} s` : `${url}: ${error.message}`));
     });
     request.end(body);
   });
 }
 
 async function workOnce(): Promise<void> {
-  const bytes = await ask("GET", `${RNG}/32`);
-  const hash = (await ask("POST", HASHER, bytes)).toString();
+  const bytes = await send("GET", `${RNG}/32`);
+  const hash = (await send("POST", HASHER, bytes)).toString();
   if (hash.startsWith("0")) {
     await redis.call("HSET", "wallet", hash, bytes.toString("hex"));
     console.log(`coin found: ${hash.slice(0, 8)}…`);
@@ -63,5 +63,5 @@ async function mine(): Promise<never> {
   }
 }
 
-endOnSignal(() => process.exit(0));
+exitOnSignal(() => process.exit(0));
 await mine();

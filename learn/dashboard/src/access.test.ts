@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
-import { builtPage } from "@flotilla/testing/programs.ts";
+import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
-const DIR = builtPage();
+const DIR = builtDashboard();
 /** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;
 

@@ -8,12 +8,12 @@ import { gzipSync } from "node:zlib";
 import type { Excerpt } from "@flotilla/recording";
 import { eventually } from "@flotilla/testing";
 import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
-import { builtPage } from "@flotilla/testing/programs.ts";
+import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { FakeCluster } from "./testing/fake-cluster.ts";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
-const DIR = builtPage();
+const DIR = builtDashboard();
 const LIMIT_BYTES = 150_000;
 /** Browser steps can be slow on a loaded host. */
 const LIMIT_MS = 180_000;

@@ -2,16 +2,16 @@
 // screenshots; review them afterwards.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
-import { builtPage } from "@flotilla/testing/programs.ts";
+import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { serveFake } from "./testing/fake-server.ts";
 import { checkPicture } from "./testing/pictures/check.ts";
 import { useOwnFonts } from "./testing/pictures/fonts.ts";
 import { SCENES, type Scene } from "./testing/pictures/scenes.ts";
 
-const DIR = builtPage();
+const DIR = builtDashboard();
 const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 const SIZE = { controlPlanes: 3, workers: 3, podsPerWorker: 4 };
 const SCREEN = { width: 1200, height: 750 };
@@ -54,7 +54,8 @@ async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }:
     await dropLongTimers(page);
     await page.locator(".machine").first().waitFor();
     await show?.(page, server);
-    const look = async (rules?: string[]): Promise<string[]> => (process.env["UPDATE_TESTDATA"] ? [] : barriersIn(page, rules));
+    const look = async (rules?: string[]): Promise<string[]> =>
+      process.env["UPDATE_TESTDATA"] ? [] : accessibilityViolations(page, rules);
     const check = (variant: string) => checkPicture(`${name}-${variant}`, () => page.screenshot());
     await check("light");
     const barriers = await look();

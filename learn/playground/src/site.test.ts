@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { eventually } from "@flotilla/testing";
-import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
@@ -148,7 +148,7 @@ test("on a phone, everything fits, and a lab is visible together with its termin
   await shows(page, ".xterm-rows", /\$ /);
   const [lab, terminal] = await Promise.all([".details", ".terminals"].map((part) => page.locator(part).boundingBox()));
   assert.ok(lab!.height > 300 && terminal!.height > 300 && lab!.y + lab!.height <= terminal!.y + 1, JSON.stringify({ lab, terminal }));
-  assert.deepEqual(await barriersIn(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
 
@@ -244,9 +244,9 @@ test("all pages are accessible by keyboard and screen reader", async () => {
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("button", { name: "Create link" }).click();
   await page.getByRole("textbox", { name: "Share" }).waitFor();
-  assert.deepEqual(await barriersIn(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   await page.goto(`${playground.address}example.html`);
-  assert.deepEqual(await barriersIn(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
 

@@ -13,7 +13,7 @@ const clusterOf = (kubeconfig: string) => (parse(kubeconfig) as Kubeconfig).clus
 export const portOf = (kubeconfig: string): number => Number(new URL(String(clusterOf(kubeconfig)["server"])).port);
 
 /** Returns the cluster's CA certificate as PEM. */
-export const authorityOf = (kubeconfig: string): string =>
+export const caCertificateOf = (kubeconfig: string): string =>
   Buffer.from(String(clusterOf(kubeconfig)["certificate-authority-data"]), "base64").toString();
 
 /**

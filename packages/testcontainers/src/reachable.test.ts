@@ -9,12 +9,12 @@ import { after, test } from "node:test";
 import { createServer } from "node:tls";
 import { reachableHost } from "./reachable.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-reachable-"));
-after(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-reachable-"));
+after(() => rmSync(dir, { recursive: true }));
 
 /** Creates a self-signed certificate for "localhost". */
 function certificate(name: string): { cert: string; key: string } {
-  const [cert, key] = [join(folder, `${name}.crt`), join(folder, `${name}.key`)];
+  const [cert, key] = [join(dir, `${name}.crt`), join(dir, `${name}.key`)];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   const names = ["-subj", `/CN=${name}`, "-addext", "subjectAltName=DNS:localhost"];
   execFileSync("openssl", ["req", "-x509", ...curve, ...names, "-keyout", key, "-out", cert], { stdio: "ignore" });
@@ -27,7 +27,7 @@ test("an address is reachable only if the cluster listens there, not another pro
   await once(server.listen(0, "127.0.0.2"), "listening");
   t.after(() => server.close());
   const { port } = server.address() as AddressInfo;
-  const first = (authority: string) => reachableHost(["127.0.0.3", "127.0.0.2"], port, authority);
+  const first = (ca: string) => reachableHost(["127.0.0.3", "127.0.0.2"], port, ca);
   assert.equal(await first(cluster.cert), "127.0.0.2");
   assert.equal(await first(other.cert), undefined);
 });

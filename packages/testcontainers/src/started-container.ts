@@ -1,5 +1,5 @@
 import { AbstractStartedContainer } from "testcontainers";
-import { authorityOf, portOf, withServer } from "./kubeconfig.ts";
+import { caCertificateOf, portOf, withServer } from "./kubeconfig.ts";
 import { reachableHost } from "./reachable.ts";
 
 export interface CutOptions {
@@ -29,7 +29,7 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
     const inside = await this.flotilla("kubeconfig");
     const port = this.getMappedPort(portOf(inside));
     // Inside a container, Testcontainers uses the Docker network's gateway, where ports bound to localhost are unreachable.
-    const local = host ?? (await reachableHost(["localhost", this.getHost()], port, authorityOf(inside)));
+    const local = host ?? (await reachableHost(["localhost", this.getHost()], port, caCertificateOf(inside)));
     return withServer(inside, local ?? this.getHost(), port);
   }
 

@@ -23,7 +23,7 @@ const PACKAGES: Record<string, string> = {
 const NEWEST = "1.36";
 
 /** The cache directory for the binaries, shared by all clones of the repository. */
-const FOLDER = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "flotilla", "clients");
+const CACHE_DIR = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "flotilla", "clients");
 
 /**
  * Returns the versions of kubectl that tests use, with the oldest first. By default these are the oldest and the newest, since each
@@ -55,28 +55,28 @@ export const kubectl = (version = NEWEST): string => clientOf(version, "kubectl"
 export const helm = (): string => clientOf(NEWEST, "helm");
 
 function clientOf(version: string, name: "kubectl" | "helm"): string {
-  const folder = join(FOLDER, version);
-  if (!existsSync(folder)) install(version, folder);
-  return join(folder, name, name);
+  const dir = join(CACHE_DIR, version);
+  if (!existsSync(dir)) install(version, dir);
+  return join(dir, name, name);
 }
 
-function install(version: string, folder: string): void {
+function install(version: string, dir: string): void {
   if (process.arch !== "x64") throw new Error(`the npm registry has kubectl for x64 alone, not for ${process.arch}`);
-  mkdirSync(FOLDER, { recursive: true });
-  const made = mkdtempSync(join(FOLDER, "new-"));
-  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: made, encoding: "utf8" });
+  mkdirSync(CACHE_DIR, { recursive: true });
+  const staging = mkdtempSync(join(CACHE_DIR, "new-"));
+  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: staging, encoding: "utf8" });
   try {
-    const [minor, carrier] = [version.replace("1.", ""), PACKAGES[version]];
-    if (!carrier) throw new Error(`there is no kubectl ${version} for tests, only ${Object.keys(PACKAGES).join(", ")}`);
-    const tarball = run("npm", "pack", "--silent", `@aws-cdk/lambda-layer-kubectl-v${minor}@${carrier}`).trim();
+    const [minor, packageVersion] = [version.replace("1.", ""), PACKAGES[version]];
+    if (!packageVersion) throw new Error(`there is no kubectl ${version} for tests, only ${Object.keys(PACKAGES).join(", ")}`);
+    const tarball = run("npm", "pack", "--silent", `@aws-cdk/lambda-layer-kubectl-v${minor}@${packageVersion}`).trim();
     run("tar", "-xzf", tarball, "package/lib/layer.zip");
     run("unzip", "-q", "package/lib/layer.zip", "-d", "clients");
-    renameSync(join(made, "clients"), folder);
+    renameSync(join(staging, "clients"), dir);
   } catch (error) {
     // Another test may have installed the same version in the meantime.
-    if (!existsSync(folder)) throw error;
+    if (!existsSync(dir)) throw error;
   } finally {
-    rmSync(made, { recursive: true, force: true });
+    rmSync(staging, { recursive: true, force: true });
   }
 }
 

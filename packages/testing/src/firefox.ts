@@ -46,7 +46,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
       stdio: ["ignore", "ignore", "pipe"],
     },
   );
-  const ended = new Promise<void>((resolve) => program.once("exit", () => resolve()));
+  const exited = new Promise<void>((resolve) => program.once("exit", () => resolve()));
   const address = await new Promise<string>((resolve, reject) => {
     let text = "";
     program.stderr.on("data", (data) => {
@@ -95,7 +95,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     screenshot: async () => (await call("browsingContext.captureScreenshot", { context })).data,
     async close() {
       program.kill();
-      await ended;
+      await exited;
       rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
     },
   });

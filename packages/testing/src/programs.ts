@@ -29,10 +29,10 @@ export const buildSiteWithDocs = (directory: string, base: string): string => bu
 export const buildForBrowser = (program: string, file: string): string => build("playground", "--entry", program, file);
 
 /** Returns the Node.js APIs without a shim that the playground's bundle refers to. */
-export const leftOfNode = (): string[] => build("playground", "--list-missing-apis").trim().split("\n");
+export const missingNodeApis = (): string[] => build("playground", "--list-missing-apis").trim().split("\n");
 
 /** Returns the directory of the built dashboard. */
-export function builtPage(): string {
+export function builtDashboard(): string {
   if (!isBuilt) build("dashboard");
   return join(ROOT, "dist/dashboard");
 }

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { createServer, type ListenOptions, type Server } from "node:net";
 
 /** The minimum timeout. On a busy host even quick operations can take this long, so shorter timeouts would make tests flaky. */
-const PATIENCE_MS = 180_000;
+const MIN_TIMEOUT_MS = 180_000;
 /** After a slow attempt, the pause is at most this long. */
 const LONG_PAUSE_MS = 1000;
 
@@ -12,15 +12,15 @@ const LONG_PAUSE_MS = 1000;
  * @param limit_ms the timeout. Values below three minutes have no effect.
  * @throws the last attempt's error on timeout
  */
-export async function until<T>(attempt: () => T | Promise<T>, limit_ms = PATIENCE_MS, pause_ms = 250): Promise<T> {
-  const patience_ms = Math.max(limit_ms, PATIENCE_MS);
-  const end = performance.now() + patience_ms;
+export async function until<T>(attempt: () => T | Promise<T>, limit_ms = MIN_TIMEOUT_MS, pause_ms = 250): Promise<T> {
+  const timeout_ms = Math.max(limit_ms, MIN_TIMEOUT_MS);
+  const end = performance.now() + timeout_ms;
   for (let next_ms = 5; ; next_ms = Math.min(next_ms * 1.5, pause_ms)) {
     const began = performance.now();
     try {
       const result = await attempt();
       if (result !== false) return result;
-      if (performance.now() > end) throw new Error(`still false after ${patience_ms / 1000} s: ${attempt}`);
+      if (performance.now() > end) throw new Error(`still false after ${timeout_ms / 1000} s: ${attempt}`);
     } catch (error) {
       if (performance.now() > end) throw error;
     }
@@ -36,12 +36,12 @@ export async function until<T>(attempt: () => T | Promise<T>, limit_ms = PATIENC
  */
 export async function eventually<T>(
   what: string,
-  look: () => T | Promise<T>,
+  condition: () => T | Promise<T>,
   limit_ms?: number,
   pause_ms?: number,
 ): Promise<Exclude<NonNullable<T>, false>> {
   try {
-    return (await until(async () => (await look()) || false, limit_ms, pause_ms)) as Exclude<NonNullable<T>, false>;
+    return (await until(async () => (await condition()) || false, limit_ms, pause_ms)) as Exclude<NonNullable<T>, false>;
   } catch (error) {
     throw new Error(`${what}: did not happen; last: ${(error as Error).message}`, { cause: error });
   }

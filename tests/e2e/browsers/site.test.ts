@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
-import { barriersIn } from "@flotilla/testing/accessibility.ts";
+import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
 import { buildSiteWithDocs } from "@flotilla/testing/programs.ts";
@@ -17,9 +17,9 @@ const ROOT = join(import.meta.dirname, "../../..");
 /** On a busy machine, a browser may take long for each step. */
 const LIMIT_MS = 180_000;
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
-before(() => void buildSiteWithDocs(folder, "/below/"));
-after(() => rmSync(folder, { recursive: true, force: true }));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
+before(() => void buildSiteWithDocs(dir, "/below/"));
+after(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Waits until a part of the page has a text. */
 const shows = (tab: Tab, part: string, text: RegExp) =>
@@ -49,14 +49,14 @@ const STATES = `new Promise((resolve) => {
 })`;
 
 test("the documentation has no accessibility violations", async (t) => {
-  const site = await serveDirectory(folder, "/below/");
+  const site = await serveDirectory(dir, "/below/");
   t.after(() => site.close());
   const browser = await launchBrowser();
   t.after(() => browser.close());
   const page = await browser.newPage();
   for (const path of ["docs/index.html", "docs/guides/playground.html"]) {
     await page.goto(site.address + path, { timeout: LIMIT_MS });
-    assert.deepEqual(await barriersIn(page), [], path);
+    assert.deepEqual(await accessibilityViolations(page), [], path);
   }
 });
 
@@ -78,7 +78,7 @@ for (const browser of ["chromium", "firefox"] as const)
     let tab: Tab;
     let site: Awaited<ReturnType<typeof serveDirectory>>;
     before(async () => {
-      site = await serveDirectory(folder, "/below/");
+      site = await serveDirectory(dir, "/below/");
       tab = await openTab(browser);
     });
     after(async () => {

@@ -24,7 +24,7 @@ describe("a cluster on grpc-js", () => {
   after(() => cluster.destroy());
 
   test("etcd and the API server serve with grpc-js, and all components are told to call with it", async (t) => {
-    const control = new Channel(`unix://${join(cluster.stateFolder, cluster.name, "run/control.sock")}`, { clock: systemClock });
+    const control = new Channel(`unix://${join(cluster.stateDir, cluster.name, "run/control.sock")}`, { clock: systemClock });
     t.after(() => control.close());
     const { members, cert, key } = await control.call(ControlService.etcdAccess, {});
     const addresses = members.flatMap(({ address }) => [address, address.replace(/\d+$/, "6444")]);

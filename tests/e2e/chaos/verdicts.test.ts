@@ -10,7 +10,7 @@ import { busyboxRootfs } from "../../support/images.ts";
 
 const TIMEOUT_MS = 900_000;
 /** Healthy runs end as soon as everything works, so this limit only has to be long enough for a busy host. */
-const PATIENT = { recovery: "5m" };
+const RELAXED_LIMITS = { recovery: "5m" };
 const OUTPUT = "lost 443 of 570 acknowledged writes";
 
 const KILL = {
@@ -76,19 +76,19 @@ describe("verdicts", () => {
     // On a busy host, a failed probe makes the result inconclusive.
     assert.equal(broken.code, /the host was busy/.test(broken.printed) ? 2 : 1, broken.printed);
     assertReported(broken, "probe my-checker still fails", OUTPUT);
-    const healthy = await run({ ...checker("deployment/db"), expect: PATIENT });
+    const healthy = await run({ ...checker("deployment/db"), expect: RELAXED_LIMITS });
     assert.equal(healthy.code, 0, healthy.printed);
   });
 
   test("a Task that exits with 1 fails the experiment, unless a branch handles it", async () => {
     const container = { name: "verify", image: "busybox:1", command: ["sh", "-c", `echo ${OUTPUT}; exit 1`] };
     const task = { name: "verify", templateType: "Task", task: { container } };
-    const broken = await run({ load: [], faults: serial(KILL, task), expect: PATIENT });
+    const broken = await run({ load: [], faults: serial(KILL, task), expect: RELAXED_LIMITS });
     assert.equal(broken.code, 1, broken.printed);
     assertReported(broken, "task verify exited with code 1", OUTPUT);
     const faults = serial(KILL, { ...task, conditionalBranches: [{ target: "wait", expression: "exitCode == 1" }] });
     faults.templates.push({ name: "wait", templateType: "Suspend", deadline: "1s" });
-    const handled = await run({ load: [], faults, expect: PATIENT });
+    const handled = await run({ load: [], faults, expect: RELAXED_LIMITS });
     assert.equal(handled.code, 0, handled.printed);
   });
 
@@ -100,7 +100,7 @@ describe("verdicts", () => {
       // With six clients, each member has one that only reads.
       load: [{ name: "etcd", etcd: { reads }, clients: 6, perSecond: 60 }],
       faults: serial({ name: "cut", templateType: "NetworkChaos", deadline: "20s", networkChaos }),
-      expect: { ...PATIENT, linearizable: true, watches: "complete" },
+      expect: { ...RELAXED_LIMITS, linearizable: true, watches: "complete" },
     });
     const broken = await run(reading("serializable"));
     assert.equal(broken.code, 1, broken.printed);

@@ -31,15 +31,15 @@ export const needsNewNode = (name: string): object => ({
 
 /** Lets upstream's programs take the places of ours. They get the same files and do the same work. */
 export function upstreamSuite(cluster: TestCluster): void {
-  const folder = () => join(cluster.stateFolder, cluster.name);
+  const dir = () => join(cluster.stateDir, cluster.name);
   /** Runs a program on this machine during a test. Its output is in the cluster's logs. */
   const start = (program: string, args: readonly string[]) => {
-    const log = openSync(join(folder(), "logs", `upstream-${program.split("/").at(-1)}.log`), "w");
-    const child = spawn(program, [...args, `--kubeconfig=${join(folder(), "admin.conf")}`], { stdio: ["ignore", log, log] });
+    const log = openSync(join(dir(), "logs", `upstream-${program.split("/").at(-1)}.log`), "w");
+    const child = spawn(program, [...args, `--kubeconfig=${join(dir(), "admin.conf")}`], { stdio: ["ignore", log, log] });
     return async () => {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill("SIGKILL");
-      await ended;
+      await exited;
     };
   };
   const nodes = async (): Promise<any[]> => (await cluster.json("get", "nodes")).items;
@@ -47,17 +47,17 @@ export function upstreamSuite(cluster: TestCluster): void {
   test("upstream's framework for cloud controllers works with the cloud", {
     skip: !MANAGER && "no CLOUD_CONTROLLER_MANAGER",
   }, async (t) => {
-    const kubernetes = join(folder(), "machines/cp1/etc/kubernetes");
+    const kubernetes = join(dir(), "machines/cp1/etc/kubernetes");
     rmSync(join(kubernetes, "manifests/cloud-controller-manager.yaml"));
     await eventually("ours has ended", async () => {
       const { items } = await cluster.json("get", "pods", "-n", "kube-system", "-l", "component=cloud-controller-manager");
       return items.length === 0 || undefined;
     });
     // Clusters beside each other have different ranges.
-    const podRange = (await nodes())[0].spec.podCIDR.replace(/\.\d+\.\d+\/24$/, ".0.0/16");
+    const podCidr = (await nodes())[0].spec.podCIDR.replace(/\.\d+\.\d+\/24$/, ".0.0/16");
     const stop = start(MANAGER!, [
       ...["--cloud-provider=flotilla", `--cloud-config=${join(kubernetes, "cloud.json")}`, "--leader-elect=false"],
-      ...["--allocate-node-cidrs=true", `--cluster-cidr=${podRange}`, "--configure-cloud-routes=true", "--node-monitor-period=1s"],
+      ...["--allocate-node-cidrs=true", `--cluster-cidr=${podCidr}`, "--configure-cloud-routes=true", "--node-monitor-period=1s"],
     ]);
     t.after(stop);
     await cluster.flotilla(["cloud", "create", "--instance-name", "extra", "--zone", "berlin"]);
@@ -76,7 +76,7 @@ export function upstreamSuite(cluster: TestCluster): void {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "cluster-autoscaler", "--replicas=0");
     // A program that has just started may miss the signal to end, and goes on until its grace period is over.
     await cluster.kubectl("-n", "kube-system", "wait", "pod", "--for=delete", "--selector=k8s-app=cluster-autoscaler", "--timeout=2m");
-    const config = join(folder(), "cloud/autoscaler/cloud-config.yaml");
+    const config = join(dir(), "cloud/autoscaler/cloud-config.yaml");
     const stop = start(AUTOSCALER!, [
       "--cloud-provider=externalgrpc",
       `--cloud-config=${config}`,

@@ -4,17 +4,17 @@ import { dirname } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { TestCluster } from "../../support/cluster.ts";
-import { GROUPS_AT_ONCE, inNamespace } from "../../support/groups.ts";
+import { GROUP_CONCURRENCY, inNamespace } from "../../support/groups.ts";
 import { BUSYBOX, buildBusybox } from "../../support/images.ts";
 import { isAlive, ok, run } from "../../support/run.ts";
 import { batchSuite } from "./suites/batch.ts";
+import { dashboardSuite } from "./suites/dashboard.ts";
+import { dashboardBrowserSuite } from "./suites/dashboard-browser.ts";
 import { diagnoseSuite } from "./suites/diagnose.ts";
 import { dockercoinsSuite } from "./suites/dockercoins.ts";
 import { failingPodsSuite } from "./suites/failing-pods.ts";
 import { killsSuite } from "./suites/kills.ts";
 import { labSolutions, labsSuite } from "./suites/labs.ts";
-import { livePageSuite } from "./suites/live-page.ts";
-import { livePageBrowserSuite } from "./suites/live-page-browser.ts";
 import { nodesSuite } from "./suites/nodes.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
@@ -60,7 +60,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
   nodesSuite(cluster, "docker");
 
   // These tests mostly wait, so they run side by side.
-  describe("what users do with a healthy cluster", { concurrency: GROUPS_AT_ONCE }, () => {
+  describe("what users do with a healthy cluster", { concurrency: GROUP_CONCURRENCY }, () => {
     describe("DockerCoins", { concurrency: 1 }, () => {
       before(async () => {
         await ok("sh", ["examples/dockercoins/build.sh"]);
@@ -82,8 +82,8 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
   });
 
   // From here on parts of the cluster are killed.
-  livePageSuite(cluster);
-  livePageBrowserSuite(cluster);
+  dashboardSuite(cluster);
+  dashboardBrowserSuite(cluster);
   labSolutions(cluster, ["13"]);
   killsSuite(coins);
 

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
-import { GROUPS_AT_ONCE, inNamespace, type Suite } from "../../support/groups.ts";
+import { GROUP_CONCURRENCY, inNamespace, type Suite } from "../../support/groups.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { FLOTILLA, isAlive } from "../../support/run.ts";
 import { changesSuite } from "./suites/changes.ts";
@@ -75,7 +75,7 @@ function suite(uid: number | undefined): void {
 
   let traces: () => Promise<string[]>;
   // These tests mostly wait, so they run side by side.
-  describe("pods, their network and their faults", { concurrency: GROUPS_AT_ONCE }, () => {
+  describe("pods, their network and their faults", { concurrency: GROUP_CONCURRENCY }, () => {
     const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
     // This one leaves a pod in the namespace "default" until the end.
     describe("processes", { concurrency: 1 }, () => processesSuite(cluster, IMAGE));

@@ -19,10 +19,10 @@ const SESSIONS = join(import.meta.dirname, "sessions");
 const UPDATE = process.env["UPDATE_TESTDATA"] === "1";
 
 /** So many sessions run side by side. They mostly wait for kubectl, which needs one processor at a time. */
-const AT_ONCE = 4;
+const CONCURRENCY = 4;
 
 /** These sessions see or change what all namespaces share, so they are played after the others: the list of kinds, and the nodes. */
-const ALONE = ["6-explain", "7-nodes"];
+const SERIAL_SESSIONS = ["6-explain", "7-nodes"];
 
 /** Sorts by the number at the beginning, so that "2-apply.txt" comes before "10-access.txt". */
 const byNumber = (a: string, b: string) => Number.parseInt(a, 10) - Number.parseInt(b, 10);
@@ -52,8 +52,8 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
     });
   };
   const names = files.map(nameOf);
-  describe("side by side", { concurrency: AT_ONCE }, () => names.filter((name) => !ALONE.includes(name)).forEach(add));
-  ALONE.forEach(add);
+  describe("side by side", { concurrency: CONCURRENCY }, () => names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add));
+  SERIAL_SESSIONS.forEach(add);
 });
 
 function rewrite(file: string): void {
@@ -75,16 +75,16 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
 
 /** Plays a session in a namespace and a folder of its own. Returns the output of each step, in which the namespace is called "demo". */
 async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
-  const programs = version === "own" ? ownKubectl(folder) : dirname(kubectl(version));
-  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${programs}:${process.env["PATH"]}`, TMPDIR: folder };
+  const programs = version === "own" ? ownKubectl(dir) : dirname(kubectl(version));
+  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${programs}:${process.env["PATH"]}`, TMPDIR: dir };
   try {
     await cluster.createNamespace();
     const outputs: string[] = [];
     for (const { command } of steps) {
       const script = `exec 2>&1\n${command.replace(/\bdemo\b/g, cluster.namespace)}\n`;
-      const { code, stdout } = await run("sh", ["-c", script], { cwd: folder, env });
+      const { code, stdout } = await run("sh", ["-c", script], { cwd: dir, env });
       const printed = stdout.replaceAll(cluster.namespace, "demo");
       // If the command fails, its exit code is part of the output.
       outputs.push(normalize(code === 0 ? printed : `${printed.trimEnd()}\n(exit ${code})`));
@@ -94,6 +94,6 @@ async function playSession(cluster: TestCluster, version: string, steps: readonl
     await cluster.quick("delete", "namespace", cluster.namespace, "--timeout=5m");
     return outputs;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }

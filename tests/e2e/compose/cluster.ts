@@ -8,19 +8,19 @@ import { DockerComposeEnvironment, Wait } from "testcontainers";
 import { parse, stringify } from "yaml";
 import { keepLogs } from "../../support/logs.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
-import type { Visited } from "../cluster/suites/live-page-browser.ts";
+import type { DashboardCluster } from "../cluster/suites/dashboard-browser.ts";
 
 /** The name of the Compose project. Its volumes begin with it. */
 export const PROJECT = "flotilla-e2e-compose";
 /** The image of its containers. */
 export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/machine:dev";
 /** On a busy machine, the cluster may need so long to start. */
-export const STARTS_MS = 600_000;
+export const STARTUP_TIMEOUT_MS = 600_000;
 /** For files that tests make. */
-export const folder = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
+export const dir = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
 /** `startCluster` adds the ports. */
 const env = {
-  KUBECONFIG: join(folder, "kubeconfig.yaml"),
+  KUBECONFIG: join(dir, "kubeconfig.yaml"),
   FLOTILLA_FAILOVER: "fast",
   FLOTILLA_IMAGE: IMAGE,
   FLOTILLA_VOLUME: PROJECT,
@@ -56,7 +56,7 @@ export async function startCluster(): Promise<StartedFlotillaContainer> {
     .withClientOptions({ executable: { standalone: true, executablePath: "docker-compose" } })
     .withAutoCleanup(false) // that would need a container from Docker Hub
     .withWaitStrategy(`${PROJECT}_flotilla_1`, Wait.forLogMessage(IS_UP))
-    .withStartupTimeout(STARTS_MS);
+    .withStartupTimeout(STARTUP_TIMEOUT_MS);
   const cluster = new StartedFlotillaContainer((await project.up()).getContainer(`${PROJECT}_flotilla_1`));
   writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
   return cluster;
@@ -66,36 +66,36 @@ export async function startCluster(): Promise<StartedFlotillaContainer> {
 export async function removeCluster(): Promise<string> {
   await keepLogs((program, args) => run("docker", ["exec", `${PROJECT}_flotilla_1`, program, ...args]));
   await run("docker-compose", ["down", "-v", "--timeout", "20"], { env });
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
   const label = `label=com.docker.compose.project=${PROJECT}`;
   return (await ok("docker", ["ps", "-aq", "--filter", label])) + (await ok("docker", ["volume", "ls", "-q", "--filter", label]));
 }
 
 /** Gives the tests of the live page what they need of this cluster. */
-export function visited(started: () => StartedFlotillaContainer): Visited {
+export function dashboardCluster(started: () => StartedFlotillaContainer): DashboardCluster {
   const tryFlotilla = async (args: string[]) => {
     const { exitCode, stdout, stderr } = await started().exec(["flotilla", ...args]);
     return { code: exitCode, stdout, stderr };
   };
-  return { home: folder, tryFlotilla, flotilla: (args) => started().flotilla(...args) };
+  return { home: dir, tryFlotilla, flotilla: (args) => started().flotilla(...args) };
 }
 
 /**
  * Copies one of the experiments that come with Flotilla, with limits for a machine that is busy with other tests.
  * @returns the copy's path in the container
  */
-export async function patientExperiment(cluster: StartedFlotillaContainer, name: string): Promise<string> {
-  const experiment = parse(readFileSync(join(ROOT, `examples/chaos/${name}.yaml`), "utf8")) as PatientParts;
+export async function relaxedExperiment(cluster: StartedFlotillaContainer, name: string): Promise<string> {
+  const experiment = parse(readFileSync(join(ROOT, `examples/chaos/${name}.yaml`), "utf8")) as ExperimentLimits;
   const { load = [{ name: "writes", api: { verb: "write" } }], expect } = experiment.spec;
   experiment.spec.load = load.map((each) => ({ ...each, timeout: "10s" }));
   const isDuration = (value: unknown) => /^\d+[sm]$/.test(String(value));
-  const patient = Object.entries(expect ?? {}).map(([limit, value]) => [limit, isDuration(value) ? "5m" : value]);
-  experiment.spec.expect = { ...Object.fromEntries(patient), recovery: "5m" };
+  const relaxed = Object.entries(expect ?? {}).map(([limit, value]) => [limit, isDuration(value) ? "5m" : value]);
+  experiment.spec.expect = { ...Object.fromEntries(relaxed), recovery: "5m" };
   const target = `/tmp/${name}.yaml`;
   await cluster.copyContentToContainer([{ target, content: stringify(experiment) }]);
   return target;
 }
 
-interface PatientParts {
+interface ExperimentLimits {
   spec: { load?: object[]; expect?: Record<string, unknown> };
 }

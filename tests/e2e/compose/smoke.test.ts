@@ -5,8 +5,18 @@ import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
 import { ok } from "../../support/run.ts";
-import { killingByClick } from "../cluster/suites/live-page-browser.ts";
-import { areReady, compose, kubectl, PROJECT, patientExperiment, removeCluster, STARTS_MS, startCluster, visited } from "./cluster.ts";
+import { killLeaderFromDashboard } from "../cluster/suites/dashboard-browser.ts";
+import {
+  areReady,
+  compose,
+  dashboardCluster,
+  kubectl,
+  PROJECT,
+  relaxedExperiment,
+  removeCluster,
+  STARTUP_TIMEOUT_MS,
+  startCluster,
+} from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
 const stateOf = async (machine: string) => {
@@ -34,7 +44,7 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     }
   });
 
-  killingByClick(visited(() => cluster));
+  killLeaderFromDashboard(dashboardCluster(() => cluster));
 
   test("Docker's commands switch a machine off, freeze it, and bring it back", async () => {
     await compose("kill", "cp2");
@@ -44,14 +54,14 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     await eventually("kubectl still writes", write);
     await compose("pause", "worker2");
     await eventually("worker2 is paused", async () => (await stateOf("worker2")) === "paused");
-    await eventually("two nodes are not Ready", () => areReady(4), STARTS_MS);
+    await eventually("two nodes are not Ready", () => areReady(4), STARTUP_TIMEOUT_MS);
     await compose("unpause", "worker2");
     await compose("up", "-d");
-    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
+    await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });
 
   test("an experiment judges how the cluster recovers", async () => {
-    const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, "etcd-leader"), "--runs", "1");
+    const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, "etcd-leader"), "--runs", "1");
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);
   });

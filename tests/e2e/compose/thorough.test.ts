@@ -6,18 +6,18 @@ import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
 import { ok, ROOT } from "../../support/run.ts";
-import { labOnThePage } from "../cluster/suites/live-page-browser.ts";
+import { labInDashboard } from "../cluster/suites/dashboard-browser.ts";
 import {
   areReady,
   compose,
-  folder,
+  dashboardCluster,
+  dir,
   IMAGE,
   kubectl,
-  patientExperiment,
+  relaxedExperiment,
   removeCluster,
-  STARTS_MS,
+  STARTUP_TIMEOUT_MS,
   startCluster,
-  visited,
 } from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
@@ -26,7 +26,7 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
   before(async () => void (cluster = await startCluster()));
   after(removeCluster);
 
-  labOnThePage(visited(() => cluster));
+  labInDashboard(dashboardCluster(() => cluster));
 
   // They ask Services, make images, look into machines, kill leaders and run a store in pods.
   for (const lab of ["components", "dockercoins", "configuration", "leader-election", "missed-event"]) {
@@ -36,7 +36,7 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
   }
 
   test("a pod runs an image that was loaded from a file", async () => {
-    const archive = join(folder, "image.tar");
+    const archive = join(dir, "image.tar");
     await ok("docker", ["save", "--output", archive, IMAGE]);
     await cluster.copyFilesToContainer([{ source: archive, target: "/tmp/image.tar" }]);
     assert.ok((await cluster.flotilla("image", "load", "/tmp/image.tar")).includes(IMAGE));
@@ -47,19 +47,20 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
 
   test("nothing gets from one machine to the other while their link is cut", async () => {
     const address = await kubectl("get", "node", "worker2", '--output=jsonpath={.status.addresses[?(@.type=="InternalIP")].address}');
-    const ask = () => cluster.flotilla("ssh", "worker1", "curl", "--insecure", "--silent", "--max-time", "5", `https://${address}:10250`);
-    await ask();
+    const sendRequest = () =>
+      cluster.flotilla("ssh", "worker1", "curl", "--insecure", "--silent", "--max-time", "5", `https://${address}:10250`);
+    await sendRequest();
     const fault = await cluster.cut("worker1", "worker2");
-    await assert.rejects(ask());
+    await assert.rejects(sendRequest());
     await fault.heal();
-    await eventually("the link works again", () => ask().then(() => true));
+    await eventually("the link works again", () => sendRequest().then(() => true));
   });
 
   test("after docker-compose restart, the cluster has its data", async () => {
     await kubectl("create", "configmap", "kept");
     await compose("restart", "-t", "20");
-    await eventually("the data is there", () => kubectl("get", "configmap", "kept"), STARTS_MS);
-    await eventually("six nodes are Ready again", () => areReady(6), STARTS_MS);
+    await eventually("the data is there", () => kubectl("get", "configmap", "kept"), STARTUP_TIMEOUT_MS);
+    await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });
 
   test("two more workers come while it runs", async () => {
@@ -70,9 +71,9 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
   for (const file of readdirSync(join(ROOT, "examples/chaos")).filter((name) => name.endsWith(".yaml"))) {
     const name = file.replace(".yaml", "");
     test(`the experiment ${name} passes`, async () => {
-      const printed = await cluster.flotilla("chaos", "run", await patientExperiment(cluster, name), "--runs", "1");
+      const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, name), "--runs", "1");
       assert.match(printed, /PASSED/);
-      await eventually("the next one finds a cluster that works", () => areReady(), STARTS_MS);
+      await eventually("the next one finds a cluster that works", () => areReady(), STARTUP_TIMEOUT_MS);
     });
   }
 });

@@ -9,17 +9,17 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import * as clients from "@flotilla/testing/clients.ts";
 import { releaseComposeFile } from "../../../tools/release/compose-file.ts";
 import { ok, ROOT } from "../../support/run.ts";
-import { Engine, whyNot } from "./engine.ts";
+import { Engine, skipReason } from "./engine.ts";
 
 /** The name of an image that only this engine has. */
 const IMAGE = "flotilla/machine:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
 const MINUTE_MS = 60_000;
 
-describe("a cluster in a Docker engine that has nothing in common with the client", { concurrency: 1, skip: whyNot() }, () => {
+describe("a cluster in a Docker engine that has nothing in common with the client", { concurrency: 1, skip: skipReason() }, () => {
   const engine = new Engine();
-  const cwd = join(engine.folder, "empty");
-  const kubeconfig = join(engine.folder, "kubeconfig.yaml");
+  const cwd = join(engine.dir, "empty");
+  const kubeconfig = join(engine.dir, "kubeconfig.yaml");
   const env = { FLOTILLA_FAILOVER: "fast" };
   const compose = (...args: string[]) => engine.run("docker-compose", args, { cwd, env, timeout_ms: 5 * MINUTE_MS });
   const flotilla = (...args: string[]) => compose("exec", "-T", "flotilla", "flotilla", ...args);

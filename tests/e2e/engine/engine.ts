@@ -10,10 +10,10 @@ const FORWARD = join(ROOT, "tests/e2e/engine/forward.ts");
 const CGROUPS = "/sys/fs/cgroup";
 
 /** Says why no second engine can be started here, if so. */
-export function whyNot(): string | undefined {
+export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "a Docker engine of its own needs root";
-  const folders = (process.env["PATH"] ?? "").split(":");
-  const missing = PROGRAMS.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
+  const dirs = (process.env["PATH"] ?? "").split(":");
+  const missing = PROGRAMS.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
   return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
 }
 
@@ -22,15 +22,15 @@ export function whyNot(): string | undefined {
  * client has Docker's socket and the published ports at 127.0.0.1. It has no route to anything else.
  */
 export class Engine {
-  readonly folder = mkdtempSync(join(tmpdir(), "flotilla-engine-"));
+  readonly dir = mkdtempSync(join(tmpdir(), "flotilla-engine-"));
   private readonly cgroup = `flotilla-engine-${process.pid}`;
   /** The value of DOCKER_HOST with which this engine is used. */
-  readonly host = `unix://${join(this.folder, "docker.sock")}`;
+  readonly host = `unix://${join(this.dir, "docker.sock")}`;
   private readonly children: ChildProcess[] = [];
   private client: ChildProcess | undefined;
 
   async start(ports: readonly string[]): Promise<void> {
-    const data = join(this.folder, "data");
+    const data = join(this.dir, "data");
     mkdirSync(data);
     // The engine must not find files of the client. /run has the socket of this machine's own engine.
     const hidden = ["/run", ROOT, homedir()].map((path) => `mount -t tmpfs none '${path}'`);
@@ -47,21 +47,21 @@ export class Engine {
     this.client = this.spawn(["unshare", "--net", "sh", "-c", "ip link set lo up && exec sleep infinity"]);
     await eventually("the engine answers", () => this.run("docker", ["version"]));
     const forward = (child: ChildProcess, side: string) =>
-      this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.folder, ...ports]);
+      this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.dir, ...ports]);
     forward(engine, "connect");
     forward(this.client, "listen");
   }
 
   /** Runs a command where the client is. @throws Error if it fails */
   run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
-    const env = { DOCKER_HOST: this.host, HOME: this.folder, ...options.env };
+    const env = { DOCKER_HOST: this.host, HOME: this.dir, ...options.env };
     const [program, ...words] = inNetworkOf(this.client!);
     return ok(program!, [...words, command, ...args], { ...options, env });
   }
 
   /** Writes a program that starts another one where the client is. */
   wrapper(program: string): string {
-    const file = join(this.folder, "wrapper");
+    const file = join(this.dir, "wrapper");
     writeFileSync(file, `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`, { mode: 0o755 });
     return file;
   }
@@ -70,14 +70,14 @@ export class Engine {
   async stop(): Promise<void> {
     await Promise.all(
       this.children.map((child) => {
-        const ended = new Promise((resolve) => child.once("close", resolve));
-        return child.kill("SIGKILL") && ended;
+        const exited = new Promise((resolve) => child.once("close", resolve));
+        return child.kill("SIGKILL") && exited;
       }),
     );
     for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))])
       removeCgroup(join(hierarchy, this.cgroup));
     // Mounts of the engine end a moment after its processes.
-    await eventually("its files can be removed", async () => (await run("rm", ["-rf", this.folder])).code === 0);
+    await eventually("its files can be removed", async () => (await run("rm", ["-rf", this.dir])).code === 0);
   }
 
   private spawn([program, ...args]: string[]): ChildProcess {

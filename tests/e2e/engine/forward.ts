@@ -5,10 +5,10 @@ import { createConnection, createServer } from "node:net";
 import { join } from "node:path";
 import { join as joinSockets } from "@flotilla/streaming";
 
-const [side, folder = "", ...ports] = process.argv.slice(2);
+const [side, dir = "", ...ports] = process.argv.slice(2);
 
 for (const port of ports) {
-  const [tcp, unix] = [{ host: "127.0.0.1", port: Number(port) }, { path: join(folder, port) }];
+  const [tcp, unix] = [{ host: "127.0.0.1", port: Number(port) }, { path: join(dir, port) }];
   const [from, to] = side === "listen" ? [tcp, unix] : [unix, tcp];
   createServer({ allowHalfOpen: true }, (socket) => joinSockets(socket, createConnection({ ...to, allowHalfOpen: true }))).listen(from);
 }

@@ -6,11 +6,11 @@ import { eventually } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { CLUSTER_PRIVILEGES } from "../../support/docker.ts";
 import { ok } from "../../support/run.ts";
-import { Engine, whyNot } from "./engine.ts";
+import { Engine, skipReason } from "./engine.ts";
 
 const IMAGE = "flotilla/machine:smoke-engine";
 
-test("kubectl reaches a cluster in a separate Docker engine through its published port", { skip: whyNot() }, async (t) => {
+test("kubectl reaches a cluster in a separate Docker engine through its published port", { skip: skipReason() }, async (t) => {
   const engine = new Engine();
   t.after(() => engine.stop());
   await engine.start(["6443"]);
@@ -18,7 +18,7 @@ test("kubectl reaches a cluster in a separate Docker engine through its publishe
   const up = ["up", "--control-planes=1", "--workers=1"];
   await engine.run("docker", ["run", "--detach", "--name=flotilla", "--publish=127.0.0.1:6443:6443", ...CLUSTER_PRIVILEGES, IMAGE, ...up]);
 
-  const kubeconfig = join(engine.folder, "kubeconfig.yaml");
+  const kubeconfig = join(engine.dir, "kubeconfig.yaml");
   const text = await eventually("there is a kubeconfig", () => engine.run("docker", ["exec", "flotilla", "flotilla", "kubeconfig"]));
   writeFileSync(kubeconfig, text, { mode: 0o600 });
   const nodes = await eventually("the worker is Ready", async () => {

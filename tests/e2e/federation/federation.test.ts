@@ -131,10 +131,10 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
 
   test("a pod reaches the pods of both clusters by one name", async () => {
     const pod = (await berlin.quick("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].metadata.name}")).trim();
-    const ask = () => berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
+    const sendRequest = () => berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
     const seen = new Set<string>();
     await eventually("both clusters answer", async () => {
-      seen.add((await ask()).trim());
+      seen.add((await sendRequest()).trim());
       return seen.size === 2;
     });
     assert.deepEqual([...seen].sort(), ["berlin", "madrid"]);

@@ -36,7 +36,7 @@ test("the commands of the getting started guide work on Linux", async (t) => {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });
   });
-  const env = { FLOTILLA_HOME: cluster.stateFolder, KUBECONFIG: cluster.kubeconfig, KUBECTL: kubectl(), no_proxy: "localhost" };
+  const env = { FLOTILLA_HOME: cluster.stateDir, KUBECONFIG: cluster.kubeconfig, KUBECTL: kubectl(), no_proxy: "localhost" };
   const shell = (command: string) => ok("bash", ["-c", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env, timeout_ms: 1_200_000 });
 
   const [start, ...commands] = commandsOf("On Linux");
@@ -59,5 +59,5 @@ test("the commands of the getting started guide work on Linux", async (t) => {
     if (expected) await eventually(`${command} prints ${expected}`, async () => expected.test(await run()));
     else await run();
   }
-  assert.equal(existsSync(join(cluster.stateFolder, cluster.name)), false, "the guide's last command deletes the cluster");
+  assert.equal(existsSync(join(cluster.stateDir, cluster.name)), false, "the guide's last command deletes the cluster");
 });

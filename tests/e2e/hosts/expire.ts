@@ -4,14 +4,14 @@ import { systemClock, systemRandom } from "@flotilla/process";
 import type { Host } from "./lan.ts";
 
 const DAY_MS = 86_400_000;
-const FOLDER = "/etc/kubernetes/pki";
+const PKI_DIR = "/etc/kubernetes/pki";
 
 /** Replaces a certificate of a host by one that expired a month ago, as if the host had been off since. @param name such as "etcd/peer" */
 export async function expire(host: Host, name: string): Promise<void> {
-  const read = (file: string) => host.sh(`cat ${FOLDER}/${file}`);
+  const read = (file: string) => host.sh(`cat ${PKI_DIR}/${file}`);
   const signer = name.includes("etcd") ? "etcd/ca" : "ca";
-  const authority = { cert: await read(`${signer}.crt`), key: await read(`${signer}.key`) };
+  const ca = { cert: await read(`${signer}.crt`), key: await read(`${signer}.key`) };
   const env = { now_ms: systemClock.now() - 395 * DAY_MS, random: systemRandom };
-  const { cert, key } = reissue(authority, new X509Certificate(await read(`${name}.crt`)), env);
-  for (const [ending, stdin] of Object.entries({ crt: cert, key })) await host.sh(`cat > ${FOLDER}/${name}.${ending}`, { stdin });
+  const { cert, key } = reissue(ca, new X509Certificate(await read(`${name}.crt`)), env);
+  for (const [extension, stdin] of Object.entries({ crt: cert, key })) await host.sh(`cat > ${PKI_DIR}/${name}.${extension}`, { stdin });
 }

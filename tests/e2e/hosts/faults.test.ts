@@ -117,10 +117,10 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
 
   test("when certificates have expired, the commands say what to do", async () => {
     assert.match(await flotilla("certs", "check-expiration"), /^apiserver +\w+ \d+, \d+ \d+:\d+ UTC +36\dd +ca +no/m);
-    const ended = await pid("apiserver");
+    const exited = await pid("apiserver");
     await expire(berlin, "apiserver");
     await flotilla("restart", "kube-apiserver@berlin");
-    await eventually("another API server runs", async () => ![ended, ""].includes(await pid("apiserver").catch(() => "")));
+    await eventually("another API server runs", async () => ![exited, ""].includes(await pid("apiserver").catch(() => "")));
     await eventually("the cluster says what to do", async () =>
       /Renew them, and restart what uses them: flotilla certs renew all --restart/.test((await berlin.flotilla("status")).stderr),
     );

@@ -9,7 +9,7 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
 import { type Host, Lan } from "./lan.ts";
-import { folderWith, importImages, kubeadm, missingPrograms, prepareUpstreamNode, success, UPSTREAM } from "./upstream-node.ts";
+import { importImages, kubeadm, missingPrograms, prepareUpstreamNode, rootfsWith, success, UPSTREAM } from "./upstream-node.ts";
 import { webPod } from "./web-pod.ts";
 
 const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
@@ -37,7 +37,7 @@ describe("flotilla join adds a host to a cluster of kubeadm", { concurrency: 1, 
   /** Gives containerd the images that kubeadm would pull. */
   const importControlPlane = async (version: string): Promise<void> => {
     const names = (await ok(join(UPSTREAM, "kubeadm"), ["config", "images", "list", `--kubernetes-version=${version}`])).trim().split("\n");
-    const root = await folderWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
+    const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
     try {
       const images = names.filter((name) => CONTROL_PLANE.some((program) => name.includes(`/${program}:`)));
       assert.equal(images.length, CONTROL_PLANE.length, names.join());

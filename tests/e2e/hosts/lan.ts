@@ -4,18 +4,18 @@ import { join } from "node:path";
 import { FLOTILLA, ok, type Result, ROOT, type RunOptions, run } from "../../support/run.ts";
 
 /** Folders of which each host has its own copy. Programs and their libraries are this machine's. */
-const OWN_FOLDERS = ["/etc", "/var/lib", "/var/log"];
+const PRIVATE_DIRS = ["/etc", "/var/lib", "/var/log"];
 
 /** Hosts with their own networks, file systems, process numbers and firewalls, as examples/hosts makes them for people, too. */
 export class Lan {
-  readonly folder = mkdtempSync(join(tmpdir(), "flotilla-hosts-"));
+  readonly dir = mkdtempSync(join(tmpdir(), "flotilla-hosts-"));
 
   /** @param behindNat gives the host a router of its own, which hides it from all others */
   async addHost(name: string, behindNat = false): Promise<Host> {
     const printed = await this.run("up", ...(behindNat ? ["--nat"] : []), name);
     const address = /has the address (\S+)/.exec(printed)![1]!;
-    const folder = join(this.folder, name);
-    return new Host(name, address, folder, Number(readFileSync(join(folder, "pid"), "utf8")));
+    const dir = join(this.dir, name);
+    return new Host(name, address, dir, Number(readFileSync(join(dir, "pid"), "utf8")));
   }
 
   async destroy(): Promise<void> {
@@ -23,32 +23,32 @@ export class Lan {
   }
 
   private run(...args: string[]): Promise<string> {
-    return ok("sh", [join(ROOT, "examples/hosts/hosts.sh"), ...args], { env: { HOSTS_DIR: this.folder } });
+    return ok("sh", [join(ROOT, "examples/hosts/hosts.sh"), ...args], { env: { HOSTS_DIR: this.dir } });
   }
 }
 
 export class Host {
   readonly name: string;
   readonly address: string;
-  private readonly folder: string;
+  private readonly dir: string;
   /** The first process of the host, as this machine numbers it. */
   readonly pid: number;
 
-  constructor(name: string, address: string, folder: string, pid: number) {
+  constructor(name: string, address: string, dir: string, pid: number) {
     this.name = name;
     this.address = address;
-    this.folder = folder;
+    this.dir = dir;
     this.pid = pid;
   }
 
   /** The folder with the images that its pods can use without a registry. */
   get images(): string {
-    return join(this.folder, "_var_lib/flotilla/images");
+    return join(this.dir, "_var_lib/flotilla/images");
   }
 
   /** The host's folder for logs, as this machine sees it. */
   get logs(): string {
-    return join(this.folder, "_var_log");
+    return join(this.dir, "_var_log");
   }
 
   /** Ends everything on the host at once. */
@@ -74,17 +74,17 @@ export class Host {
 
   /** What is on the host now: files in its own folders, network cards, and tables of the firewall. */
   async traces(): Promise<string[]> {
-    const files = OWN_FOLDERS.flatMap((path) => {
-      const folder = join(this.folder, path.replaceAll("/", "_"));
-      const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
-      return entries.map((entry) => path + join(entry.parentPath, entry.name).slice(folder.length));
+    const files = PRIVATE_DIRS.flatMap((path) => {
+      const dir = join(this.dir, path.replaceAll("/", "_"));
+      const entries = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
+      return entries.map((entry) => path + join(entry.parentPath, entry.name).slice(dir.length));
     });
-    const cards = await this.sh("ls /sys/class/net");
+    const interfaces = await this.sh("ls /sys/class/net");
     const tables = await this.sh("nft list tables");
     const routes = await this.sh("ip -4 route show table all");
     const processes = await this.sh("ps -eo args=");
     // Programs such as iptables leave their lock.
     const run = await this.sh("find /run -type f -not -name '*.lock'");
-    return [...files, ...`${cards}${tables}${routes}${processes}${run}`.split("\n")].sort();
+    return [...files, ...`${interfaces}${tables}${routes}${processes}${run}`.split("\n")].sort();
   }
 }

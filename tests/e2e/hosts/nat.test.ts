@@ -81,22 +81,22 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     assert.equal(Number(sum), 20 * 1024 * 1024, "large packets pass, too");
     assert.match(await kube("logs web-ben"), /20\+0 records out/);
     const forward = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf port-forward pod/web-ben 18080:8080 >/dev/null & `;
-    const ask = "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
-    assert.equal(await berlin.sh(forward + ask, { timeout_ms: 60_000 }), "web-ben\n");
+    const sendRequest = "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
+    assert.equal(await berlin.sh(forward + sendRequest, { timeout_ms: 60_000 }), "web-ben\n");
     await eventually("kubectl top", async () => /^ben +\d+m/m.test(await kube("top node")));
   });
 
   test("the API server asks a webhook that runs there", async () => {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const authority = createCa("webhook", env);
-    const { cert, key } = issue(authority, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
-    const folders = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/program"];
+    const ca = createCa("webhook", env);
+    const { cert, key } = issue(ca, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
+    const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/program"];
     const webhooks = [
       {
         name: "hook.flotilla.dev",
         clientConfig: {
           service: { name: "hook", namespace: "default", port: 443 },
-          caBundle: Buffer.from(authority.cert).toString("base64"),
+          caBundle: Buffer.from(ca.cert).toString("base64"),
         },
         rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } },
@@ -111,11 +111,11 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
           {
             ...{ name: "hook", image: "busybox:1", command: ["/var/lib/flotilla/program/bin/node", "-e", WEBHOOK] },
             env: Object.entries({ KEY: key, CERT: cert }).map(([name, value]) => ({ name, value })),
-            volumeMounts: folders.map((mountPath, i) => ({ name: `folder-${i}`, mountPath, readOnly: true })),
+            volumeMounts: dirs.map((mountPath, i) => ({ name: `folder-${i}`, mountPath, readOnly: true })),
             readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },
           },
         ],
-        volumes: folders.map((path, i) => ({ name: `folder-${i}`, hostPath: { path } })),
+        volumes: dirs.map((path, i) => ({ name: `folder-${i}`, hostPath: { path } })),
       },
     };
     await kube("create -f -", JSON.stringify(pod));

@@ -89,18 +89,18 @@ function background(host: Host, name: string, script: string): void {
 
 /** Gives the host's containerd images with the contents of a folder. */
 export async function importImages(host: Host, rootfs: string, images: readonly DirectoryImage[]): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   try {
-    const archive = join(folder, "images.tar");
+    const archive = join(dir, "images.tar");
     await packImages(rootfs, images, archive, process.arch);
     await host.sh(`ctr --namespace k8s.io images import --snapshotter overlayfs ${archive}`);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 
 /** Makes a folder with some of upstream's programs and others of this machine. */
-export async function folderWith(programs: readonly string[]): Promise<string> {
+export async function rootfsWith(programs: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
   for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
   for (const program of programs) await copyBinary(root, program);

@@ -34,7 +34,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
 
   test("up works twice", async () => {
     mkdirSync(real);
-    symlinkSync(real, cluster.stateFolder);
+    symlinkSync(real, cluster.stateDir);
     await cluster.flotilla(SMALL);
     await cluster.flotilla(["up"]);
     assert.equal((await cluster.json("get", "nodes")).items.length, 2);
@@ -128,11 +128,11 @@ for (const uid of [undefined, 65534]) {
     await cluster.flotilla(["pause", "cp1"]);
     await cluster.flotilla(["kill", "worker1"]);
     const starting = cluster.tryFlotilla(["start", "worker1"]);
-    const file = join(cluster.stateFolder, cluster.name, "cluster.json");
+    const file = join(cluster.stateDir, cluster.name, "cluster.json");
     await eventually("the start has begun", async () => !JSON.parse(readFileSync(file, "utf8")).down.length);
     await cluster.flotilla(["down"]);
     assert.match((await starting).stderr, /flotillad exited unexpectedly/);
     assert.deepEqual(processesIn(cluster.home), []);
-    assert.deepEqual(readdirSync(cluster.stateFolder), []);
+    assert.deepEqual(readdirSync(cluster.stateDir), []);
   });
 }

@@ -49,7 +49,7 @@ class VolumePod {
     this.runtime = runtime;
     this.cluster = new TestCluster(`v-${runtime.slice(0, 4)}`); // short, because the path of a unix socket is limited
     this.host = join(this.cluster.home, "host");
-    this.kubeletRoot = join(this.cluster.stateFolder, this.cluster.name, KUBELET_ROOT);
+    this.kubeletRoot = join(this.cluster.stateDir, this.cluster.name, KUBELET_ROOT);
   }
 
   /** Image volumes need containerd 2.1, which is newer than that of most distributions. */

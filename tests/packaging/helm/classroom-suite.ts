@@ -4,7 +4,7 @@ import { eventually } from "@flotilla/testing";
 import { CURL, whileForwarded } from "./forward.ts";
 import type { HostCluster } from "./host-cluster.ts";
 
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const CLASSROOM = `
 apiVersion: flotilla.dev/v1alpha1
 kind: Classroom
@@ -17,7 +17,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
   const kubectl = (command: string) => cluster.sh(`kubectl -n school ${command}`);
   const replicas = () => kubectl("get statefulset -o jsonpath='{range .items[*]}{.metadata.name}={.spec.replicas} {end}'");
   const linkOf = (student: string) => kubectl(`get secret math-${student} -o go-template='{{.data.link | base64decode}}'`);
-  const DOOR = "-n school service/class-flotilla 18080:80";
+  const PROXY_FORWARD = "-n school service/class-flotilla 18080:80";
 
   test("each student of a Classroom gets a cluster, which sleeps at first", async () => {
     const values = `--set image.tag=${tag},classroom.enabled=true,classroom.domain=class.localhost:18080,resources.requests.cpu=100m,failover=fast`;
@@ -35,14 +35,14 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
 
   test("a cluster wakes when its student opens the page, which then shows the cluster", async () => {
     const link = await linkOf("ana");
-    await whileForwarded(cluster, DOOR, async () => {
+    await whileForwarded(cluster, PROXY_FORWARD, async () => {
       assert.match(await cluster.sh(`${CURL} http://nobody.class.localhost:18080/`), /There is no student's cluster at this address/);
       const browser = await cluster.browser();
       try {
         const page = await browser.newPage({ locale: "en-US" });
         await page.goto(link);
         await page.getByText("Your cluster is starting").waitFor();
-        await page.getByText("etcd leader: cp1").first().waitFor({ timeout: PATIENCE_MS });
+        await page.getByText("etcd leader: cp1").first().waitFor({ timeout: TIMEOUT_MS });
       } finally {
         await browser.close();
       }
@@ -55,11 +55,11 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
     await eventually(
       "the nodes are there",
       () => kubectl("exec math-ana-0 -- kubectl wait --for=condition=Ready node --all --timeout=1m"),
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     await kubectl("exec math-ana-0 -- flotilla lab start 1 --student ana");
     const results = () => kubectl("get configmap math-ana-results -o jsonpath='{.data.results\\.json}'");
-    assert.equal(JSON.parse(await eventually("the results", results, PATIENCE_MS)).student, "ana");
+    assert.equal(JSON.parse(await eventually("the results", results, TIMEOUT_MS)).student, "ana");
   });
 
   test("all clusters pause on demand, and are gone with the Classroom", async () => {

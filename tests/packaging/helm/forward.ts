@@ -16,12 +16,12 @@ export async function whileForwarded<T>(cluster: HostCluster, what: string, use:
 while [ -e '${flag}' ]; do sleep 0.2; done
 kill $!`;
   const forwarding = cluster.sh(script);
-  const ended = forwarding.then(() => {
+  const exited = forwarding.then(() => {
     if (existsSync(flag)) throw new Error(`kubectl port-forward ${what} has ended`);
     return undefined as never;
   });
   try {
-    return await Promise.race([use(), ended]);
+    return await Promise.race([use(), exited]);
   } finally {
     rmSync(flag, { recursive: true, force: true });
     await forwarding;

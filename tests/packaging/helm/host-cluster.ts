@@ -6,7 +6,7 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { helm, kubectl } from "@flotilla/testing/clients.ts";
 import type { Browser } from "playwright-core";
 import { type Host, Lan } from "../../e2e/hosts/lan.ts";
-import { folderWith, importImages, kubeadm, prepareUpstreamNode, success, UPSTREAM } from "../../e2e/hosts/upstream-node.ts";
+import { importImages, kubeadm, prepareUpstreamNode, rootfsWith, success, UPSTREAM } from "../../e2e/hosts/upstream-node.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { ok, ROOT, type RunOptions } from "../../support/run.ts";
 
@@ -117,7 +117,7 @@ export class UpstreamHost implements HostCluster {
   /** Gives containerd the images that kubeadm would pull. */
   private async importControlPlane(version: string): Promise<void> {
     const names = (await ok(join(UPSTREAM, "kubeadm"), ["config", "images", "list", `--kubernetes-version=${version}`])).trim().split("\n");
-    const root = await folderWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
+    const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
     try {
       const images = names.filter((name) => CONTROL_PLANE.some((program) => name.includes(`/${program}:`)));
       await importImages(

@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { HostCluster } from "./host-cluster.ts";
 
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const IN_POD = "kubectl exec -n apart apart-flotilla-cp-0 --";
 
 /** A cluster whose machines are pods of their own: a pod that is deleted is a machine without power. */
 export function machinesSuite(cluster: HostCluster, chart: string, tag: string): void {
   const nodes = () => cluster.sh(`${IN_POD} kubectl get nodes --no-headers`);
-  const bothReady = () => eventually("both nodes are Ready", async () => (await nodes()).match(/\sReady\s/g)?.length === 2, PATIENCE_MS);
+  const bothReady = () => eventually("both nodes are Ready", async () => (await nodes()).match(/\sReady\s/g)?.length === 2, TIMEOUT_MS);
   const kill = (pod: string) => cluster.sh(`kubectl delete pod -n apart ${pod} --force`);
 
   test("with podPerMachine, each machine is a pod that joins by itself", async () => {
@@ -32,10 +32,10 @@ export function machinesSuite(cluster: HostCluster, chart: string, tag: string):
       await eventually(
         `${pod} runs again`,
         () => cluster.sh(`kubectl wait -n apart pod/${pod} --for=condition=Ready --timeout=5m`),
-        PATIENCE_MS,
+        TIMEOUT_MS,
       );
     }
-    await eventually("the data is there", () => cluster.sh(`${IN_POD} kubectl get configmap kept`), PATIENCE_MS);
+    await eventually("the data is there", () => cluster.sh(`${IN_POD} kubectl get configmap kept`), TIMEOUT_MS);
     await bothReady();
     assert.equal(await addresses(), before);
   });

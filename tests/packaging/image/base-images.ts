@@ -7,10 +7,10 @@ const PROGRAMS = ["docker", "mmdebstrap"];
 const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
 /** Says why the images can't be made here, if so. */
-export function whyNot(): string | undefined {
+export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "making a Debian system needs root";
-  const folders = (process.env["PATH"] ?? "").split(":");
-  const missing = PROGRAMS.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
+  const dirs = (process.env["PATH"] ?? "").split(":");
+  const missing = PROGRAMS.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
   return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
 }
 
@@ -18,9 +18,9 @@ export function whyNot(): string | undefined {
 const LEFT_OUT = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
 
 /** Makes an image from Debian's packages that has the same ones as `debian:bookworm-slim` on Docker Hub, unless an earlier run has. */
-export async function debianImage(name: string, folder: string): Promise<void> {
+export async function debianImage(name: string, dir: string): Promise<void> {
   if ((await run("docker", ["image", "inspect", name])).code === 0) return;
-  const archive = join(folder, "debian.tar");
+  const archive = join(dir, "debian.tar");
   await ok("mmdebstrap", [
     "--quiet",
     "--variant=minbase",
@@ -32,8 +32,8 @@ export async function debianImage(name: string, folder: string): Promise<void> {
 }
 
 /** Makes an image that has Node and npm at the same places as `node:24-bookworm-slim` on Docker Hub. */
-export async function nodeImage(name: string, base: string, folder: string): Promise<void> {
-  const context = join(folder, "node");
+export async function nodeImage(name: string, base: string, dir: string): Promise<void> {
+  const context = join(dir, "node");
   const modules = join(context, "usr/local/lib/node_modules");
   const programs = join(context, "usr/local/bin");
   mkdirSync(programs, { recursive: true });

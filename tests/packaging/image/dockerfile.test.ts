@@ -11,15 +11,15 @@ import { after, before, describe, test } from "node:test";
 import { FlotillaContainer } from "@flotilla/testcontainers";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { ok, ROOT } from "../../support/run.ts";
-import { debianImage, nodeImage, whyNot } from "./base-images.ts";
+import { debianImage, nodeImage, skipReason } from "./base-images.ts";
 
 const NAME = "flotilla-image-test";
 const DEBIAN = `${NAME}/debian`;
 const NODE = `${NAME}/node`;
 const IMAGE = `${NAME}/machine`;
 
-describe("the image of deploy/Dockerfile", { concurrency: 1, skip: whyNot() }, () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-image-"));
+describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   /** Has the one file that the Dockerfile downloads, at the path of the original. */
   const downloads = createServer((request, response) => {
     if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) createReadStream(kubectl()).pipe(response);
@@ -27,13 +27,13 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: whyNot() }, (
   });
 
   before(async () => {
-    await debianImage(DEBIAN, folder);
-    await nodeImage(NODE, DEBIAN, folder);
+    await debianImage(DEBIAN, dir);
+    await nodeImage(NODE, DEBIAN, dir);
     await once(downloads.listen(0, "127.0.0.1"), "listening");
   });
   after(async () => {
     downloads.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
     if (process.env["KEEP"]) return;
     const images = (await ok("docker", ["images", "--format={{.Repository}}", `${NAME}/*`])).trim().split("\n");
     await ok("docker", ["rmi", "--force", ...images]);

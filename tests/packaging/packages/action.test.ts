@@ -10,12 +10,12 @@ import { ok, ROOT } from "../../support/run.ts";
 const FILES = ["GITHUB_STATE", "GITHUB_PATH", "GITHUB_ENV", "GITHUB_OUTPUT"];
 
 test("the GitHub Action starts a cluster for the next steps, and removes it at the end", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-action-"));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const file = (name: string): string => join(folder, name);
-  const env: Record<string, string> = { RUNNER_TEMP: folder, ...Object.fromEntries(FILES.map((name) => [name, file(name)])) };
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-action-"));
+  t.after(() => rmSync(dir, { recursive: true, force: true }));
+  const file = (name: string): string => join(dir, name);
+  const env: Record<string, string> = { RUNNER_TEMP: dir, ...Object.fromEntries(FILES.map((name) => [name, file(name)])) };
   for (const name of FILES) writeFileSync(file(name), "");
-  const told = (name: string): Record<string, string> =>
+  const exported = (name: string): Record<string, string> =>
     Object.fromEntries(
       readFileSync(file(name), "utf8")
         .trim()
@@ -24,20 +24,20 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     );
   const script = (name: string): string => join(ROOT, "deploy/github-action", name);
 
-  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "flotilla"], {
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"], {
     timeout_ms: 300_000,
   });
   const inputs = { INPUT_VERSION: join(ROOT, packed.trim()), INPUT_NAME: "action", INPUT_WORKERS: "1", INPUT_RUNTIME: "process" };
   await ok(process.execPath, [script("main.mjs")], { env: { ...env, ...inputs }, timeout_ms: 400_000 });
   try {
-    const { KUBECONFIG = "" } = told("GITHUB_ENV");
-    assert.equal(told("GITHUB_OUTPUT")["kubeconfig"], KUBECONFIG);
+    const { KUBECONFIG = "" } = exported("GITHUB_ENV");
+    assert.equal(exported("GITHUB_OUTPUT")["kubeconfig"], KUBECONFIG);
     assert.match(await ok(kubectl(), ["get", "nodes"], { env: { KUBECONFIG } }), /worker1 +Ready/);
     const flotilla = join(readFileSync(file("GITHUB_PATH"), "utf8").trim(), "flotilla");
     assert.match(await ok(flotilla, ["kill", "kubelet@worker1"]), /^killed kubelet-worker1/);
   } finally {
-    const state = Object.fromEntries(Object.entries(told("GITHUB_STATE")).map(([name, value]) => [`STATE_${name}`, value]));
+    const state = Object.fromEntries(Object.entries(exported("GITHUB_STATE")).map(([name, value]) => [`STATE_${name}`, value]));
     await ok(process.execPath, [script("cleanup.mjs")], { env: { ...env, ...state }, timeout_ms: 120_000 });
   }
-  assert.ok(!existsSync(join(folder, "flotilla-action/state/action")), "the cluster is still there");
+  assert.ok(!existsSync(join(dir, "flotilla-action/state/action")), "the cluster is still there");
 });

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { CLUSTER_PRIVILEGES } from "../../support/docker.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
-import { debianImage, nodeImage, whyNot } from "../image/base-images.ts";
+import { debianImage, nodeImage, skipReason } from "../image/base-images.ts";
 
 const IMAGES = { debian: "flotilla-gitlab-test/debian", node: "flotilla-gitlab-test/node" };
 /** Where a runner puts the repository. */
@@ -20,29 +20,29 @@ interface Job {
   readonly after_script: string[];
 }
 
-test("the job for GitLab CI has a cluster, and removes it", { skip: whyNot() }, async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-gitlab-"));
+test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason() }, async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-gitlab-"));
   let container = "";
   t.after(async () => {
     if (container) await run("docker", ["rm", "--force", "--volumes", container]);
     await run("docker", ["rmi", "--force", IMAGES.node, IMAGES.debian]);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
-  await debianImage(IMAGES.debian, folder);
-  await nodeImage(IMAGES.node, IMAGES.debian, folder);
-  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "flotilla"], {
+  await debianImage(IMAGES.debian, dir);
+  await nodeImage(IMAGES.node, IMAGES.debian, dir);
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "flotilla"], {
     timeout_ms: 300_000,
   });
   const file = basename(packed.trim());
   const scripts = { test: "kubectl create configmap colours --from-literal=apple=green" };
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, scripts }));
+  writeFileSync(join(dir, "package.json"), JSON.stringify({ private: true, scripts }));
 
   const job: Job = parse(readFileSync(join(ROOT, "examples/in-your-tests/gitlab-ci.yml"), "utf8"))["integration-tests"];
   const variables = Object.entries(job.variables).map(([name, value]) => `--env=${name}=${value.replace("$CI_PROJECT_DIR", PROJECT)}`);
   container = (
     await ok("docker", ["run", "--detach", ...CLUSTER_PRIVILEGES, `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
   ).trim();
-  for (const name of ["package.json", file]) await ok("docker", ["cp", join(folder, name), `${container}:${PROJECT}/${name}`]);
+  for (const name of ["package.json", file]) await ok("docker", ["cp", join(dir, name), `${container}:${PROJECT}/${name}`]);
   /** The lines of a script share a shell, which ends at the first one that fails. */
   const play = (lines: string[]) => {
     const text = lines.join("\n").replace("--global flotilla", `--global ./${file}`); // the package isn't published yet

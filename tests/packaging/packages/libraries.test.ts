@@ -8,8 +8,8 @@ import { BenchApiServer } from "../../perf/bench/api-server.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { readmeExample } from "./readme-example.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "flotilla-libraries-"));
-const kubeconfig = join(folder, "kubeconfig");
+const dir = mkdtempSync(join(tmpdir(), "flotilla-libraries-"));
+const kubeconfig = join(dir, "kubeconfig");
 /** `npm run` puts this repository's own Node first. The examples run with the one that this machine's users have. */
 const PATH = process.env["PATH"]!.split(delimiter)
   .filter((path) => !path.includes("node_modules"))
@@ -21,48 +21,48 @@ let api: BenchApiServer;
 const fileOf = (name: string): string => `${name}-example.ts`;
 
 before(async () => {
-  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "@flotilla"], {
+  const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "@flotilla"], {
     timeout_ms: 300_000,
   });
   const files = packed
     .trim()
     .split("\n")
     .map((file) => join(ROOT, file));
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  await ok("npm", ["install", "--silent", "--no-audit", ...files, TESTCONTAINERS], { cwd: folder, timeout_ms: 400_000 });
+  writeFileSync(join(dir, "package.json"), JSON.stringify({ private: true, type: "module" }));
+  await ok("npm", ["install", "--silent", "--no-audit", ...files, TESTCONTAINERS], { cwd: dir, timeout_ms: 400_000 });
   api = await BenchApiServer.start();
   writeFileSync(kubeconfig, kubeconfigOf(api));
 });
 
 after(async () => {
   await api?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 });
 
 test("the example of every library's README compiles and prints what the README says", async (t) => {
-  const names = readdirSync(join(folder, "node_modules/@flotilla"));
+  const names = readdirSync(join(dir, "node_modules/@flotilla"));
   assert.ok(names.includes("raft") && names.includes("etcd"));
   const examples = names.map((name) => {
-    const { code, output } = readmeExample(join(folder, "node_modules/@flotilla", name, "README.md"));
-    writeFileSync(join(folder, fileOf(name)), code);
+    const { code, output } = readmeExample(join(dir, "node_modules/@flotilla", name, "README.md"));
+    writeFileSync(join(dir, fileOf(name)), code);
     return { name, output };
   });
   const compilerOptions = { module: "nodenext", target: "es2023", lib: ["es2023"], types: ["node"], strict: true, outDir: "out" };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files: names.map(fileOf) }));
-  await ok(process.execPath, [join(ROOT, "node_modules/typescript/bin/tsc"), "-p", folder]);
+  writeFileSync(join(dir, "tsconfig.json"), JSON.stringify({ compilerOptions, files: names.map(fileOf) }));
+  await ok(process.execPath, [join(ROOT, "node_modules/typescript/bin/tsc"), "-p", dir]);
 
   const env = { PATH, KUBECONFIG: kubeconfig };
   t.diagnostic(`Node ${await ok("node", ["--version"], { env })}`);
   for (const { name, output } of examples) {
     if (name === "testcontainers") continue; // testcontainers.test.ts runs it
     await t.test(`@flotilla/${name}`, async () => {
-      assert.equal(await ok("node", [join("out", fileOf(name).replace(".ts", ".js"))], { cwd: folder, env }), output);
+      assert.equal(await ok("node", [join("out", fileOf(name).replace(".ts", ".js"))], { cwd: dir, env }), output);
     });
   }
 });
 
 test("the store's package has etcd as a program", async () => {
-  assert.match(await ok("npx", ["flotilla-etcd", "--version"], { cwd: folder, env: { PATH } }), /^etcd Version: /);
+  assert.match(await ok("npx", ["flotilla-etcd", "--version"], { cwd: dir, env: { PATH } }), /^etcd Version: /);
 });
 
 function kubeconfigOf({ ports, identity }: BenchApiServer): string {

@@ -15,7 +15,7 @@ const TESTCONTAINERS_RYUK_DISABLED = "true";
 const withImage = (code: string): string => code.replace("new FlotillaContainer()", `new FlotillaContainer("${IMAGE}")`);
 
 describe("the examples of the Testcontainers module start a cluster, use it and remove it", { concurrency: 1 }, () => {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-testcontainers-"));
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-testcontainers-"));
   before(async () => void (await ok("sh", [join(ROOT, "deploy/build-image.sh"), IMAGE], { timeout_ms: 300_000 })));
   afterEach(async () => {
     const left = await ok("docker", ["ps", "--all", "--quiet", `--filter=ancestor=${IMAGE}`]);
@@ -23,23 +23,23 @@ describe("the examples of the Testcontainers module start a cluster, use it and 
   });
   after(async () => {
     await ok("docker", ["rmi", IMAGE]);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   test("the one of the README", async () => {
-    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+    symlinkSync(join(ROOT, "node_modules"), join(dir, "node_modules"));
     const { code, output } = readmeExample(join(ROOT, "packages/testcontainers/README.md"));
-    writeFileSync(join(folder, "example.ts"), withImage(code));
+    writeFileSync(join(dir, "example.ts"), withImage(code));
     const env = { TESTCONTAINERS_RYUK_DISABLED };
-    assert.equal(await ok(process.execPath, ["example.ts"], { cwd: folder, env, timeout_ms: 300_000 }), output);
+    assert.equal(await ok(process.execPath, ["example.ts"], { cwd: dir, env, timeout_ms: 300_000 }), output);
   });
 
   test("the one for Jest, with the packed package", async () => {
-    const project = join(folder, "jest");
+    const project = join(dir, "jest");
     cpSync(join(ROOT, "examples/in-your-tests/jest"), project, { recursive: true });
     const script = join(project, "cluster-up.mjs");
     writeFileSync(script, withImage(readFileSync(script, "utf8")));
-    const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", folder, "@flotilla/testcontainers"]);
+    const packed = await ok(process.execPath, [join(ROOT, "tools/build/main.ts"), "packages", "--to", dir, "@flotilla/testcontainers"]);
     const env = {
       PATH: [dirname(process.execPath), dirname(kubectl()), process.env["PATH"]].join(delimiter),
       TESTCONTAINERS_RYUK_DISABLED,

@@ -3,7 +3,7 @@
 // a node. The argument is the number of rounds:
 //   npm run bench -- workloads 5
 import { eventually } from "@flotilla/testing";
-import { Controllers, type Maker, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
+import { Controllers, type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
 import { Pool } from "./api-client.ts";
 import { cpu_ms } from "./api-load.ts";
 import { BenchApiServer } from "./api-server.ts";
@@ -18,7 +18,7 @@ const MANAGER_FLAGS = ["--node-monitor-grace-period=10h", "--node-startup-grace-
 const RAISED = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
 interface Contestant {
-  maker: Maker;
+  maker: Implementation;
   managerFlags: readonly string[];
   schedulerFlags: readonly string[];
 }

@@ -50,7 +50,7 @@ export default async function soak(argv: string[]): Promise<number> {
   } catch (error) {
     problems.push((error as Error).message);
   } finally {
-    if (values.keep && problems.length > 0) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateFolder} --name soak`);
+    if (values.keep && problems.length > 0) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name soak`);
     else await cluster.destroy();
   }
   console.log(problems.length > 0 ? `PROBLEMS\n${problems.join("\n")}` : "HEALTHY, with all data");

@@ -73,7 +73,7 @@ export default async function soak(argv: string[]): Promise<number> {
       const work_s = (performance.now() - began_ms) / 1000;
       await new Promise((done) => setTimeout(done, SETTLE_MS));
       const isLook = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
-      const census = await takeCensus(join(cluster.stateFolder, "leaks"), folders, isLook);
+      const census = await takeCensus(join(cluster.stateDir, "leaks"), folders, isLook);
       const store = { what: "store", unit: "disk space", value: await stand.leaders.size_bytes() } as const;
       const pods = round * (simulated + containers);
       if (isLook) looks.push({ pods, heaps: census.heaps });
@@ -90,7 +90,7 @@ export default async function soak(argv: string[]): Promise<number> {
     stand.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
-    if (values.keep && leaks) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateFolder} --name leaks`);
+    if (values.keep && leaks) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
     else await cleanUp();
   }
   console.log(`report: ${resolve(values.report)}`);
@@ -131,7 +131,7 @@ class Stand {
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeout_ms: 30_000 });
     const machines = (await cluster.status()).machines.filter(({ role }) => role === "control-plane");
     const leaders = new StoreLeaders(
-      join(cluster.stateFolder, "leaks"),
+      join(cluster.stateDir, "leaks"),
       machines.map(({ address }) => String(address)),
     );
     return new Stand(api, await SimulatedNodes.create(api), leaders, service);

@@ -1,6 +1,6 @@
 import { eventually } from "@flotilla/testing";
 import { BenchApiServer } from "../../perf/bench/api-server.ts";
-import { Controllers, type Maker } from "../../support/controllers.ts";
+import { Controllers, type Implementation } from "../../support/controllers.ts";
 import { Api, type Json } from "./api.ts";
 import { Kubelet } from "./kubelet.ts";
 
@@ -29,11 +29,11 @@ export const nodeObject = (name: string, more: { labels?: object; spec?: object;
 export class Side {
   readonly api: Api;
   readonly kubelet: Kubelet;
-  readonly maker: Maker;
+  readonly maker: Implementation;
   readonly folder: string;
   private readonly stops: (() => unknown)[];
 
-  private constructor(maker: Maker, folder: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
+  private constructor(maker: Implementation, folder: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
     this.maker = maker;
     this.folder = folder;
     this.api = api;
@@ -41,7 +41,7 @@ export class Side {
     this.stops = stops;
   }
 
-  static async start(maker: Maker): Promise<Side> {
+  static async start(maker: Implementation): Promise<Side> {
     const server = await BenchApiServer.start();
     const { identity, folder } = server;
     const port = server.ports[0]!;

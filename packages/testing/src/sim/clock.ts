@@ -54,13 +54,13 @@ export class FakeClock implements Clock {
   /** Like `advance`, but flushes microtasks after each timer. */
   async advanceAsync(delta_ms: number): Promise<void> {
     const end = this.current_ms + delta_ms;
-    await settle();
+    await flushMicrotasks();
     for (let next = this.next(); next && next.at_ms <= end; next = this.next()) {
       this.fire(next);
-      await settle();
+      await flushMicrotasks();
     }
     this.current_ms = end;
-    await settle();
+    await flushMicrotasks();
   }
 
   private add(entry: Entry): Timer {
@@ -92,6 +92,6 @@ export class FakeClock implements Clock {
   }
 }
 
-async function settle(): Promise<void> {
+async function flushMicrotasks(): Promise<void> {
   for (let i = 0; i < 20; i++) await Promise.resolve();
 }

@@ -28,7 +28,7 @@ export async function hashes(url: string): Promise<number> {
 }
 
 /** Waits until there are more hashes than now. */
-export async function countsOn(url: string): Promise<void> {
+export async function expectHashesToIncrease(url: string): Promise<void> {
   const before = await hashes(url);
   await eventually("the page counts on", async () => (await hashes(url)) > before);
 }
@@ -91,7 +91,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
   test("scaling the worker to 2 deletes the others", async () => {
     await cluster.kubectl("scale", "deploy/worker", "--replicas=2");
     await cluster.becomes("deploy/worker", ".status.replicas", 2);
-    await countsOn(url);
+    await expectHashesToIncrease(url);
   });
 
   test("a bad image stalls the rollout, and undo repairs it", async () => {
@@ -101,7 +101,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     );
     const stalled = await cluster.tryKubectl(["rollout", "status", "deploy/worker", "--timeout=3s"]);
     assert.equal(stalled.code, 1);
-    await countsOn(url); // the old pods go on
+    await expectHashesToIncrease(url); // the old pods go on
     await cluster.kubectl("rollout", "undo", "deploy/worker");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
     assert.match(await cluster.kubectl("rollout", "history", "deploy/worker"), /REVISION[\s\S]*2[\s\S]*3/);
@@ -130,8 +130,8 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     await cluster.kubectl("rollout", "status", "deploy/brief", "--timeout=5m");
     // Before the program listens, it has no handler for SIGTERM, and its deletion would take the whole grace period.
     await eventually("both listen", async () => {
-      const said = await cluster.kubectl("logs", "-l", "app=brief");
-      return said.match(/listens on port/g)?.length === 2;
+      const output = await cluster.kubectl("logs", "-l", "app=brief");
+      return output.match(/listens on port/g)?.length === 2;
     });
     await cluster.kubectl("delete", "deployment", "brief");
     await eventually("nothing is left", async () => (await cluster.json("get", "rs,pods", "-l", "app=brief")).items.length === 0);

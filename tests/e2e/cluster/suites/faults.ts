@@ -17,18 +17,18 @@ spec:
 
 /** Injects a fault of each kind into an ordinary pod, by the objects of Chaos Mesh. Each must be seen by the pod, and end. */
 export function faultsSuite(cluster: TestCluster, image: string): void {
-  const ask = (...command: string[]) => cluster.exec("asker", ...command);
+  const sendRequest = (...command: string[]) => cluster.exec("asker", ...command);
 
   /** Applies a fault, and waits until `strikes` sees it. Then it deletes the fault, and waits until `strikes` doesn't see it any more. */
-  const check = async (kind: string, spec: object, strikes: () => Promise<boolean>) => {
-    assert.equal(await strikes(), false, "nothing fails before the fault");
+  const check = async (kind: string, spec: object, isActive: () => Promise<boolean>) => {
+    assert.equal(await isActive(), false, "nothing fails before the fault");
     const metadata = { name: "fault" };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind, metadata, spec: { mode: "all", ...spec } }));
     await cluster.quick("wait", "--for=condition=AllInjected", `${kind}/fault`, "--timeout=5m");
-    await eventually("the fault strikes", strikes);
+    await eventually("the fault strikes", isActive);
     await cluster.quick("delete", kind, "fault");
     assert.match(await cluster.flotilla(["chaos", "ls"]), /No faults/);
-    assert.equal(await strikes(), false, "nothing fails after the fault");
+    assert.equal(await isActive(), false, "nothing fails after the fault");
   };
   const asker = { labelSelectors: { app: "asker" } };
   const server = { labelSelectors: { app: "server" } };
@@ -55,7 +55,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
 
   test("NetworkChaos delays packets to a pod, also through its Service", async () => {
     const takesLong = async () => {
-      const { stderr } = await ask("sh", "-c", "time wget -qO /dev/null http://server/hosts");
+      const { stderr } = await sendRequest("sh", "-c", "time wget -qO /dev/null http://server/hosts");
       const [, seconds] = /real\s+0m\s*([\d.]+)s/.exec(stderr) ?? [];
       return Number(seconds) >= 3;
     };
@@ -68,7 +68,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
   test("HTTPChaos changes what a pod answers", async () => {
     const replace = { body: Buffer.from("wrong").toString("base64") };
     const spec = { selector: server, target: "Response", port: 8080, path: "/host*", replace };
-    await check("HTTPChaos", spec, async () => (await ask("wget", "-qO-", "http://server/hosts")).stdout === "wrong");
+    await check("HTTPChaos", spec, async () => (await sendRequest("wget", "-qO-", "http://server/hosts")).stdout === "wrong");
   });
 
   test("DNSChaos lets a pod not find a name", async () => {
@@ -76,7 +76,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     const spec = { selector: asker, action: "error", patterns: ["kubernetes.default.*"] };
     // On a busy machine, an answer may also come too late. Only an answer that says no is the fault.
     const isRefused = async () => {
-      const { stdout, stderr } = await ask("nslookup", name);
+      const { stdout, stderr } = await sendRequest("nslookup", name);
       return /server can't find/.test(stdout + stderr);
     };
     await check("DNSChaos", spec, isRefused);
@@ -84,7 +84,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
 
   test("TimeChaos gives a pod another time of day", async () => {
     const isWrong = async () => {
-      const { stderr } = await ask("wget", "-S", "-qO", "/dev/null", "http://server/hosts");
+      const { stderr } = await sendRequest("wget", "-S", "-qO", "/dev/null", "http://server/hosts");
       const [, date = ""] = /^\s*Date: (.*)$/m.exec(stderr) ?? [];
       return Date.parse(date) < Date.now() - DAY_MS;
     };

@@ -10,7 +10,7 @@ import { run } from "../../../support/run.ts";
 export function fullDiskSuite(cluster: TestCluster): void {
   test("once a full disk has room again, the cluster recovers by itself with everything it had acknowledged", async () => {
     const before = (await cluster.status()).components;
-    const ballast = join(cluster.stateFolder, "ballast");
+    const ballast = join(cluster.stateDir, "ballast");
     const acknowledged: string[] = [];
     let writes = 0;
     const write = async (name: string) => {
@@ -37,6 +37,6 @@ export function fullDiskSuite(cluster: TestCluster): void {
 }
 
 async function flotilladPid(cluster: TestCluster): Promise<number> {
-  const { stdout } = await run("pgrep", ["-f", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${cluster.stateFolder}/`]);
+  const { stdout } = await run("pgrep", ["-f", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${cluster.stateDir}/`]);
   return Number(stdout.trim().split("\n")[0]);
 }

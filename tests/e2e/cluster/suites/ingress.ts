@@ -21,13 +21,13 @@ export function ingressSuite(cluster: TestCluster, image: string): void {
     await cluster.kubectl("create", "ingress", "site", "--class=nginx", "--rule=site.test/*=site:80");
     const urls = await cluster.flotilla(["service", "ingress", "-n", "kube-system", "--url"]);
     const [url] = urls.trim().split("\n");
-    assert.equal(await eventually("the site answers", () => ask(url!, "site.test")), "hello\n");
+    assert.equal(await eventually("the site answers", () => sendRequest(url!, "site.test")), "hello\n");
     await cluster.quick("delete", "ingress/site", "service/site", "deployment/site", "--wait=false");
   });
 }
 
 /** Returns the body of an answer of 200, or undefined. */
-function ask(url: string, host: string): Promise<string | undefined> {
+function sendRequest(url: string, host: string): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const request = get(url, { headers: { host }, agent: false, timeout: 5_000 }, async (response) => {
       let text = "";

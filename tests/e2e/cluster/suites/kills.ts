@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
-import { countsOn, hashes } from "./dockercoins.ts";
+import { expectHashesToIncrease, hashes } from "./dockercoins.ts";
 
 interface Victim {
   what: string;
@@ -62,19 +62,19 @@ export function killsSuite(cluster: TestCluster): void {
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {
     test(`the experiment ${name} proves its fault, judges the data, and passes`, async () => {
-      const folder = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
+      const dir = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
       try {
         // The examples' limits are for a machine that does nothing else.
         const example = readFileSync(join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`), "utf8");
-        const file = join(folder, "experiment.yaml");
+        const file = join(dir, "experiment.yaml");
         writeFileSync(file, example.replaceAll(/(election|firstWrite|longestGap|recovery): \d+[sm]$/gm, "$1: 5m"));
-        const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", folder]);
+        const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", dir]);
         assert.match(printed, proof);
         assert.match(printed, judged);
-        const report = readdirSync(folder).find((each) => each.startsWith(name) && each.endsWith(".json"))!;
-        assert.equal(JSON.parse(readFileSync(join(folder, report), "utf8")).verdict, "passed");
+        const report = readdirSync(dir).find((each) => each.startsWith(name) && each.endsWith(".json"))!;
+        assert.equal(JSON.parse(readFileSync(join(dir, report), "utf8")).verdict, "passed");
       } finally {
-        rmSync(folder, { recursive: true });
+        rmSync(dir, { recursive: true });
       }
     });
   }
@@ -94,7 +94,7 @@ export function killsSuite(cluster: TestCluster): void {
       300_000,
     );
     await eventually("the page answers", () => hashes(url));
-    await countsOn(url);
+    await expectHashesToIncrease(url);
     await cluster.flotilla(["start", victim]);
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
   });

@@ -25,11 +25,11 @@ export function labSolutions(cluster: TestCluster, labs: string[]): void {
 /** Tests what authors and learners do with labs. Nothing here kills a part of the cluster. */
 export function labsSuite(cluster: TestCluster): void {
   test("a solution that does nothing fails", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "flotilla-lab-"));
+    const dir = mkdtempSync(join(tmpdir(), "flotilla-lab-"));
     try {
-      mkdirSync(join(folder, "idle"));
-      cpSync(join(ROOT, "labs/03-labels"), join(folder, "idle"), { recursive: true });
-      const file = join(folder, "idle/lab.yaml");
+      mkdirSync(join(dir, "idle"));
+      cpSync(join(ROOT, "labs/03-labels"), join(dir, "idle"), { recursive: true });
+      const file = join(dir, "idle/lab.yaml");
       const source = readFileSync(file, "utf8");
       // It needs no pods for that, which would take longer than the rest of this test.
       const changes: [RegExp, string][] = [
@@ -42,11 +42,11 @@ export function labsSuite(cluster: TestCluster): void {
         return text.replace(pattern, replacement);
       }, source);
       writeFileSync(file, idle);
-      const { code, stdout } = await play(cluster, join(folder, "idle"), "--timeout", "3");
+      const { code, stdout } = await play(cluster, join(dir, "idle"), "--timeout", "3");
       assert.equal(code, 1);
       assert.match(stdout, /✗ labels .*step "remove" was not done after its solution/);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     }
   });
 

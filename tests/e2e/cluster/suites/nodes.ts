@@ -56,9 +56,9 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     until(async () => {
       const status = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
       assert.equal(status.machines.length, 6);
-      const stores = status.components.filter((c) => c.name.startsWith("etcd"));
-      assert.equal(stores.length, 3);
-      assert.equal(stores.filter((c) => c.leader).length, 1);
+      const members = status.components.filter((c) => c.name.startsWith("etcd"));
+      assert.equal(members.length, 3);
+      assert.equal(members.filter((c) => c.leader).length, 1);
       for (const component of status.components) assert.ok(component.pid > 1, `${component.name} on ${component.machine} has no pid`);
     }));
 

@@ -54,11 +54,11 @@ spec:
     await cluster.kubectl("run", "probe", `--image=${image}`, "--restart=Never", "--command", "--", "sleep", "3600");
     await cluster.quick("wait", "--for=condition=Ready", "pod/probe", "--timeout=5m");
     const ip = (await cluster.json("get", "svc", "multi-svc")).spec.clusterIP;
-    const looked = await eventually("the name resolves", async () => {
+    const lookup = await eventually("the name resolves", async () => {
       const result = await cluster.exec("probe", "nslookup", `multi-svc.${cluster.namespace}.svc.cluster.local`);
       return result.stdout.includes(ip) ? result.stdout : undefined;
     });
-    assert.match(looked, /10\.\d+\.0\.10\b/); // other clusters of this machine may have the usual range
+    assert.match(lookup, /10\.\d+\.0\.10\b/); // other clusters of this machine may have the usual range
     const body = await eventually("the service answers", () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`));
     assert.equal(body.trim(), "from-init");
     const { clusterIP } = (await cluster.json("get", "service", "kubernetes", "--namespace=default")).spec;
@@ -81,10 +81,10 @@ spec:
     await cluster.becomes("pod/on-host", ".status.hostIP");
     const external = (await cluster.json("get", "service", "multi-svc")).status.loadBalancer.ingress[0].ip;
     const host = (await cluster.json("get", "pod", "on-host")).status.hostIP;
-    const ask = (address: string) =>
+    const sendRequest = (address: string) =>
       eventually(`${address} answers`, () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${address}/`));
-    assert.equal((await ask(external)).trim(), "from-init");
-    assert.equal((await ask(host)).trim(), "from-host");
+    assert.equal((await sendRequest(external)).trim(), "from-init");
+    assert.equal((await sendRequest(host)).trim(), "from-host");
   });
 
   test("port-forward and cp carry data", async () => {

@@ -89,8 +89,8 @@ export function reachSuite(cluster: TestCluster, image: string): () => Promise<s
 
   return async () => {
     if (!link) return [];
-    const places = ["ip link", "ip route show table all", "iptables-save", "nft list ruleset"];
-    const texts = await Promise.all(places.map((command) => run("sh", ["-c", command])));
-    return places.filter((_, i) => new RegExp(link.replace("-", "[-_]")).test(texts[i]!.stdout));
+    const commands = ["ip link", "ip route show table all", "iptables-save", "nft list ruleset"];
+    const texts = await Promise.all(commands.map((command) => run("sh", ["-c", command])));
+    return commands.filter((_, i) => new RegExp(link.replace("-", "[-_]")).test(texts[i]!.stdout));
   };
 }

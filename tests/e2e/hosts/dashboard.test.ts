@@ -30,7 +30,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   const kube = async (...args: string[]): Promise<string> =>
     success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args]));
   /** Asks as the page does. */
-  const ask = <T>(method: string, path: string, body?: object): Promise<T> =>
+  const sendRequest = <T>(method: string, path: string, body?: object): Promise<T> =>
     page.evaluate(
       async ([method, path, body]) => {
         const reply = await fetch(path!, { method: method!, ...(body && { body }) });
@@ -62,7 +62,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   test("it shows both hosts, and who leads", async () => {
     await page.getByText("madrid").first().waitFor();
     await eventually("the leader of the store is known", async () => {
-      const { entries } = await ask<Frame>("GET", "table");
+      const { entries } = await sendRequest<Frame>("GET", "table");
       return (entries["member/berlin"] as { role: string } | undefined)?.role === "leader" && "process/madrid/kubelet" in entries;
     });
   });
@@ -71,19 +71,21 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     const ping = () => berlin.sh(`timeout 3 busybox ping -c 1 -W 2 ${madrid.address}`);
     await ping();
     const request = { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 };
-    const { command } = await ask<ActionReply>("POST", "faults", request);
+    const { command } = await sendRequest<ActionReply>("POST", "faults", request);
     assert.equal(command, "flotilla chaos inject cut berlin madrid --for 60s");
     await assert.rejects(ping());
     await eventually("the page shows the cut", async () =>
-      Object.values((await ask<Frame>("GET", "table")).entries).some((entry) => entry && "action" in entry && entry.action === "cut"),
+      Object.values((await sendRequest<Frame>("GET", "table")).entries).some(
+        (entry) => entry && "action" in entry && entry.action === "cut",
+      ),
     );
-    await ask("DELETE", "faults");
+    await sendRequest("DELETE", "faults");
     await eventually("packets pass again", ping);
   });
 
   test("logs and a terminal of the other host are there", async () => {
     const lines = await eventually("the log", async () => {
-      const found = await ask<LogLine[]>("GET", "lines?key=process/madrid/kubelet");
+      const found = await sendRequest<LogLine[]>("GET", "lines?key=process/madrid/kubelet");
       return found.length > 0 && found;
     });
     assert.ok(lines.every(({ at }) => at > 0));
@@ -107,11 +109,11 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   });
 
   test("a pod on the other host can be killed, and comes back", async () => {
-    const { entries } = await ask<Frame>("GET", "table");
+    const { entries } = await sendRequest<Frame>("GET", "table");
     const isThere = (key: string) =>
       key.startsWith("pod/kube-system/kube-proxy-") && (entries[key as Key] as PodEntry).machine === "madrid";
     const pod = Object.keys(entries).find(isThere)!;
-    const { message } = await ask<ActionReply>("POST", "act", { action: "kill", target: pod });
+    const { message } = await sendRequest<ActionReply>("POST", "act", { action: "kill", target: pod });
     assert.match(message, /^killed pod\/kube-system\/kube-proxy-\S+ \(pid \d+/);
     const restarts = () =>
       kube("get", `pod/${pod.split("/")[2]}`, "--namespace=kube-system", "-o", "jsonpath={.status.containerStatuses[0].restartCount}");
@@ -119,7 +121,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   });
 
   test("a kubelet that is silent is shown so", async () => {
-    const state = async () => ((await ask<Frame>("GET", "table")).entries["process/madrid/kubelet"] as ProcessEntry).state;
+    const state = async () => ((await sendRequest<Frame>("GET", "table")).entries["process/madrid/kubelet"] as ProcessEntry).state;
     const signal = (name: string) => madrid.sh(`kill -${name} $(pgrep -f '[/]dist/kubelet.mjs')`);
     await signal("STOP");
     await eventually("the page shows it", async () => (await state()) === "unreachable");
@@ -129,12 +131,15 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   });
 
   test("an experiment can be started and ended there", async () => {
-    const { message } = await ask<ActionReply>("POST", "experiment", { text: EXPERIMENT });
+    const { message } = await sendRequest<ActionReply>("POST", "experiment", { text: EXPERIMENT });
     assert.equal(message, "started kubelet-killed");
-    await eventually("it runs", async () => (await ask<ExperimentRun>("GET", "experiment")).running?.experiment === "kubelet-killed");
+    await eventually(
+      "it runs",
+      async () => (await sendRequest<ExperimentRun>("GET", "experiment")).running?.experiment === "kubelet-killed",
+    );
     await eventually("it has ended", async () => {
-      await ask("DELETE", "experiment");
-      return (await ask<ExperimentRun>("GET", "experiment")).running === undefined;
+      await sendRequest("DELETE", "experiment");
+      return (await sendRequest<ExperimentRun>("GET", "experiment")).running === undefined;
     });
   });
 });

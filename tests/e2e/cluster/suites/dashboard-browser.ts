@@ -11,21 +11,21 @@ import type { TestCluster } from "../../../support/cluster.ts";
 const PREPARED_MS = 300_000;
 
 /** What these tests need of a cluster: its commands, and a folder for files. */
-export type Visited = Pick<TestCluster, "flotilla" | "tryFlotilla" | "home">;
+export type DashboardCluster = Pick<TestCluster, "flotilla" | "tryFlotilla" | "home">;
 
 /** Opens the live page in a real browser, and fails if anything is written to the console. */
-async function visit(cluster: Visited, run: (page: Page) => Promise<void>): Promise<void> {
+async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<void>): Promise<void> {
   const browser = await launchBrowser();
   try {
     // Pictures that move would need more of the processors than the cluster.
     const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce" });
     page.setDefaultTimeout(PREPARED_MS);
-    const complaints: string[] = [];
-    page.on("console", (message) => complaints.push(message.text()));
-    page.on("pageerror", (error) => complaints.push(String(error)));
+    const consoleMessages: string[] = [];
+    page.on("console", (message) => consoleMessages.push(message.text()));
+    page.on("pageerror", (error) => consoleMessages.push(String(error)));
     await page.goto((await cluster.flotilla(["open", "--print"])).trim());
     await run(page);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(consoleMessages, []);
   } finally {
     await browser.close();
   }
@@ -35,21 +35,21 @@ const shows = (page: Page, what: string, text: RegExp, limit_ms?: number) =>
   eventually(`${what} shows ${text}`, async () => assert.match(await reads(page, what), text) ?? true, limit_ms);
 const LEADS = /^etcd leader: (cp\d)/;
 
-export function livePageBrowserSuite(cluster: Visited): void {
-  killingByClick(cluster);
-  labOnThePage(cluster);
+export function dashboardBrowserSuite(cluster: DashboardCluster): void {
+  killLeaderFromDashboard(cluster);
+  labInDashboard(cluster);
 }
 
 /** This is what a newcomer does first: reads who leads the store, kills that member by a click, and reads what followed. */
-export function killingByClick(cluster: Visited): void {
+export function killLeaderFromDashboard(cluster: DashboardCluster): void {
   test("a click on the live page kills the store's leader, and the page says what followed", () =>
     visit(cluster, async (page) => {
       await shows(page, "h1", LEADS);
       const answer = page.waitForResponse((response) => response.url().endsWith("/act"));
       await page.getByRole("button", { name: "Kill the etcd leader" }).click();
       assert.match(await (await answer).text(), /killed etcd-cp\d/);
-      const told = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
-      await shows(page, ".told", told);
+      const summary = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
+      await shows(page, ".told", summary);
       // On a busy machine, the store may elect further leaders meanwhile. The page and the command agree in the end.
       await eventually("the page names the leader that the command names", async () => {
         const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
@@ -62,11 +62,11 @@ export function killingByClick(cluster: Visited): void {
       const file = join(cluster.home, "saved.html");
       await (await saved).saveAs(file);
       await page.goto(`file://${file}`);
-      await shows(page, ".told", told);
+      await shows(page, ".told", summary);
     }));
 }
 
-export function labOnThePage(cluster: Visited): void {
+export function labInDashboard(cluster: DashboardCluster): void {
   test("a lab is played on the live page and in its terminal, and commands know about it", () =>
     visit(cluster, async (page) => {
       const typeCommand = async (output: RegExp) => {

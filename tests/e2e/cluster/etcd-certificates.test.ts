@@ -14,12 +14,12 @@ const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
 test("members use renewed certificates, as servers and as clients of each other, without a restart", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "store-certificates-"));
-  const at = (name: string) => join(folder, name);
+  const dir = mkdtempSync(join(tmpdir(), "store-certificates-"));
+  const at = (name: string) => join(dir, name);
   const old = createCa("old-ca", env());
   const next = createCa("new-ca", env());
-  const certificate = (authority: KeyPair) =>
-    issue(authority, { subject: { commonName: "etcd" }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
+  const certificate = (ca: KeyPair) =>
+    issue(ca, { subject: { commonName: "etcd" }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
   const install = (pair: KeyPair) => {
     writeFileSync(at("tls.key"), pair.key);
     writeFileSync(at("tls.crt"), pair.cert);
@@ -67,7 +67,7 @@ test("members use renewed certificates, as servers and as clients of each other,
   } finally {
     for (const c of [...before, ...after]) c.close();
     await cluster.destroy();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });
 

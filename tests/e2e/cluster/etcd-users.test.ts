@@ -18,17 +18,17 @@ const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const pem = (name: string) => ({ type: name as "pkcs8", format: "pem" as const });
 
 test("users are authenticated by certificate and by signed token on every member, also after restarts and from snapshots", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "store-users-"));
-  const at = (name: string) => join(folder, name);
-  const authority = createCa("ca", env());
+  const dir = mkdtempSync(join(tmpdir(), "store-users-"));
+  const at = (name: string) => join(dir, name);
+  const ca = createCa("ca", env());
   const certificate = (commonName: string) => {
-    const pair = issue(authority, { subject: { commonName }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
-    return { cert: pair.cert, key: pair.key, ca: authority.cert };
+    const pair = issue(ca, { subject: { commonName }, altNames: ["127.0.0.1"], usages: ["server", "client"] }, env());
+    return { cert: pair.cert, key: pair.key, ca: ca.cert };
   };
   const member = certificate("member");
   writeFileSync(at("tls.crt"), member.cert);
   writeFileSync(at("tls.key"), member.key);
-  writeFileSync(at("ca.crt"), authority.cert);
+  writeFileSync(at("ca.crt"), ca.cert);
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   writeFileSync(at("jwt.pub"), publicKey.export({ type: "spki", format: "pem" }));
   writeFileSync(at("jwt.key"), privateKey.export(pem("pkcs8")));
@@ -41,8 +41,8 @@ test("users are authenticated by certificate and by signed token on every member
   const jwt = `--auth-token=jwt,pub-key=${at("jwt.pub")},priv-key=${at("jwt.key")},sign-method=ES256,ttl=10m`;
   const cluster = await EtcdCluster.start("source", 3, [...flags, jwt, "--bcrypt-cost=4", "--snapshot-count=20"], "https");
   const clients: EtcdClient[] = [];
-  const as = (name: string, place = 0) => {
-    const c = new EtcdClient(cluster.members[place]!.clientUrl, certificate(name));
+  const as = (name: string, index = 0) => {
+    const c = new EtcdClient(cluster.members[index]!.clientUrl, certificate(name));
     clients.push(c);
     return c;
   };
@@ -61,15 +61,15 @@ test("users are authenticated by certificate and by signed token on every member
     for (const user of ["alice", "bob"]) await auth(root, "UserGrantRole", rpc.AuthUserGrantRoleRequest, { user, role: "app" });
     await auth(root, "AuthEnable");
 
-    for (const place of [0, 1, 2]) {
-      await until(() => as("alice", place).put("app/by-certificate", String(place)));
-      await assert.rejects(as("alice", place).put("other", "x"), /permission denied/);
-      await assert.rejects(as("stranger", place).put("app/1", "x"), /permission denied/);
+    for (const index of [0, 1, 2]) {
+      await until(() => as("alice", index).put("app/by-certificate", String(index)));
+      await assert.rejects(as("alice", index).put("other", "x"), /permission denied/);
+      await assert.rejects(as("stranger", index).put("app/1", "x"), /permission denied/);
     }
     await assert.rejects(authenticate(as("stranger"), "alice", "x"), /password was given for no password user/);
     await assert.rejects(authenticate(as("stranger"), "bob", "wrong"), /authentication failed/);
     const token = await authenticate(as("stranger"), "bob", "builder");
-    for (const place of [0, 1, 2]) await putWith(as("stranger", place), token, "app/by-token");
+    for (const index of [0, 1, 2]) await putWith(as("stranger", index), token, "app/by-token");
     await assert.rejects(putWith(as("stranger"), token, "other"), /permission denied/);
     await assert.rejects(putWith(as("stranger"), `${token}x`, "app/1"), /invalid auth token/);
     // Any change of permissions invalidates earlier tokens. Users with certificates are not affected.
@@ -82,14 +82,14 @@ test("users are authenticated by certificate and by signed token on every member
     for (const m of cluster.members) await cluster.kill(m);
     for (const m of cluster.members) cluster.run(m);
     // Two members are enough for a write, and the third may still be starting.
-    for (const place of [0, 1, 2]) await until(() => as("alice", place).put("app/2", "x"));
+    for (const index of [0, 1, 2]) await until(() => as("alice", index).put("app/2", "x"));
     await assert.rejects(as("alice").put("other", "x"), /permission denied/);
     const fresh = await authenticate(as("stranger", 1), "bob", "builder");
     await putWith(as("stranger", 2), fresh, "app/3");
   } finally {
     for (const c of clients) c.close();
     await cluster.destroy();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { imports, sources, TEST_FOLDER, WORKSPACES } from "./sources.ts";
+import { imports, sources, TEST_DIRECTORY, WORKSPACES } from "./sources.ts";
 
 /** For each workspace, the workspaces that it may import. docs/design/packages.md explains why. */
-const ARROWS: Record<string, string[]> = {
+const ALLOWED_IMPORTS: Record<string, string[]> = {
   "packages/base": [],
   "packages/raft": ["base"],
   "packages/mvcc": ["base"],
@@ -114,37 +114,39 @@ const NO_NODE = [
 ];
 
 test("workspaces have only allowed imports", () => {
-  const wrong: string[] = [];
+  const violations: string[] = [];
   for (const source of sources()) {
-    const allowed = ARROWS[source.room];
-    assert.ok(allowed, `${source.room} is not in the table of arrows: add it with its reason`);
+    const allowed = ALLOWED_IMPORTS[source.workspace];
+    assert.ok(allowed, `${source.workspace} is not in ALLOWED_IMPORTS: add it with its reason`);
     for (const specifier of imports(source.text)) {
-      const room = /^@flotilla\/([^/]+)/.exec(specifier)?.[1];
-      if (room === undefined) continue;
-      const itself = WORKSPACES.some(({ directory, manifest }) => directory === source.room && manifest.name === `@flotilla/${room}`);
-      const testing = source.isTest && ["testing", "checkers"].includes(room);
-      if (!itself && !testing && !allowed.includes(room)) wrong.push(`${source.path} imports ${specifier}`);
+      const workspace = /^@flotilla\/([^/]+)/.exec(specifier)?.[1];
+      if (workspace === undefined) continue;
+      const itself = WORKSPACES.some(
+        ({ directory, manifest }) => directory === source.workspace && manifest.name === `@flotilla/${workspace}`,
+      );
+      const testing = source.isTest && ["testing", "checkers"].includes(workspace);
+      if (!itself && !testing && !allowed.includes(workspace)) violations.push(`${source.path} imports ${specifier}`);
     }
   }
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });
 
 test("Kubernetes components and libraries depend on nothing that creates, breaks or teaches clusters", () => {
   const isCore = (directory: string) => /^(services|packages)\//.test(directory);
   const others = WORKSPACES.filter(({ directory }) => !isCore(directory)).map(({ manifest }) => manifest.name);
-  const wrong = sources()
-    .filter(({ room, isTest }) => isCore(room) && !isTest)
+  const violations = sources()
+    .filter(({ workspace, isTest }) => isCore(workspace) && !isTest)
     .flatMap(({ path, text }) =>
       imports(text)
         .filter((specifier) => others.includes(specifier.split("/", 2).join("/")))
         .map((specifier) => `${path} imports ${specifier}`),
     );
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });
 
 test("workspaces do not depend on each other in a cycle", () => {
   const remaining = new Map(
-    WORKSPACES.map(({ directory, manifest }) => [manifest.name.replace("@flotilla/", ""), ARROWS[directory] ?? []]),
+    WORKSPACES.map(({ directory, manifest }) => [manifest.name.replace("@flotilla/", ""), ALLOWED_IMPORTS[directory] ?? []]),
   );
   // A topological sort: what can't be removed is part of a cycle, or depends on one.
   for (let size = 0; size !== remaining.size; ) {
@@ -155,35 +157,35 @@ test("workspaces do not depend on each other in a cycle", () => {
 });
 
 test("no source imports from another workspace by a relative path", () => {
-  const wrong: string[] = [];
+  const violations: string[] = [];
   for (const source of sources()) {
-    const depth = source.path.split("/").length - source.room.split("/").length - 1;
+    const depth = source.path.split("/").length - source.workspace.split("/").length - 1;
     for (const specifier of imports(source.text)) {
       const ups = specifier.split("/").filter((part) => part === "..").length;
-      if (specifier.startsWith(".") && ups > depth) wrong.push(`${source.path} imports ${specifier}`);
+      if (specifier.startsWith(".") && ups > depth) violations.push(`${source.path} imports ${specifier}`);
     }
   }
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });
 
 test("pure workspaces do not import node:", () => {
-  const wrong = sources()
-    .filter((s) => NO_NODE.includes(s.room) && !s.isTest)
+  const violations = sources()
+    .filter((s) => NO_NODE.includes(s.workspace) && !s.isTest)
     .flatMap((s) =>
       imports(s.text)
         .filter((i) => i.startsWith("node:"))
         .map((i) => `${s.path} imports ${i}`),
     );
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });
 
 test("code that is shipped does not import code that is only for tests", () => {
-  const wrong = sources()
+  const violations = sources()
     .filter((s) => !s.isTest)
     .flatMap((s) =>
       imports(s.text)
-        .filter((i) => TEST_FOLDER.test(`${i}/`))
+        .filter((i) => TEST_DIRECTORY.test(`${i}/`))
         .map((i) => `${s.path} imports ${i}`),
     );
-  assert.deepEqual(wrong, []);
+  assert.deepEqual(violations, []);
 });

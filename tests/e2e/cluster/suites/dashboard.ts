@@ -15,11 +15,11 @@ import {
 import { eventually } from "@flotilla/testing";
 import { WebSocket } from "ws";
 import type { TestCluster } from "../../../support/cluster.ts";
-import { openPage, type PageAccess } from "../../../support/page-access.ts";
+import { type DashboardAccess, openDashboard } from "../../../support/dashboard-access.ts";
 
 /** Checks that the live page shows what happens, although the store's leader and an API server die, and nothing to strangers. */
-export function livePageSuite(cluster: TestCluster): void {
-  let page: PageAccess;
+export function dashboardSuite(cluster: TestCluster): void {
+  let page: DashboardAccess;
   let socket: WebSocket;
   let table: Table = new Map();
   /** The table after each frame. */
@@ -27,7 +27,7 @@ export function livePageSuite(cluster: TestCluster): void {
   const events: ClusterEvent[] = [];
 
   before(async () => {
-    page = await openPage((await cluster.flotilla(["open", "--print"])).trim());
+    page = await openDashboard((await cluster.flotilla(["open", "--print"])).trim());
     socket = new WebSocket(new URL("stream", page.url).href.replace(/^http/, "ws"), { headers: page.headers });
     socket.on("message", (data) => {
       const frame = JSON.parse(String(data)) as Frame;

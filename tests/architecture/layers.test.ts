@@ -45,7 +45,7 @@ const FLOTILLAD: readonly string[][] = [
   ["errors.ts"],
 ];
 
-interface Arrow {
+interface Edge {
   /** The closest common parent directory. */
   within: string;
   /** The importing and the imported entry of that directory. */
@@ -59,12 +59,12 @@ interface Arrow {
  * Converts a file's imports to edges between directories. If `src/http/handler.ts` imports `src/request/call.ts`, there is an edge from
  * `http` to `request` within `src`. Type imports count, too, since readers must know the other file to understand this one.
  */
-function arrowsOf({ path, room, text }: Source): Arrow[] {
-  const name = WORKSPACES.find(({ directory }) => directory === room)?.manifest.name;
+function edgesOf({ path, workspace, text }: Source): Edge[] {
+  const name = WORKSPACES.find(({ directory }) => directory === workspace)?.manifest.name;
   return imports(text).flatMap((specifier) => {
     const own = specifier.startsWith(`${name}/`);
     if (!own && !specifier.startsWith(".")) return [];
-    const target = own ? join(room, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
+    const target = own ? join(workspace, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
     const [a, b] = [path.split("/"), target.split("/")];
     const fork = a.findIndex((part, at) => part !== b[at]);
     if (fork < 0) return [];
@@ -75,53 +75,53 @@ function arrowsOf({ path, room, text }: Source): Arrow[] {
 const shipped = () => sources().filter(({ isTest }) => !isTest);
 
 /** Returns the shortest cycle through `start`, or undefined if there is none. */
-function circleAt(start: string, arrows: readonly Arrow[]): Arrow[] | undefined {
-  const ways: Arrow[][] = arrows.filter(({ from }) => from === start).map((arrow) => [arrow]);
+function cycleAt(start: string, edges: readonly Edge[]): Edge[] | undefined {
+  const walks: Edge[][] = edges.filter(({ from }) => from === start).map((edge) => [edge]);
   const seen = new Set<string>();
-  for (const way of ways) {
-    const { to } = way.at(-1)!;
-    if (to === start) return way;
+  for (const walk of walks) {
+    const { to } = walk.at(-1)!;
+    if (to === start) return walk;
     if (seen.has(to)) continue;
     seen.add(to);
-    ways.push(...arrows.filter(({ from }) => from === to).map((arrow) => [...way, arrow]));
+    walks.push(...edges.filter(({ from }) => from === to).map((edge) => [...walk, edge]));
   }
   return undefined;
 }
 
 test("no workspace has import cycles between directories", () => {
-  const circles = new Set<string>();
-  for (const arrows of Map.groupBy(shipped().flatMap(arrowsOf), ({ within }) => within).values()) {
+  const cycles = new Set<string>();
+  for (const edges of Map.groupBy(shipped().flatMap(edgesOf), ({ within }) => within).values()) {
     // One edge per pair is enough. Cycles between files of the same directory are allowed, because these may belong together.
-    const pairs = [...new Map(arrows.map((arrow) => [`${arrow.from} ${arrow.to}`, arrow])).values()];
-    for (const folder of new Set(pairs.map(({ from }) => from).filter((name) => !name.includes(".")))) {
-      const circle = circleAt(folder, pairs);
-      if (circle) circles.add(circle.map(({ example }) => example).join(", "));
+    const pairs = [...new Map(edges.map((edge) => [`${edge.from} ${edge.to}`, edge])).values()];
+    for (const dir of new Set(pairs.map(({ from }) => from).filter((name) => !name.includes(".")))) {
+      const cycle = cycleAt(dir, pairs);
+      if (cycle) cycles.add(cycle.map(({ example }) => example).join(", "));
     }
   }
-  assert.deepEqual([...circles], [], "a circle of folders: put what both need below them, or hand it in from above");
+  assert.deepEqual([...cycles], [], "a circle of folders: put what both need below them, or hand it in from above");
 });
 
 /** Returns the imports in a workspace that don't go from a higher layer to a lower one. */
-function climbing(room: string, layers: readonly string[][]): string[] {
-  const floors = new Map(layers.flatMap((names, depth) => names.map((name) => [name, depth] as const)));
+function layerViolations(workspace: string, layers: readonly string[][]): string[] {
+  const layerIndex = new Map(layers.flatMap((names, depth) => names.map((name) => [name, depth] as const)));
   return shipped()
-    .filter((source) => source.room === room)
-    .flatMap(arrowsOf)
-    .filter((arrow) => arrow.within === `${room}/src`)
-    .filter(({ from, to }) => !(floors.get(from)! < floors.get(to)!))
+    .filter((source) => source.workspace === workspace)
+    .flatMap(edgesOf)
+    .filter((edge) => edge.within === `${workspace}/src`)
+    .filter(({ from, to }) => !(layerIndex.get(from)! < layerIndex.get(to)!))
     .map(({ example }) => example);
 }
 
 test("each layer of the API server imports only lower layers", () => {
-  assert.deepEqual(climbing("services/apiserver", API_SERVER), []);
+  assert.deepEqual(layerViolations("services/apiserver", API_SERVER), []);
 });
 
 test("each layer of flotillad imports only lower layers, and only what their index names", () => {
-  assert.deepEqual(climbing("cluster/flotillad", FLOTILLAD), []);
+  assert.deepEqual(layerViolations("cluster/flotillad", FLOTILLAD), []);
   const src = "cluster/flotillad/src";
   const past = shipped()
-    .filter(({ room }) => room === "cluster/flotillad")
-    .flatMap(arrowsOf)
+    .filter(({ workspace: workspace }) => workspace === "cluster/flotillad")
+    .flatMap(edgesOf)
     .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
     .map(({ example }) => example);
   assert.deepEqual(past, [], `import from the folder's index.ts`);
