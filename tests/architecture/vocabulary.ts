@@ -49,7 +49,10 @@ const RETIRED: readonly RetiredWord[] = [
 const RETIRED_SPELLINGS: readonly RetiredWord[] = [
   { pattern: /\b[Tt]ime-outs?\b|\b[Aa]dd-on\b|\bback-offs\b/, use: "timeout, addon, backoff" },
   { pattern: /\b(?:interface|type|class) Place\b/, use: "Endpoint, Address, Ordinal, Slot, Position or Location" },
-  { pattern: /\b(?:interface|type) (?:[A-Z]\w*)?(?<!Host|Node|Service|Container|Endpoint|Used)Ports\b/, use: "Deps, unless these are network ports" },
+  {
+    pattern: /\b(?:interface|type) (?:[A-Z]\w*)?(?<!Host|Node|Service|Container|Endpoint|Used)Ports\b/,
+    use: "Deps, unless these are network ports",
+  },
   { pattern: /\bclass (?!\w*Error\b)\w+ extends \w*Error\b/, use: "a class name that ends in Error" },
 ];
 
@@ -60,6 +63,8 @@ const wordsOf = (text: string): string =>
     .replace(/[_-]/g, " ")
     .toLowerCase();
 
+const ANY_RETIRED = new RegExp(RETIRED.map(({ pattern }) => pattern.source).join("|"));
+
 /** Returns a message for each retired word in one line of text or code, or in a path. */
 export function retiredWordsIn(line: string): string[] {
   const find = (words: readonly RetiredWord[], text: string) =>
@@ -67,5 +72,6 @@ export function retiredWordsIn(line: string): string[] {
       const match = pattern.exec(text);
       return match ? [`"${match[0]}" (use: ${use})`] : [];
     });
-  return [...find(RETIRED, wordsOf(line)), ...find(RETIRED_SPELLINGS, line)];
+  const words = wordsOf(line);
+  return [...(ANY_RETIRED.test(words) ? find(RETIRED, words) : []), ...find(RETIRED_SPELLINGS, line)];
 }
