@@ -45,7 +45,7 @@ const BACKOFF = { initial_ms: 50, max_ms: 1_500, jitter: 0.5 };
 export async function reflect<T>(
   deps: ReflectorDeps,
   type: ResourceType<T>,
-  { consistentRead: consistentRead = false, ...filter }: ReflectOptions,
+  { consistentRead = false, ...filter }: ReflectOptions,
   sink: Sink<T>,
   signal: AbortSignal,
 ): Promise<void> {

@@ -185,7 +185,7 @@ export class Scheduler {
   private unschedulable(
     cycle: Cycle,
     profile: RunningProfile,
-    { rejections, plugins, preFilterMessage: preFilterMessage, postFilter }: Extract<Decision, { kind: "none" }>,
+    { rejections, plugins, preFilterMessage, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
     const { queue, metrics } = this.components;
     const { framework, preempts, deps } = profile;

@@ -80,7 +80,7 @@ export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
   return reached.sort((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
 }
 
-function reaches({ nodeSelection: nodeSelection }: Pick<PooledDevice, "nodeSelection">, node: Node): boolean {
+function reaches({ nodeSelection }: Pick<PooledDevice, "nodeSelection">, node: Node): boolean {
   if (nodeSelection.allNodes) return true;
   if (nodeSelection.nodeName) return nodeSelection.nodeName === node.metadata.name;
   return selects(nodeSelection.nodeSelector, node);
