@@ -1,5 +1,5 @@
-// Plays the solutions of all labs and the recorded sessions of the real kubectl in the cluster of a browser's tab, in Chromium and Firefox.
-// This takes some minutes, so `npm test` plays them without a browser, and `npm test -- --suite browsers` does this.
+// Runs all lab solutions and the recorded kubectl sessions in the playground, in Chromium and Firefox. This takes minutes, so `npm test`
+// runs them without a browser, and `npm test -- --suite browsers` runs this file.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";

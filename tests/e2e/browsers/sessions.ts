@@ -6,7 +6,7 @@ import { normalize, readTranscript } from "../../support/transcript.ts";
 /** The recorded sessions of the real kubectl. */
 export const SESSIONS = join(import.meta.dirname, "../cluster/sessions");
 
-/** Commands that can't be played in a browser's tab, or print something else there, each with the reason. */
+/** Commands that the playground can't run, or whose output differs there, each with the reason. */
 const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
   [/\bawk\b|openssl|nc 127\.0\.0\.1|logs web --timestamps/, "its shells have no awk, openssl and ln, and nc doesn't end with its input"],
   [/-v=6| 0:8080|kubectl (debug|proxy|certificate)/, "our kubectl doesn't have this"],
@@ -18,8 +18,8 @@ const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
 ];
 
 /**
- * Plays a session with the terminal of a browser's tab. What it can do must print the same as the real kubectl.
- * @returns how many steps that were
+ * Replays a session in the playground's terminal. Supported commands must print the same as the real kubectl.
+ * @returns the number of steps that were run
  */
 export async function playSession(session: string, run: (given: GivenCommand) => Promise<CommandOutput>): Promise<number> {
   const namespace = `demo-${Number.parseInt(session, 10)}`;

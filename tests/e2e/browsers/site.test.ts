@@ -1,4 +1,4 @@
-// What the site promises must be so in every browser. It comes from a plain file server. `npm test` checks most of it in Chromium.
+// Cross-browser tests of the playground, served by a plain file server. `npm test` covers most of this in Chromium.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,14 +14,14 @@ import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { openTab, type Tab } from "../../../learn/playground/src/testing/tab.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-/** On a busy machine, a browser may take long for each step. */
+/** On a busy host, each browser step may be slow. */
 const LIMIT_MS = 180_000;
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
 before(() => void buildSiteWithDocs(dir, "/below/"));
 after(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Waits until a part of the page has a text. */
+/** Waits until an element's text matches. */
 const shows = (tab: Tab, part: string, text: RegExp) =>
   eventually(
     `${part} shows ${text}`,
@@ -40,9 +40,9 @@ const CLICK = `(() => {
 
 const stateOf = (tab: Tab, machine: string) => tab.evaluate(`document.querySelector("[data-machine=${machine}]").dataset.state`);
 
-/** Keeps the page's workers, so that the test can ask the cluster, too. */
+/** Exposes the page's Web Worker, so that the test can query the cluster. */
 const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
-/** Asks the cluster for the states that it has noted. */
+/** Requests the states that the cluster has recorded. */
 const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(data.text));
   cluster.postMessage({ kind: "request", id: -1, method: "GET", path: "states" });
@@ -86,7 +86,7 @@ for (const browser of ["chromium", "firefox"] as const)
       site?.close();
     });
 
-    test("a killed leader is replaced, and two tabs don't disturb each other", async () => {
+    test("a killed leader is replaced, and two tabs are isolated from each other", async () => {
       const second = await tab.another();
       for (const one of [tab, second]) {
         await one.open(site.address);
@@ -134,7 +134,7 @@ for (const browser of ["chromium", "firefox"] as const)
       await shows(tab, "h1", /Cluster file/);
     });
 
-    test("after the first visit, the site opens without a server", async () => {
+    test("after the first visit, the playground works offline", async () => {
       await tab.open(site.address);
       await tab.evaluate("navigator.serviceWorker.ready.then(() => {})");
       site.close();
@@ -145,6 +145,6 @@ for (const browser of ["chromium", "firefox"] as const)
     });
   });
 
-/** Returns which member of the store leads, or an empty text. */
+/** Returns the etcd leader, or "" if there is none. */
 const leaderIn = async (tab: Tab) =>
   /(?<=etcd leader: )cp\d/.exec(await tab.evaluate(`document.querySelector(".headline").textContent`))?.[0] ?? "";

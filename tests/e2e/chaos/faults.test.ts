@@ -29,7 +29,7 @@ const pod = (name: string, app: string) => ({
 });
 const pods = (...names: string[]) => ({ mode: "all", selector: { pods: { default: names } } });
 
-describe("faults of Chaos Mesh", { skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, () => {
   const cluster = new TestCluster("chaos-faults");
   const rootfs = busyboxRootfs();
 
@@ -103,7 +103,7 @@ describe("faults of Chaos Mesh", { skip: process.getuid?.() !== 0 && "not root" 
     assert.match(await write(["apply"], "Schedule", schedule(foreign), paused), inDefault);
   });
 
-  test("a user can't make the controller repeat the faults of somebody else's Workflow", async () => {
+  test("a user can't make the controller repeat the faults of another user's Workflow", async () => {
     const metadata = { name: "w", namespace: "shared" };
     const rules = [{ apiGroups: ["chaos-mesh.org"], resources: ["*"], verbs: ["*"] }];
     await cluster.quick("create", "namespace", "shared");

@@ -23,7 +23,7 @@ describe("a cluster on grpc-js", () => {
 
   after(() => cluster.destroy());
 
-  test("etcd and the API server serve with grpc-js, and all components are told to call with it", async (t) => {
+  test("etcd and the API server serve with grpc-js, and all clients are configured to use it", async (t) => {
     const control = new Channel(`unix://${join(cluster.stateDir, cluster.name, "run/control.sock")}`, { clock: systemClock });
     t.after(() => control.close());
     const { members, cert, key } = await control.call(ControlService.etcdAccess, {});

@@ -1,4 +1,5 @@
-// Tests a cluster in the pretended cloud as docs/guides/cloud.md describes it. `npm test -- --suite cloud` runs it. It needs root.
+// Tests a cluster with the simulated cloud provider, as described in docs/guides/cloud.md. `npm test -- --suite cloud` runs it. It needs
+// root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -50,7 +51,7 @@ const CLAIM = {
   spec: { accessModes: ["ReadWriteOnce"], storageClassName: "cloud-disk", resources: { requests: { storage: "1Gi" } } },
 };
 
-describe("a cluster in the pretended cloud", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("a cluster with the simulated cloud provider", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const cluster = new TestCluster("e2e-cloud");
   const rootfs = busyboxRootfs();
   const node = async (name: string) => (await cluster.json("get", "nodes")).items.find((one: any) => one.metadata.name === name);
@@ -79,7 +80,7 @@ describe("a cluster in the pretended cloud", { concurrency: 1, skip: process.get
     assert.equal((await cloud("routes")).length, 3);
   });
 
-  test("a load balancer answers, also when an instance is stopped, and its node gets a taint", async () => {
+  test("a load balancer keeps serving when an instance is stopped, and that node is tainted", async () => {
     const command = ["sh", "-c", "echo hello > /www/index.html; httpd -f -p 8080 -h /www"];
     await cluster.kubectl("create", "deployment", "web", "--image=busybox:1", "--replicas=2", "--", ...command);
     await cluster.kubectl("expose", "deployment", "web", "--port=80", "--target-port=8080", "--type=LoadBalancer");
@@ -118,7 +119,7 @@ describe("a cluster in the pretended cloud", { concurrency: 1, skip: process.get
     await eventually("the volume is gone", async () => (await cloud("volumes")).length === 0 || undefined);
   });
 
-  test("the autoscaler adds a node for pods that fit on none", async () => {
+  test("the autoscaler adds a node for unschedulable pods", async () => {
     const applied = await apply(needsNewNode("big"));
     assert.equal(applied.code, 0, applied.stderr);
     await eventually("the pod runs", async () => (await cluster.json("get", "deployment", "big")).status.readyReplicas);
@@ -131,7 +132,7 @@ describe("a cluster in the pretended cloud", { concurrency: 1, skip: process.get
     assert.equal((await cloud("node-groups"))[0].target, 0);
   });
 
-  test("a node leaves with its instance", async () => {
+  test("a node is deleted with its instance", async () => {
     await cluster.flotilla(["cloud", "delete", "worker2"]);
     await eventually("the node is gone", async () => (await node("worker2")) === undefined || undefined);
   });

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../support/cluster.ts";
 
-/** A cloud-controller-manager that was built from upstream's framework k8s.io/cloud-provider for the API of our cloud. */
+/** A cloud-controller-manager built with upstream's k8s.io/cloud-provider framework for our cloud's API. */
 const MANAGER = process.env["CLOUD_CONTROLLER_MANAGER"];
 /** Upstream's cluster-autoscaler, with the cloud provider externalgrpc. */
 const AUTOSCALER = process.env["CLUSTER_AUTOSCALER"];
@@ -29,10 +29,10 @@ export const needsNewNode = (name: string): object => ({
   },
 });
 
-/** Lets upstream's programs take the places of ours. They get the same files and do the same work. */
+/** Replaces our components with upstream's binaries, which get the same configuration files. */
 export function upstreamSuite(cluster: TestCluster): void {
   const dir = () => join(cluster.stateDir, cluster.name);
-  /** Runs a program on this machine during a test. Its output is in the cluster's logs. */
+  /** Runs a binary on the host during a test. Its output goes to the cluster's logs. */
   const start = (program: string, args: readonly string[]) => {
     const log = openSync(join(dir(), "logs", `upstream-${program.split("/").at(-1)}.log`), "w");
     const child = spawn(program, [...args, `--kubeconfig=${join(dir(), "admin.conf")}`], { stdio: ["ignore", log, log] });
@@ -53,7 +53,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       const { items } = await cluster.json("get", "pods", "-n", "kube-system", "-l", "component=cloud-controller-manager");
       return items.length === 0 || undefined;
     });
-    // Clusters beside each other have different ranges.
+    // Clusters on the same host have different CIDRs.
     const podCidr = (await nodes())[0].spec.podCIDR.replace(/\.\d+\.\d+\/24$/, ".0.0/16");
     const stop = start(MANAGER!, [
       ...["--cloud-provider=flotilla", `--cloud-config=${join(kubernetes, "cloud.json")}`, "--leader-elect=false"],
@@ -74,7 +74,7 @@ export function upstreamSuite(cluster: TestCluster): void {
 
   test("upstream's cluster-autoscaler works with the cloud", { skip: !AUTOSCALER && "no CLUSTER_AUTOSCALER" }, async (t) => {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "cluster-autoscaler", "--replicas=0");
-    // A program that has just started may miss the signal to end, and goes on until its grace period is over.
+    // A process that has just started may miss SIGTERM, and then runs until its grace period expires.
     await cluster.kubectl("-n", "kube-system", "wait", "pod", "--for=delete", "--selector=k8s-app=cluster-autoscaler", "--timeout=2m");
     const config = join(dir(), "cloud/autoscaler/cloud-config.yaml");
     const stop = start(AUTOSCALER!, [

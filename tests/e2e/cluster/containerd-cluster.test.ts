@@ -35,7 +35,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
   });
   after(() => cluster.destroy());
 
-  test("a pod of a loaded image runs, and containerd may be killed without harm to it", async () => {
+  test("a pod runs a loaded image, and survives a kill of containerd", async () => {
     await cluster.kubectl("run", "web", `--image=${BUSYBOX}`, "--command", "--", "sh", "-c", "echo up; sleep 3600");
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=5m");
     const before = (await cluster.json("get", "pod", "web")).status;
@@ -71,7 +71,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     const pids = ours();
     assert.ok(pids.length > 0);
     await cluster.flotilla(["down"]);
-    // flotillad itself ends a moment after its answer.
+    // flotillad exits shortly after it responds.
     await eventually("every process has ended", () => !pids.some(isAlive));
     assert.doesNotMatch(readFileSync("/proc/mounts", "utf8"), new RegExp(cluster.home));
     const groups = readdirSync(cgroups).filter((name) => name.startsWith(`flotilla-${cluster.name}-`));
@@ -82,7 +82,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
   });
 });
 
-/** Returns the processes with a fitting command line. The shims of containerd have the path of its socket in theirs. */
+/** Returns the processes whose command line matches. containerd's shims have its socket path in theirs. */
 function pidsOf(fits: (command: string) => boolean): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
@@ -90,7 +90,7 @@ function pidsOf(fits: (command: string) => boolean): number[] {
       try {
         return fits(readFileSync(`/proc/${pid}/cmdline`, "utf8"));
       } catch {
-        return false; // it has ended
+        return false; // it has exited
       }
     })
     .map(Number);

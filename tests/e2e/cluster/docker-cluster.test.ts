@@ -27,14 +27,14 @@ const cluster = new TestCluster("e2e-docker");
 const coins = cluster.within("coins");
 
 /**
- * Kubernetes' own times for leases. With those of `failover: fast`, a leader ends itself after three seconds without an answer, which
- * can happen again and again on a very busy machine.
+ * Upstream's default lease timings. With those of `failover: fast`, a leader exits if it can't renew for three seconds, which can happen
+ * repeatedly on an overloaded host.
  */
 const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 10s}";
 
 /**
- * Killed parts of the control plane are started again after a second, however often that happens. By default they would have to wait
- * for up to five minutes. Pods leave a dead node after 10 seconds instead of 30.
+ * Killed control plane components restart after a second, instead of backing off for up to five minutes. Pods are evicted from a dead node
+ * after 10 seconds instead of 30.
  */
 const CONFIG = `
 kind: Cluster
@@ -51,7 +51,7 @@ ${"- {role: control-plane, kubeletFlags: {max-container-restart-period: 1s}}\n".
 describe("a cluster on Docker", { concurrency: 1 }, () => {
   before(async () => {
     await buildBusybox();
-    // Labs and terminals of the live page use the kubectl that `up` has found.
+    // Labs and the dashboard's terminals use the kubectl that `up` found.
     const env = { PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
     await cluster.flotilla(["up", "--config", "-"], { stdin: CONFIG, env });
   });
@@ -59,7 +59,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
 
   nodesSuite(cluster, "docker");
 
-  // These tests mostly wait, so they run side by side.
+  // These tests mostly wait, so they run concurrently.
   describe("what users do with a healthy cluster", { concurrency: GROUP_CONCURRENCY }, () => {
     describe("DockerCoins", { concurrency: 1 }, () => {
       before(async () => {
@@ -68,7 +68,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
       });
       dockercoinsSuite(coins);
     });
-    // A lab changes the namespace of the cluster's first kubeconfig, so nobody else may use that at the same time.
+    // A lab changes the namespace in the cluster's main kubeconfig, so no other test may use it concurrently.
     describe("labs", { concurrency: 1 }, () => {
       labSolutions(cluster, ["03", "30"]);
       labsSuite(cluster);
@@ -81,7 +81,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     inNamespace(cluster, "wrong-input", BUSYBOX, wrongInputSuite);
   });
 
-  // From here on parts of the cluster are killed.
+  // The following tests kill components.
   dashboardSuite(cluster);
   dashboardBrowserSuite(cluster);
   labSolutions(cluster, ["13"]);

@@ -13,7 +13,7 @@ import { EtcdCluster } from "../../../services/etcd/src/testing/processes.ts";
 const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
-test("members use renewed certificates, as servers and as clients of each other, without a restart", async () => {
+test("members reload rotated server and peer certificates without a restart", async () => {
   const dir = mkdtempSync(join(tmpdir(), "store-certificates-"));
   const at = (name: string) => join(dir, name);
   const old = createCa("old-ca", env());
@@ -43,7 +43,7 @@ test("members use renewed certificates, as servers and as clients of each other,
     assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
     await assert.rejects(after[0]!.put("a", "2"), "the new authority is not known yet");
 
-    // Rotate like an operator: first trust both authorities, then replace the certificates.
+    // Rotate like an operator: first trust both CAs, then replace the certificates.
     writeFileSync(at("ca.crt"), old.cert + next.cert);
     await after[0]!.put("a", "3");
     install(certificate(next));
@@ -51,7 +51,7 @@ test("members use renewed certificates, as servers and as clients of each other,
       for (const url of [m.clientUrl, m.peerUrl]) assert.equal(await issuerOf(url, certificate(old)), "new-ca", url);
     }
     writeFileSync(at("ca.crt"), next.cert);
-    // Existing connections continue, but new ones need a certificate of the new authority.
+    // Existing connections continue, but new ones need a certificate from the new CA.
     await before[0]!.put("a", "4");
     await assert.rejects(new EtcdClient(cluster.members[0]!.clientUrl, { ...certificate(old), ca: next.cert }).put("a", "5"));
     // Restarting the leader creates new connections between the members, in which both sides must use the new certificates.

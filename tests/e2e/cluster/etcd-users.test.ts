@@ -81,7 +81,7 @@ test("users are authenticated by certificate and by signed token on every member
     for (let i = 0; i < 60; i++) await root.put(`k${i}`, "x");
     for (const m of cluster.members) await cluster.kill(m);
     for (const m of cluster.members) cluster.run(m);
-    // Two members are enough for a write, and the third may still be starting.
+    // Two members are a quorum, so the third may still be starting.
     for (const index of [0, 1, 2]) await until(() => as("alice", index).put("app/2", "x"));
     await assert.rejects(as("alice").put("other", "x"), /permission denied/);
     const fresh = await authenticate(as("stranger", 1), "bob", "builder");

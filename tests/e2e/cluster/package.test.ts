@@ -1,4 +1,4 @@
-// The npm package must work where nothing else of this repository is.
+// The npm package must work without the rest of this repository.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { openDashboard } from "../../support/dashboard-access.ts";
 import { ok, ROOT } from "../../support/run.ts";
 
-test("the npm package brings up a cluster from an empty folder, with its page, labs and experiments", async (t) => {
+test("the npm package creates a cluster from an empty directory, with dashboard, labs and experiments", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-package-test-"));
   const cluster = new TestCluster("package");
   t.after(async () => {
@@ -29,7 +29,7 @@ test("the npm package brings up a cluster from an empty folder, with its page, l
   assert.match(await (await fetch(url, { headers })).text(), /<title>/);
   assert.match(await cluster.kubectl("get", "nodes"), /worker1 +Ready/);
   assert.match(await cluster.flotilla(["lab", "ls"], inDir), /leader-election/);
-  // The experiment allows no request to take longer than two seconds, which an overloaded machine can't promise.
+  // The experiment limits request latency to two seconds, which an overloaded host can't guarantee.
   const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", "kubelet-killed"], inDir);
   assert.match(stdout + stderr, /killed kubelet-worker1.*^(PASSED$|INCONCLUSIVE\n {2}the host was busy)/ms);
 });

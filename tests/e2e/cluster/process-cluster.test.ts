@@ -39,7 +39,7 @@ const USERS = [
   { who: "root", uid: undefined, skip: process.getuid?.() !== 0 && "not root" },
   { who: "somebody without root", uid: NOBODY, skip: cannot },
 ];
-describe("small clusters of plain processes", { concurrency: USERS.length }, () => {
+describe("small clusters with the process runtime", { concurrency: USERS.length }, () => {
   for (const { who, uid, skip } of USERS) describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
 });
 
@@ -52,12 +52,12 @@ function suite(uid: number | undefined): void {
 
   before(async () => {
     if (uid === undefined) await cluster.useSmallDisk("256m");
-    // The cluster of root has IPv4 and IPv6, and the other one only IPv4.
+    // The root cluster is dual-stack, and the rootless one IPv4-only.
     const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${uid === undefined ? "dual" : "ipv4"}}\n`;
     const size = ["--control-planes", "1", "--workers", "2"];
-    // Connections to Services are forwarded by kube-proxy in the cluster of root, and by the kernel in the other one.
+    // The root cluster uses kube-proxy's userspace mode, and the rootless one nftables.
     const proxyMode = uid === undefined ? "userspace" : "nftables";
-    // Parts of the control plane that end several times are started again after a second, instead of 10 seconds and more.
+    // Cap the restart backoff of control plane components at one second, instead of 10 seconds and more.
     const options = [...size, "--kube-proxy-flag", `proxy-mode=${proxyMode}`, "--kubelet-flag", "max-container-restart-period=1s"];
     await cluster.flotilla(["up", "--runtime", "process", ...options, "--config", "-"], { stdin });
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
@@ -74,7 +74,7 @@ function suite(uid: number | undefined): void {
   });
 
   let traces: () => Promise<string[]>;
-  // These tests mostly wait, so they run side by side.
+  // These tests mostly wait, so they run concurrently.
   describe("pods, their network and their faults", { concurrency: GROUP_CONCURRENCY }, () => {
     const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
     // This one leaves a pod in the namespace "default" until the end.

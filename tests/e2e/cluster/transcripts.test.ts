@@ -1,8 +1,7 @@
-// Runs the recorded sessions with the real kubectl, in all versions that kubectlVersions() returns. Each session has its own namespace
-// in a cluster of plain processes. Several run side by side, but the versions play a session one after another, because some of its
-// objects belong to no namespace.
-// With KUBECTLS=own they are played with our own kubectl (learn/kubectl), whose output must be that of the newest real one.
-// UPDATE_TESTDATA=1 overwrites the recorded output; check the difference afterwards.
+// Replays the recorded sessions with the real kubectl, in all versions that kubectlVersions() returns. Each session has its own namespace
+// in a cluster with the process runtime. Sessions run concurrently, but the versions of one session run sequentially, because some of its
+// objects are cluster-scoped. KUBECTLS=own uses our kubectl (learn/kubectl), whose output must match the newest real one. UPDATE_TESTDATA=1
+// overwrites the recorded output; review the diff afterwards.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,10 +17,10 @@ import { normalize, readTranscript, type Step, writeTranscript } from "../../sup
 const SESSIONS = join(import.meta.dirname, "sessions");
 const UPDATE = process.env["UPDATE_TESTDATA"] === "1";
 
-/** So many sessions run side by side. They mostly wait for kubectl, which needs one processor at a time. */
+/** How many sessions run concurrently. They mostly wait for kubectl, which uses one CPU at a time. */
 const CONCURRENCY = 4;
 
-/** These sessions see or change what all namespaces share, so they are played after the others: the list of kinds, and the nodes. */
+/** These sessions read or change cluster-scoped state (API discovery and nodes), so they run after the others. */
 const SERIAL_SESSIONS = ["6-explain", "7-nodes"];
 
 /** Sorts by the number at the beginning, so that "2-apply.txt" comes before "10-access.txt". */
@@ -36,7 +35,7 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
   const cluster = new TestCluster("e2e-sessions");
   const rootfs = busyboxRootfs();
   before(async () => {
-    // With --failover fast, nodes would be NotReady for a moment whenever this machine is very busy, and that would be printed.
+    // With --failover fast, nodes would briefly be NotReady on an overloaded host, which would change the output.
     await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "1"]);
     for (const image of ["busybox:1", "busybox:2"]) await cluster.flotilla(["image", "add", image, "--path", rootfs]);
   });
@@ -52,7 +51,7 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
     });
   };
   const names = files.map(nameOf);
-  describe("side by side", { concurrency: CONCURRENCY }, () => names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add));
+  describe("concurrent sessions", { concurrency: CONCURRENCY }, () => names.filter((name) => !SERIAL_SESSIONS.includes(name)).forEach(add));
   SERIAL_SESSIONS.forEach(add);
 });
 
@@ -61,7 +60,7 @@ function rewrite(file: string): void {
   writeTranscript(path, readTranscript(path), printed.get(nameOf(file))!);
 }
 
-/** Plays a session with a version of kubectl, and compares its output with the recorded one. */
+/** Replays a session with one kubectl version, and compares the output with the recording. */
 async function check(cluster: TestCluster, name: string, version: string): Promise<void> {
   const steps = readTranscript(join(SESSIONS, `${name}.txt`));
   const outputs = await playSession(cluster.within(`demo-${name.split("-")[0]}`), version, steps);
@@ -73,7 +72,7 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
   }
 }
 
-/** Plays a session in a namespace and a folder of its own. Returns the output of each step, in which the namespace is called "demo". */
+/** Replays a session in its own namespace and directory. Returns the output of each step, with the namespace renamed to "demo". */
 async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.

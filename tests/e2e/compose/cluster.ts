@@ -14,9 +14,9 @@ import type { DashboardCluster } from "../cluster/suites/dashboard-browser.ts";
 export const PROJECT = "flotilla-e2e-compose";
 /** The image of its containers. */
 export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/machine:dev";
-/** On a busy machine, the cluster may need so long to start. */
+/** The cluster may take this long to start on a busy host. */
 export const STARTUP_TIMEOUT_MS = 600_000;
-/** For files that tests make. */
+/** For files that tests create. */
 export const dir = mkdtempSync(join(tmpdir(), "flotilla-compose-"));
 /** `startCluster` adds the ports. */
 const env = {
@@ -25,24 +25,24 @@ const env = {
   FLOTILLA_IMAGE: IMAGE,
   FLOTILLA_VOLUME: PROJECT,
   COMPOSE_PROJECT_NAME: PROJECT,
-  // How long Docker may take for an answer, in seconds. By default that is a minute.
+  // The timeout of Docker API requests, in seconds. The default is a minute.
   COMPOSE_HTTP_TIMEOUT: "600",
 };
 
 /** Runs Docker Compose with the repository's docker-compose.yml. */
 export const compose = (...args: string[]) => ok("docker-compose", args, { env });
-/** Runs the kubectl of this machine, which reaches the cluster by its published port. */
+/** Runs the host's kubectl, which reaches the cluster through its published port. */
 export const kubectl = (...args: string[]) =>
   ok(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { ...env, ...clients.SHORT_GO_COMMAND } });
 
-/** Whether so many nodes are Ready, and no others. Without a number: whether all are. */
+/** Whether exactly `count` nodes are Ready. By default, whether all are. */
 export async function areReady(count?: number): Promise<boolean> {
   const rows = (await kubectl("get", "nodes", "--no-headers")).trim().split("\n");
   return rows.filter((row) => /\sReady\s/.test(row)).length === (count ?? rows.length);
 }
 
 /**
- * Builds the image, unless FLOTILLA_IMAGE names one that exists, and starts the cluster as the tests of others do with Testcontainers.
+ * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with Testcontainers, as a user's tests would.
  * Resolves when its six nodes are Ready.
  */
 export async function startCluster(): Promise<StartedFlotillaContainer> {
@@ -71,7 +71,7 @@ export async function removeCluster(): Promise<string> {
   return (await ok("docker", ["ps", "-aq", "--filter", label])) + (await ok("docker", ["volume", "ls", "-q", "--filter", label]));
 }
 
-/** Gives the tests of the live page what they need of this cluster. */
+/** Adapts this cluster for the dashboard tests. */
 export function dashboardCluster(started: () => StartedFlotillaContainer): DashboardCluster {
   const tryFlotilla = async (args: string[]) => {
     const { exitCode, stdout, stderr } = await started().exec(["flotilla", ...args]);
@@ -81,7 +81,7 @@ export function dashboardCluster(started: () => StartedFlotillaContainer): Dashb
 }
 
 /**
- * Copies one of the experiments that come with Flotilla, with limits for a machine that is busy with other tests.
+ * Copies one of the bundled experiments, with limits relaxed for a host that is busy with other tests.
  * @returns the copy's path in the container
  */
 export async function relaxedExperiment(cluster: StartedFlotillaContainer, name: string): Promise<string> {

@@ -1,5 +1,5 @@
-// Tests the cluster of docker-compose.yml: it is broken with Docker's own commands, and by Flotilla's, and leaves nothing behind.
-// `npm test -- --suite compose` runs thorough.test.ts, which takes longer.
+// Tests the cluster of docker-compose.yml: faults are injected with Docker's and Flotilla's commands, and it leaves nothing behind. `npm
+// test -- --suite compose` runs thorough.test.ts, which takes longer.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
@@ -46,10 +46,10 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
 
   killLeaderFromDashboard(dashboardCluster(() => cluster));
 
-  test("Docker's commands switch a machine off, freeze it, and bring it back", async () => {
+  test("Docker's commands power off, freeze and restart a node", async () => {
     await compose("kill", "cp2");
     await eventually("cp2 is dead", async () => (await stateOf("cp2")) === "dead");
-    // An attempt whose answer came too late may have written the object.
+    // A request that timed out may still have created the object.
     const write = () => kubectl("create", "configmap", "meanwhile").catch((error) => /AlreadyExists/.test(error.message));
     await eventually("kubectl still writes", write);
     await compose("pause", "worker2");
@@ -60,7 +60,7 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });
 
-  test("an experiment judges how the cluster recovers", async () => {
+  test("an experiment verifies that the cluster recovers", async () => {
     const printed = await cluster.flotilla("chaos", "run", await relaxedExperiment(cluster, "etcd-leader"), "--runs", "1");
     assert.match(printed, /killed etcd-cp\d \(pid \d+\), the leader/);
     assert.match(printed, /PASSED/);

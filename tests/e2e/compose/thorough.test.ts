@@ -1,4 +1,4 @@
-// Runs all experiments, five labs and a lab on the live page in a cluster in Docker: `npm test -- --suite compose`.
+// Runs all experiments, five labs and a lab in the dashboard, in a cluster in Docker: `npm test -- --suite compose`.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -22,13 +22,13 @@ import {
 
 let cluster: StartedFlotillaContainer;
 
-describe("everything that a cluster in Docker offers", { concurrency: 1 }, () => {
+describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
   before(async () => void (cluster = await startCluster()));
   after(removeCluster);
 
   labInDashboard(dashboardCluster(() => cluster));
 
-  // They ask Services, make images, look into machines, kill leaders and run a store in pods.
+  // These labs call Services, build images, inspect nodes, kill leaders and run etcd in pods.
   for (const lab of ["components", "dockercoins", "configuration", "leader-election", "missed-event"]) {
     test(`the lab ${lab} can be solved`, async () => {
       assert.match(await cluster.flotilla("lab", "test", lab, "--timeout", "300"), new RegExp(`✓ ${lab}`));
@@ -45,7 +45,7 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
     await eventually("it has run", async () => (await kubectl("logs", "loaded")) === "42\n");
   });
 
-  test("nothing gets from one machine to the other while their link is cut", async () => {
+  test("no traffic passes between two nodes while they are partitioned", async () => {
     const address = await kubectl("get", "node", "worker2", '--output=jsonpath={.status.addresses[?(@.type=="InternalIP")].address}');
     const sendRequest = () =>
       cluster.flotilla("ssh", "worker1", "curl", "--insecure", "--silent", "--max-time", "5", `https://${address}:10250`);
@@ -63,7 +63,7 @@ describe("everything that a cluster in Docker offers", { concurrency: 1 }, () =>
     await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });
 
-  test("two more workers come while it runs", async () => {
+  test("two workers are added to the running cluster", async () => {
     await cluster.flotilla("up", "--workers", "5", "--timeout", "600");
     assert.ok(await areReady(8));
   });

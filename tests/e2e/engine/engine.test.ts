@@ -1,5 +1,5 @@
-// Follows docs/guides/docker.md as somebody with Docker Desktop does: `npm test -- --suite engine`. Only Docker's socket and the published ports are
-// within reach, and the folder has nothing but a release's docker-compose.yml.
+// Follows docs/guides/docker.md as a Docker Desktop user would: `npm test -- --suite engine`. Only Docker's socket and the published ports
+// are reachable, and the directory contains only a release's docker-compose.yml.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ const IMAGE = "flotilla/machine:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
 const MINUTE_MS = 60_000;
 
-describe("a cluster in a Docker engine that has nothing in common with the client", { concurrency: 1, skip: skipReason() }, () => {
+describe("a cluster in a Docker engine that is isolated from the client", { concurrency: 1, skip: skipReason() }, () => {
   const engine = new Engine();
   const cwd = join(engine.dir, "empty");
   const kubeconfig = join(engine.dir, "kubeconfig.yaml");
@@ -30,7 +30,7 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
     mkdirSync(cwd);
     writeFileSync(join(cwd, "docker-compose.yml"), releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), IMAGE));
     await engine.start(PORTS);
-    // Whoever builds the image may need the Internet.
+    // Building the image may need Internet access.
     const build = { DOCKER_HOST: engine.host, KUBECTL: clients.kubectl() };
     await ok("sh", ["deploy/build-image.sh", IMAGE], { env: build, timeout_ms: 10 * MINUTE_MS });
   });
@@ -44,12 +44,12 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
     await eventually("six nodes are Ready", async () => (await nodes()) === 6, 3 * MINUTE_MS);
   });
 
-  test("the client has no way to the cluster but the published ports", async () => {
+  test("the client reaches the cluster only through the published ports", async () => {
     assert.equal(await engine.run("ip", ["route"]), "");
     await assert.rejects(engine.run("curl", ["--silent", "--max-time", "2", "http://172.30.0.21:10250"]), /ended with 7/);
   });
 
-  test("./flotilla of this machine finds the cluster by itself", async () => {
+  test("./flotilla on the host discovers the cluster", async () => {
     assert.match(await engine.run(join(ROOT, "flotilla"), ["status"]), /worker3/);
   });
 
@@ -60,8 +60,8 @@ describe("a cluster in a Docker engine that has nothing in common with the clien
     assert.match(await flotilla("chaos", "run", "etcd-leader", "--runs", "1"), /PASSED/);
   });
 
-  test("the live page shows the cluster, and its link opens a Service", async () => {
-    await kubectl("create", "deployment", "web", "--image=lab/web:v1"); // a lab has made this image
+  test("the dashboard shows the cluster, and its link opens a Service", async () => {
+    await kubectl("create", "deployment", "web", "--image=lab/web:v1"); // a lab built this image
     await kubectl("expose", "deployment", "web", "--port=80");
     await kubectl("rollout", "status", "deployment/web", "--timeout=9s");
     const browser = await launchBrowser(engine.wrapper("/usr/bin/chromium"));

@@ -9,7 +9,7 @@ const PROGRAMS = ["dockerd", "docker", "docker-compose", "unshare", "nsenter", "
 const FORWARD = join(ROOT, "tests/e2e/engine/forward.ts");
 const CGROUPS = "/sys/fs/cgroup";
 
-/** Says why no second engine can be started here, if so. */
+/** Returns why a second engine can't be started here, or undefined. */
 export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "a Docker engine of its own needs root";
   const dirs = (process.env["PATH"] ?? "").split(":");
@@ -18,8 +18,8 @@ export function skipReason(): string | undefined {
 }
 
 /**
- * A Docker engine as Docker Desktop has it: in a place of its own, which has other files, processes and networks than the client. The
- * client has Docker's socket and the published ports at 127.0.0.1. It has no route to anything else.
+ * A Docker engine that is isolated like Docker Desktop's, in its own mount, PID and network namespaces. The client has Docker's socket and
+ * the published ports on 127.0.0.1, and no route to anything else.
  */
 export class Engine {
   readonly dir = mkdtempSync(join(tmpdir(), "flotilla-engine-"));
@@ -32,7 +32,7 @@ export class Engine {
   async start(ports: readonly string[]): Promise<void> {
     const data = join(this.dir, "data");
     mkdirSync(data);
-    // The engine must not find files of the client. /run has the socket of this machine's own engine.
+    // The engine must not see the client's files. /run has the socket of the host's own engine.
     const hidden = ["/run", ROOT, homedir()].map((path) => `mount -t tmpfs none '${path}'`);
     const flags = [
       `--host=${this.host}`,
@@ -52,21 +52,21 @@ export class Engine {
     forward(this.client, "listen");
   }
 
-  /** Runs a command where the client is. @throws Error if it fails */
+  /** Runs a command in the client's network namespace. @throws Error if it fails */
   run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
     const env = { DOCKER_HOST: this.host, HOME: this.dir, ...options.env };
     const [program, ...words] = inNetworkOf(this.client!);
     return ok(program!, [...words, command, ...args], { ...options, env });
   }
 
-  /** Writes a program that starts another one where the client is. */
+  /** Writes a wrapper script that runs a binary in the client's network namespace. */
   wrapper(program: string): string {
     const file = join(this.dir, "wrapper");
     writeFileSync(file, `#!/bin/sh\nexec ${inNetworkOf(this.client!).join(" ")} ${program} "$@"\n`, { mode: 0o755 });
     return file;
   }
 
-  /** Ends everything, and removes its files. */
+  /** Kills all processes, and removes the engine's files. */
   async stop(): Promise<void> {
     await Promise.all(
       this.children.map((child) => {
@@ -76,7 +76,7 @@ export class Engine {
     );
     for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))])
       removeCgroup(join(hierarchy, this.cgroup));
-    // Mounts of the engine end a moment after its processes.
+    // The engine's mounts disappear shortly after its processes exit.
     await eventually("its files can be removed", async () => (await run("rm", ["-rf", this.dir])).code === 0);
   }
 
@@ -95,6 +95,6 @@ function removeCgroup(path: string): void {
   try {
     rmdirSync(path);
   } catch {
-    // a process in it hasn't quite ended; the empty cgroup is harmless
+    // a process in it is still exiting; the empty cgroup is harmless
   }
 }

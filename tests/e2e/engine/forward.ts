@@ -1,6 +1,6 @@
-// Carries connections out of a network namespace that nobody can reach, as Docker Desktop does for the ports that it publishes:
-//   forward.ts listen FOLDER PORT…    in the client's namespace: 127.0.0.1:PORT leads to the unix socket FOLDER/PORT
-//   forward.ts connect FOLDER PORT…   in the engine's namespace: that socket leads to 127.0.0.1:PORT
+// Forwards connections into an isolated network namespace, as Docker Desktop does for published ports:
+//   forward.ts listen DIR PORT…    in the client's namespace: from 127.0.0.1:PORT to the Unix socket DIR/PORT
+//   forward.ts connect DIR PORT…   in the engine's namespace: from that socket to 127.0.0.1:PORT
 import { createConnection, createServer } from "node:net";
 import { join } from "node:path";
 import { join as joinSockets } from "@flotilla/streaming";

@@ -6,13 +6,13 @@ import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 
-/** A cluster with a single machine, which also runs pods. */
+/** A single-node cluster whose control plane also runs pods. */
 const SMALL = `kind: Cluster
 apiVersion: flotilla.dev/v1alpha1
 nodes: [{ role: control-plane, taints: [] }]
 `;
 
-/** A web server that answers with the name of its cluster. */
+/** A web server that responds with the name of its cluster. */
 const WEB = {
   apiVersion: "apps/v1",
   kind: "Deployment",
@@ -123,7 +123,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     assert.match(await fleet.kubectl("get", "resourcebindings"), /web-deployment +True +True /);
   });
 
-  test("what isn't supported is refused", async () => {
+  test("unsupported input is rejected", async () => {
     const { code, stderr } = await apply({ ...PROPAGATION, spec: { ...PROPAGATION.spec, propagateDeps: true } });
     assert.notEqual(code, 0);
     assert.match(stderr, /unknown field "(spec\.)?propagateDeps"/);
@@ -140,7 +140,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     assert.deepEqual([...seen].sort(), ["berlin", "madrid"]);
   });
 
-  test("the replicas of a cluster that is switched off move to the other one", async () => {
+  test("the replicas of a stopped cluster fail over to the other one", async () => {
     await madrid.flotilla(["kill", "cp1"]);
     await eventually("berlin has all replicas", async () => (await replicas(berlin)) === 4);
     assert.match(await fleet.kubectl("get", "cluster", "madrid"), /Push +False/);
@@ -153,7 +153,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     assert.equal(await replicas(berlin), 4, "they don't return by themselves");
   });
 
-  test("a cluster that leaves gives back everything", async () => {
+  test("unjoining a cluster removes what was propagated to it", async () => {
     assert.equal(await fleet.flotilla(["federation", "unjoin", "berlin"]), "cluster(berlin) is unjoined successfully\n");
     for (const object of [
       ["deployment", "web"],

@@ -1,4 +1,4 @@
-// Tests several control planes on hosts of their own, as docs/guides/multi-host.md describes them. `npm test -- --suite hosts` runs it. It needs root.
+// Tests multiple control plane hosts, as described in docs/guides/multi-host.md. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -8,10 +8,10 @@ import { type Host, Lan } from "./lan.ts";
 
 const ENDPOINT = "cluster.test";
 
-describe("several control planes on hosts of their own", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   let hosts: Host[] = [];
-  /** The words of the commands that `init` has printed: for control planes, and for workers. */
+  /** The arguments of the join commands that `init` printed: for control planes, and for workers. */
   let commands: string[][] = [];
 
   before(async () => {
@@ -20,7 +20,7 @@ describe("several control planes on hosts of their own", { concurrency: 1, skip:
   });
   after(() => lan.destroy());
 
-  /** Lets the cluster's name lead to another control plane, as a load balancer would do. */
+  /** Points the control plane endpoint at another host, as a load balancer would. */
   const point = async (to: Host) => {
     for (const host of hosts) await host.sh(`sed -i '/${ENDPOINT}/d' /etc/hosts && echo ${to.address} ${ENDPOINT} >> /etc/hosts`);
   };
@@ -44,13 +44,13 @@ describe("several control planes on hosts of their own", { concurrency: 1, skip:
     assert.ok(commands[0]!.includes("--control-plane"));
   });
 
-  test("a wrong key is refused before anything is changed", async () => {
+  test("a wrong certificate key is rejected before anything is changed", async () => {
     const wrong = await hosts[1]!.flotilla(...commands[0]!.slice(0, -1), "0".repeat(64));
     assert.equal(wrong.code, 1);
     assert.match(wrong.stderr, /error decoding secret data with provided key: cipher: message authentication failed$/m);
   });
 
-  test("two more hosts become control planes, with members of the store that vote", async () => {
+  test("two more hosts join as control planes, with voting etcd members", async () => {
     for (const host of hosts.slice(1)) success(await host.flotilla(...commands[0]!));
     const found = await members(hosts[0]!);
     assert.deepEqual(found.map(({ name, isLearner = false }) => [name, isLearner]).sort(), [
@@ -61,7 +61,7 @@ describe("several control planes on hosts of their own", { concurrency: 1, skip:
     await eventually("all are Ready", async () => (await kube(hosts[1]!, "get", "nodes")).match(/ Ready +control-plane /g)?.length === 3);
   });
 
-  test("reset takes a control plane out of the store, and it can join again", async () => {
+  test("reset removes a control plane's etcd member, and the host can rejoin", async () => {
     const [berlin, , paris] = hosts;
     success(await paris!.flotilla("reset", "--force"));
     assert.deepEqual((await members(berlin!)).map(({ name }) => name).sort(), ["berlin", "madrid"]);
@@ -70,7 +70,7 @@ describe("several control planes on hosts of their own", { concurrency: 1, skip:
     assert.equal((await members(berlin!)).length, 3);
   });
 
-  test("the cluster goes on without its first host", async () => {
+  test("the cluster survives the loss of its first host", async () => {
     await kube(hosts[0]!, "create", "configmap", "before");
     hosts[0]!.powerOff();
     hosts = hosts.slice(1);

@@ -1,5 +1,5 @@
-// Shows a cluster over several hosts on its live page, and breaks it there, as docs/guides/multi-host.md describes. `npm test -- --suite hosts` runs it. It
-// needs root.
+// Inspects a multi-host cluster in the dashboard and injects faults there, as described in docs/guides/multi-host.md. `npm test -- --suite
+// hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { type Host, Lan } from "./lan.ts";
 /** Kills the kubelet of the other host. */
 const EXPERIMENT = readFileSync(join(ROOT, "examples/chaos/kubelet-killed.yaml"), "utf8").replaceAll("worker1", "madrid");
 
-describe("the live page of a cluster over several hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   let berlin: Host;
   let madrid: Host;
@@ -29,7 +29,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
   const flotilla = async (...args: string[]): Promise<string> => success(await berlin.flotilla(...args));
   const kube = async (...args: string[]): Promise<string> =>
     success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args]));
-  /** Asks as the page does. */
+  /** Sends a request as the dashboard does. */
   const sendRequest = <T>(method: string, path: string, body?: object): Promise<T> =>
     page.evaluate(
       async ([method, path, body]) => {
@@ -59,7 +59,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     await lan.destroy();
   });
 
-  test("it shows both hosts, and who leads", async () => {
+  test("it shows both hosts and the leader", async () => {
     await page.getByText("madrid").first().waitFor();
     await eventually("the leader of the store is known", async () => {
       const { entries } = await sendRequest<Frame>("GET", "table");
@@ -67,7 +67,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     });
   });
 
-  test("Berlin can be cut off from Madrid, until somebody heals it", async () => {
+  test("Berlin can be partitioned from Madrid until the fault is healed", async () => {
     const ping = () => berlin.sh(`timeout 3 busybox ping -c 1 -W 2 ${madrid.address}`);
     await ping();
     const request = { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 };
@@ -83,7 +83,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     await eventually("packets pass again", ping);
   });
 
-  test("logs and a terminal of the other host are there", async () => {
+  test("the other host's logs and terminal are available", async () => {
     const lines = await eventually("the log", async () => {
       const found = await sendRequest<LogLine[]>("GET", "lines?key=process/madrid/kubelet");
       return found.length > 0 && found;
@@ -108,7 +108,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     assert.doesNotMatch(name, /^closed/);
   });
 
-  test("a pod on the other host can be killed, and comes back", async () => {
+  test("a pod on the other host can be killed, and restarts", async () => {
     const { entries } = await sendRequest<Frame>("GET", "table");
     const isThere = (key: string) =>
       key.startsWith("pod/kube-system/kube-proxy-") && (entries[key as Key] as PodEntry).machine === "madrid";
@@ -120,7 +120,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     await eventually("it runs again", async () => Number(await restarts()) > 0);
   });
 
-  test("a kubelet that is silent is shown so", async () => {
+  test("an unresponsive kubelet is shown as such", async () => {
     const state = async () => ((await sendRequest<Frame>("GET", "table")).entries["process/madrid/kubelet"] as ProcessEntry).state;
     const signal = (name: string) => madrid.sh(`kill -${name} $(pgrep -f '[/]dist/kubelet.mjs')`);
     await signal("STOP");
@@ -130,7 +130,7 @@ describe("the live page of a cluster over several hosts", { concurrency: 1, skip
     await eventually("it runs again", async () => (await state()) === "running");
   });
 
-  test("an experiment can be started and ended there", async () => {
+  test("an experiment can be started and stopped", async () => {
     const { message } = await sendRequest<ActionReply>("POST", "experiment", { text: EXPERIMENT });
     assert.equal(message, "started kubelet-killed");
     await eventually(

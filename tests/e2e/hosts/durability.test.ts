@@ -1,5 +1,5 @@
-// Breaks a cluster of three control planes on hosts of their own in three ways, while somebody writes to it all the time. Nothing that an API
-// server has confirmed may be lost, and the cluster must say what to do. `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
+// Injects three kinds of faults into a cluster with three control plane hosts, under continuous writes. No acknowledged write may be lost,
+// and the cluster must say how to recover. `npm test -- --suite hosts` runs it. It needs root, and takes ten minutes.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -9,11 +9,11 @@ import { expire } from "./expire.ts";
 import { type Host, Lan } from "./lan.ts";
 
 const ENDPOINT = "cluster.test";
-/** How long the link between two hosts is cut. */
+/** How long two hosts are partitioned. */
 const CUT_S = Number(process.env["CUT_SECONDS"] ?? 300);
 const RECOVERY_MS = 300_000;
 
-describe("what a cluster over several hosts has confirmed", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   const hosts = new Map<string, Host>();
   const confirmed = new Set<string>();
@@ -29,12 +29,12 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     hosts.set(name, await lan.addHost(name));
     await at(name).sh(`echo ${at("berlin").address} ${ENDPOINT} >>/etc/hosts`);
   };
-  /** Asks the API server of this host itself. */
+  /** Sends a request to this host's own API server. */
   const kube = (name: string, ...args: string[]): Promise<Result> => {
     const server = `--server=https://${at(name).address}:6443`;
     return at(name).try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", server, "--request-timeout=10s", ...args]);
   };
-  /** Creates one object after the other, and notes which of them were confirmed. */
+  /** Creates objects sequentially, and records which writes were acknowledged. */
   const write = async (name: string) => {
     for (let n = 0; writing; n++) {
       const object = `${name}-${n}`;
@@ -75,7 +75,7 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     await Promise.all(writers);
   });
 
-  test(`stays while two hosts don't reach each other for ${CUT_S} s`, async () => {
+  test(`survive a partition of two hosts for ${CUT_S} s`, async () => {
     success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${CUT_S}s`));
     const before = confirmed.size;
     await eventually("writes go on", () => confirmed.size > before + 5);
@@ -87,7 +87,7 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     await allThere();
   });
 
-  test("stays when a host dies", async () => {
+  test("survive the loss of a host", async () => {
     at("paris").powerOff();
     const before = confirmed.size;
     await eventually("writes go on", () => confirmed.size > before + 5, RECOVERY_MS);
@@ -98,7 +98,7 @@ describe("what a cluster over several hosts has confirmed", { concurrency: 1, sk
     );
   });
 
-  test("is complete on a host that comes back with certificates that have expired, as soon as somebody does what it says", async () => {
+  test("are all on a host that returns with expired certificates, once its recovery instructions are followed", async () => {
     await switchOn("paris");
     const paris = at("paris");
     for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])

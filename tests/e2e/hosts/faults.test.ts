@@ -1,4 +1,4 @@
-// Breaks a cluster over several hosts, and asks what is wrong with it. `npm test -- --suite hosts` runs it. It needs root.
+// Injects faults into a multi-host cluster, and checks the diagnostics. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { expire } from "./expire.ts";
 import { type Host, Lan } from "./lan.ts";
 import { webPod } from "./web-pod.ts";
 
-describe("faults of a cluster over several hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   let berlin: Host;
@@ -61,7 +61,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     assert.match(await flotilla("why", "pod/there"), /madrid/);
   });
 
-  test("a link between hosts can be cut, and heals in time", async () => {
+  test("hosts can be partitioned, and the partition expires", async () => {
     const { podIP } = JSON.parse(await kube(["get", "pod", "there", "-o", "json"])).status;
     const fetch = () => berlin.sh(`timeout 3 busybox wget -q -O - http://${podIP}:8080/`);
     await eventually("the pod on the other host answers", fetch);
@@ -72,7 +72,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     assert.equal(await berlin.sh("nft list tables | grep fault || true"), "");
   });
 
-  test("packets between hosts can be late", async () => {
+  test("packets between hosts can be delayed", async () => {
     const roundTrip_ms = async () => Number(/= [\d.]+\/([\d.]+)/.exec(await berlin.sh(`busybox ping -c 3 ${madrid.address}`))?.[1]);
     await flotilla("chaos", "inject", "delay", "berlin", "madrid", "--by", "100ms", "--for", "20s");
     assert.ok((await roundTrip_ms()) >= 200, "each direction takes 100 ms longer");
@@ -85,7 +85,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     const before = await madrid.sh("pgrep -f '/dist/kube-proxy.mjs'");
     assert.match(await flotilla("kill", "kube-proxy@madrid"), /^killed kube-proxy-madrid \(pid [\d, ]+\)$/m);
     await eventually("another one runs", async () => ![before, ""].includes(await madrid.sh("pgrep -f '/dist/kube-proxy.mjs' || true")));
-    // Commands get to the other host by its kubelet and by this pod.
+    // Commands reach the other host through its kubelet and this pod.
     const kubelet = () => madrid.sh("pgrep -f '[/]dist/kubelet.mjs' || true"); // the brackets keep pgrep from finding its own shell
     const first = await kubelet();
     assert.match(await flotilla("kill", "kubelet@madrid"), /^killed kubelet-madrid \(pid \d+\)$/m);
@@ -110,7 +110,7 @@ describe("faults of a cluster over several hosts", { concurrency: 1, skip: proce
     const file = join(berlin.logs, "experiment.yaml");
     writeFileSync(file, experiment);
     const { code, stdout, stderr } = await berlin.flotilla("chaos", "run", file);
-    // On a busy machine, nothing can be said about the cluster.
+    // On a busy host, the verdict is inconclusive.
     assert.ok(code === 0 || (code === 2 && /the host was busy/.test(stdout)), stdout + stderr);
     assert.match(stdout, /writes since the fault/);
   });

@@ -1,4 +1,4 @@
-// Tests a cluster over several hosts as docs/guides/multi-host.md describes it. `npm test -- --suite hosts` runs it. It needs root.
+// Tests a multi-host cluster, as described in docs/guides/multi-host.md. `npm test -- --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -10,14 +10,14 @@ import { failure, type Result } from "../../support/run.ts";
 import { type Host, Lan } from "./lan.ts";
 import { webPod } from "./web-pod.ts";
 
-describe("a cluster over several hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   chmodSync(rootfs, 0o755);
   let control: Host;
   let worker: Host;
   let clean: string[];
-  /** The words of the command that `init` has printed. */
+  /** The arguments of the join command that `init` printed. */
   let command: string[] = [];
 
   before(async () => {
@@ -78,7 +78,7 @@ nft add table ip flotilla-mine`);
     assert.deepEqual(await worker.traces(), clean, "nothing was changed");
   });
 
-  test("a host joins with a certificate of its own, and gets Ready", async () => {
+  test("a host joins with its own certificate, and becomes Ready", async () => {
     const printed = success(await worker.flotilla(...command));
     assert.match(printed, /^This node has joined the cluster:$/m);
     const nodes = await eventually("both nodes are Ready", async () => {
@@ -106,7 +106,7 @@ nft add table ip flotilla-mine`);
     assert.equal(Number(size), 20 * 1024 * 1024, "large packets pass, too");
   });
 
-  test("a Service works from pods and programs of both hosts, also by its name", async () => {
+  test("a Service is reachable from pods and processes on both hosts, also by name", async () => {
     await kube("create", "service", "clusterip", "web", "--tcp=80:8080");
     await kube("patch", "service", "web", "-p", '{"spec":{"selector":{"app":null,"web":"yes"}}}');
     const { clusterIP } = (await get("service", "web")).spec;

@@ -1,4 +1,4 @@
-// Adds a host to a cluster that the real kubeadm has made, by `flotilla join`. `npm test -- --suite hosts` runs it.
+// Runs `flotilla join` against a cluster created by the real kubeadm. `npm test -- --suite hosts` runs it.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { webPod } from "./web-pod.ts";
 
 const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
 
-describe("flotilla join adds a host to a cluster of kubeadm", { concurrency: 1, skip: missingPrograms(...CONTROL_PLANE) }, () => {
+describe("flotilla join adds a host to a kubeadm cluster", { concurrency: 1, skip: missingPrograms(...CONTROL_PLANE) }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   let control: Host;
@@ -34,7 +34,7 @@ describe("flotilla join adds a host to a cluster of kubeadm", { concurrency: 1, 
   };
   const fetchFrom = (pod: string, url: string) => kube(["exec", pod, "--", "wget", "-q", "-O", "-", url]);
 
-  /** Gives containerd the images that kubeadm would pull. */
+  /** Imports the images that kubeadm would pull into containerd. */
   const importControlPlane = async (version: string): Promise<void> => {
     const names = (await ok(join(UPSTREAM, "kubeadm"), ["config", "images", "list", `--kubernetes-version=${version}`])).trim().split("\n");
     const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
@@ -51,7 +51,7 @@ describe("flotilla join adds a host to a cluster of kubeadm", { concurrency: 1, 
     }
   };
 
-  test("kubeadm makes a cluster on the first host", async () => {
+  test("kubeadm creates a cluster on the first host", async () => {
     const version = (await ok(join(UPSTREAM, "kubeadm"), ["version", "-o", "short"])).trim();
     await prepareUpstreamNode(control);
     await importControlPlane(version);

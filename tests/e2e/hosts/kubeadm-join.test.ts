@@ -1,4 +1,4 @@
-// Adds a host to a cluster of Flotilla by the real `kubeadm join`, with upstream's kubelet and containerd. `npm test -- --suite hosts` runs it.
+// Adds a host to a Flotilla cluster with the real `kubeadm join`, upstream's kubelet and containerd. `npm test -- --suite hosts` runs it.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { type Host, Lan } from "./lan.ts";
 import { importImages, kubeadm, missingPrograms, prepareUpstreamNode, success } from "./upstream-node.ts";
 import { webPod } from "./web-pod.ts";
 
-describe("kubeadm join adds a host to a cluster of Flotilla", { concurrency: 1, skip: missingPrograms() }, () => {
+describe("kubeadm join adds a host to a Flotilla cluster", { concurrency: 1, skip: missingPrograms() }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   let control: Host;

@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FLOTILLA, ok, type Result, ROOT, type RunOptions, run } from "../../support/run.ts";
 
-/** Folders of which each host has its own copy. Programs and their libraries are this machine's. */
+/** Directories of which each simulated host has a private copy. Binaries and libraries are shared with the real host. */
 const PRIVATE_DIRS = ["/etc", "/var/lib", "/var/log"];
 
-/** Hosts with their own networks, file systems, process numbers and firewalls, as examples/hosts makes them for people, too. */
+/** Simulated hosts with their own network, mount and PID namespaces, created by examples/hosts. */
 export class Lan {
   readonly dir = mkdtempSync(join(tmpdir(), "flotilla-hosts-"));
 
-  /** @param behindNat gives the host a router of its own, which hides it from all others */
+  /** @param behindNat puts the host behind its own NAT router */
   async addHost(name: string, behindNat = false): Promise<Host> {
     const printed = await this.run("up", ...(behindNat ? ["--nat"] : []), name);
     const address = /has the address (\S+)/.exec(printed)![1]!;
@@ -31,7 +31,7 @@ export class Host {
   readonly name: string;
   readonly address: string;
   private readonly dir: string;
-  /** The first process of the host, as this machine numbers it. */
+  /** The host's init process, in the test's PID namespace. */
   readonly pid: number;
 
   constructor(name: string, address: string, dir: string, pid: number) {
@@ -41,17 +41,17 @@ export class Host {
     this.pid = pid;
   }
 
-  /** The folder with the images that its pods can use without a registry. */
+  /** The directory of the images that its pods can use without a registry. */
   get images(): string {
     return join(this.dir, "_var_lib/flotilla/images");
   }
 
-  /** The host's folder for logs, as this machine sees it. */
+  /** The host's log directory, as seen from the test. */
   get logs(): string {
     return join(this.dir, "_var_log");
   }
 
-  /** Ends everything on the host at once. */
+  /** Kills all of the host's processes at once. */
   powerOff(): void {
     process.kill(this.pid, "SIGKILL");
   }
@@ -72,7 +72,7 @@ export class Host {
     return this.try(FLOTILLA, args, { env: { FLOTILLA_COMMAND: "flotilla" } });
   }
 
-  /** What is on the host now: files in its own folders, network cards, and tables of the firewall. */
+  /** Lists the host's current state: files in its private directories, network interfaces, nftables tables, routes and processes. */
   async traces(): Promise<string[]> {
     const files = PRIVATE_DIRS.flatMap((path) => {
       const dir = join(this.dir, path.replaceAll("/", "_"));
@@ -83,7 +83,7 @@ export class Host {
     const tables = await this.sh("nft list tables");
     const routes = await this.sh("ip -4 route show table all");
     const processes = await this.sh("ps -eo args=");
-    // Programs such as iptables leave their lock.
+    // Tools such as iptables leave lock files behind.
     const run = await this.sh("find /run -type f -not -name '*.lock'");
     return [...files, ...`${interfaces}${tables}${routes}${processes}${run}`.split("\n")].sort();
   }

@@ -1,5 +1,5 @@
-// Joins two hosts that are behind routers of their own, and have the same address there. For users of the cluster they are nodes like others.
-// `npm test -- --suite hosts` runs it. It needs root.
+// Joins two hosts that are behind separate NAT routers and have the same private address. To users they are ordinary nodes. `npm test --
+// --suite hosts` runs it. It needs root.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -14,7 +14,7 @@ import { type Host, Lan } from "./lan.ts";
 import { webPod } from "./web-pod.ts";
 
 const HOMES = ["ana", "ben"];
-/** Refuses everything, in the name of the pod's node. */
+/** Denies every request, with the name of the pod's node. */
 const WEBHOOK = `
 const { request: ask } = require("node:http");
 require("node:https").createServer({ key: process.env.KEY, cert: process.env.CERT }, async (request, response) => {
@@ -36,7 +36,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     if (result.code !== 0) throw failure("command", [], result);
     return result.stdout;
   };
-  /** @param command words with spaces between them, or one by one */
+  /** @param command a space-separated string, or a list of arguments */
   const kube = async (command: string | string[], stdin = ""): Promise<string> => {
     const words = typeof command === "string" ? command.split(" ") : command;
     return success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...words], { stdin }));
@@ -86,7 +86,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     await eventually("kubectl top", async () => /^ben +\d+m/m.test(await kube("top node")));
   });
 
-  test("the API server asks a webhook that runs there", async () => {
+  test("the API server calls a webhook that runs there", async () => {
     const env = { now_ms: Date.now(), random: systemRandom };
     const ca = createCa("webhook", env);
     const { cert, key } = issue(ca, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);

@@ -1,4 +1,4 @@
-// Tests that `flotilla hosts`, `init` and `reset` leave alone what isn't theirs. It needs root.
+// Tests that `flotilla hosts`, `init` and `reset` don't touch what they don't own. It needs root.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -52,7 +52,7 @@ describe("ownership on hosts", { concurrency: 1, skip: process.getuid?.() !== 0 
     assert.equal(existsSync(directory), false);
   });
 
-  test("init refuses a host of another Kubernetes, and reset leaves it as it is", async (t) => {
+  test("init rejects a host of another Kubernetes cluster, and reset leaves it unchanged", async (t) => {
     const lan = new Lan();
     t.after(() => lan.destroy());
     const host = await lan.addHost("lisbon");

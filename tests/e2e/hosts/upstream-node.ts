@@ -1,4 +1,4 @@
-// What a host has on which people run kubeadm: containerd, the CNI plug-ins, and a kubelet that an init system keeps running.
+// Sets up kubeadm's prerequisites on a host: containerd, the CNI plugins, and a kubelet that is restarted as by an init system.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,12 +10,12 @@ import { busyboxRootfs } from "../../support/images.ts";
 import { failure, type Result } from "../../support/run.ts";
 import type { Host } from "./lan.ts";
 
-/** The folder with upstream's kubeadm, kubelet and the other programs of Kubernetes 1.36. */
+/** The directory with upstream's kubeadm, kubelet and other Kubernetes 1.36 binaries. */
 export const UPSTREAM = process.env["KUBERNETES_BIN"] ?? "";
-/** The folder with the CNI plug-ins bridge, host-local, loopback and portmap. */
+/** The directory with the CNI plugins bridge, host-local, loopback and portmap. */
 const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
 
-/** Why the tests with upstream's programs are skipped, or false. */
+/** Why the tests with upstream's binaries are skipped, or false. */
 export function missingPrograms(...programs: string[]): string | false {
   if (process.getuid?.() !== 0) return "not root";
   if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a folder with kubeadm and kubelet";
@@ -30,11 +30,11 @@ export function missingPrograms(...programs: string[]): string | false {
 
 const SOCKET = "/run/containerd/containerd.sock";
 const PAUSE = "registry.k8s.io/pause:3.10.2";
-/** Upstream's kubelets put the cgroups of their pods below this one. All hosts share this machine's cgroups. */
+/** The cgroup root of upstream's kubelet. All simulated hosts share one cgroup hierarchy. */
 const cgroupOf = ({ name }: Host): string => `flotilla-host-${name}-pods`;
 const CONTROLLERS = ["cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "systemd", "unified"];
 
-/** Starts what kubeadm expects on a host. Everything ends when the host is switched off. */
+/** Starts what kubeadm expects on a host. Everything exits when the host is powered off. */
 export async function prepareUpstreamNode(host: Host): Promise<void> {
   await host.sh(`rm -rf /etc/cni/net.d
 mkdir -p /etc/containerd /etc/cni/net.d /var/lib/kubelet /run/containerd
@@ -57,7 +57,7 @@ done
 true`);
   background(host, "containerd", "exec containerd");
   await eventually("containerd answers", () => host.sh("ctr version"));
-  // As in kubeadm's unit of the kubelet.
+  // As in kubeadm's systemd unit for the kubelet.
   background(
     host,
     "kubelet",
@@ -78,7 +78,7 @@ done`,
   }
 }
 
-/** Starts a program on the host, whose output is in /var/log. */
+/** Starts a process on the host, with its output in /var/log. */
 function background(host: Host, name: string, script: string): void {
   const log = openSync(join(host.logs, `${name}.log`), "a");
   spawn("nsenter", [`--target=${host.pid}`, "--mount", "--net", "--uts", "--pid", "--", "sh", "-c", script], {
@@ -87,7 +87,7 @@ function background(host: Host, name: string, script: string): void {
   });
 }
 
-/** Gives the host's containerd images with the contents of a folder. */
+/** Imports images with this root file system into the host's containerd. */
 export async function importImages(host: Host, rootfs: string, images: readonly DirectoryImage[]): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   try {
@@ -99,7 +99,7 @@ export async function importImages(host: Host, rootfs: string, images: readonly 
   }
 }
 
-/** Makes a folder with some of upstream's programs and others of this machine. */
+/** Creates a root file system that contains these binaries. */
 export async function rootfsWith(programs: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
   for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
@@ -107,7 +107,7 @@ export async function rootfsWith(programs: readonly string[]): Promise<string> {
   return root;
 }
 
-/** Runs kubeadm on a host. These machines have no systemd, so cgroups are those of the file system. */
+/** Runs kubeadm on a host. There is no systemd, so the cgroup driver is cgroupfs. */
 export async function kubeadm(host: Host, ...args: string[]): Promise<Result> {
   const patches = "/etc/kubeadm-patches";
   const cgroups = { cgroupDriver: "cgroupfs", cgroupRoot: `/${cgroupOf(host)}`, failCgroupV1: false };

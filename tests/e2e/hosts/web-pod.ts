@@ -1,4 +1,4 @@
-/** A pod on a certain node whose web server answers with the pod's name. It needs an image of busybox that the node has already. */
+/** A pod on the given node whose web server responds with the pod's name. The node must already have the busybox image. */
 export const webPod = (name: string, node: string): string => `
 apiVersion: v1
 kind: Pod

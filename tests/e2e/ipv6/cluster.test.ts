@@ -44,7 +44,7 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
   networkSuite(cluster, "busybox:1");
   ingressSuite(cluster, "busybox:1");
 
-  test("a Service of type LoadBalancer answers at an IPv6 address", async () => {
+  test("a LoadBalancer Service is reachable at an IPv6 address", async () => {
     await cluster.kubectl("expose", "pod", "reach", "--name=balanced", "--type=LoadBalancer", "--port=80", "--target-port=8080");
     const [{ ip }] = await eventually("an address", async () => {
       return (await cluster.json("get", "service", "balanced")).status.loadBalancer.ingress;

@@ -32,7 +32,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
   const state = join(real, cluster.name);
   after(() => cluster.destroy());
 
-  test("up works twice", async () => {
+  test("up is idempotent", async () => {
     mkdirSync(real);
     symlinkSync(real, cluster.stateDir);
     await cluster.flotilla(SMALL);
@@ -82,7 +82,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
 
   test("up replaces the other damaged files, and moves the API if its port was taken", async (t) => {
     const { spec } = JSON.parse(readFileSync(join(state, "cluster.json"), "utf8"));
-    // If the port is in use already, another program does the job.
+    // If the port is already in use, that serves the same purpose.
     const squatter = createServer((socket) => socket.destroy()).listen(spec.apiPort, "127.0.0.1");
     t.after(() => void squatter.close());
     await once(squatter, "listening").catch(ignoreErrorCodes("EADDRINUSE"));

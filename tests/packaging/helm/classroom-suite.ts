@@ -12,14 +12,14 @@ metadata: { name: math }
 spec: { students: [ana, ben], workers: 1, labs: ["1"] }
 `;
 
-/** A class of two students, of whom only one comes. */
+/** A class of two students, only one of whom connects. */
 export function classroomSuite(cluster: HostCluster, chart: string, tag: string): void {
   const kubectl = (command: string) => cluster.sh(`kubectl -n school ${command}`);
   const replicas = () => kubectl("get statefulset -o jsonpath='{range .items[*]}{.metadata.name}={.spec.replicas} {end}'");
   const linkOf = (student: string) => kubectl(`get secret math-${student} -o go-template='{{.data.link | base64decode}}'`);
   const PROXY_FORWARD = "-n school service/class-flotilla 18080:80";
 
-  test("each student of a Classroom gets a cluster, which sleeps at first", async () => {
+  test("each student of a Classroom gets a cluster, initially scaled to zero", async () => {
     const values = `--set image.tag=${tag},classroom.enabled=true,classroom.domain=class.localhost:18080,resources.requests.cpu=100m,failover=fast`;
     await cluster.sh(`helm install class ${chart} -n school --create-namespace --wait --timeout 5m ${values}`);
     await cluster.sh("kubectl create -n school -f -", { stdin: CLASSROOM });
@@ -27,13 +27,13 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
     assert.equal((await replicas()).trim(), "math-ana=0 math-ben=0");
   });
 
-  test("mistakes in a Classroom are refused with the reason", async () => {
+  test("an invalid Classroom is rejected with the reason", async () => {
     const change = (spec: string) => kubectl(`patch classroom math --type merge -p '{"spec":${spec}}'`);
     await assert.rejects(change('{"idleTimeout":"1m"}'), /use a duration of at least 5 minutes/);
     await assert.rejects(change('{"students":["Ana Ruiz"]}'), /should match/);
   });
 
-  test("a cluster wakes when its student opens the page, which then shows the cluster", async () => {
+  test("a cluster scales up when its student opens the dashboard, which then shows the cluster", async () => {
     const link = await linkOf("ana");
     await whileForwarded(cluster, PROXY_FORWARD, async () => {
       assert.match(await cluster.sh(`${CURL} http://nobody.class.localhost:18080/`), /There is no student's cluster at this address/);
@@ -51,7 +51,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
     await kubectl(`wait classroom/math --for=jsonpath='{.status.running}'=1 --timeout=5m`);
   });
 
-  test("what the student has done in a lab is collected", async () => {
+  test("the student's lab results are collected", async () => {
     await eventually(
       "the nodes are there",
       () => kubectl("exec math-ana-0 -- kubectl wait --for=condition=Ready node --all --timeout=1m"),
@@ -62,7 +62,7 @@ export function classroomSuite(cluster: HostCluster, chart: string, tag: string)
     assert.equal(JSON.parse(await eventually("the results", results, TIMEOUT_MS)).student, "ana");
   });
 
-  test("all clusters pause on demand, and are gone with the Classroom", async () => {
+  test("all clusters pause on demand, and are deleted with the Classroom", async () => {
     await kubectl(`patch classroom math --type merge -p '{"spec":{"paused":true}}'`);
     await kubectl("wait pod/math-ana-0 --for=delete --timeout=2m");
     assert.equal((await replicas()).trim(), "math-ana=0 math-ben=0");

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { HostCluster } from "./host-cluster.ts";
 
-/** Asks for an address until something listens there. */
+/** Retries a URL until the port accepts connections. */
 export const CURL = "curl --silent --include --max-time 10 --retry 20 --retry-delay 1 --retry-connrefused";
 
 /**
- * Does something while `kubectl port-forward` runs, as the notes of the chart say.
+ * Calls `use` while `kubectl port-forward` runs, as the chart's notes describe.
  * @param what the arguments, such as "-n lab service/flotilla 16443:6443"
  */
 export async function whileForwarded<T>(cluster: HostCluster, what: string, use: () => Promise<T>): Promise<T> {

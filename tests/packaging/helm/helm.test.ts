@@ -1,5 +1,5 @@
-// Follows docs/guides/helm.md: `npm test -- --suite helm` installs the chart in a cluster of Flotilla, and in the real Kubernetes if
-// KUBERNETES_BIN names the folder with its programs.
+// Follows docs/guides/helm.md: `npm test -- --suite helm` installs the chart in a Flotilla cluster, and in upstream Kubernetes if
+// KUBERNETES_BIN names the directory with its binaries.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,14 +57,14 @@ function chartSuite(cluster: HostCluster): void {
     assert.match(await cluster.sh("helm test flotilla -n lab --timeout 5m"), /Phase:\s+Succeeded/);
   });
 
-  test("the live page, a lab and an experiment work in it", async () => {
+  test("the dashboard, a lab and an experiment work in it", async () => {
     const link = (await cluster.sh(`${IN_POD} flotilla open --print`)).trim().replace(":7069", ":17069");
     assert.match(await whileForwarded(cluster, PORTS, () => cluster.sh(`${CURL} '${link}'`)), /set-cookie: flotilla=/i);
     assert.match(await cluster.sh(`${IN_POD} flotilla lab test 1`), /✓ parts/);
     assert.match(await cluster.sh(`${IN_POD} flotilla chaos run etcd-leader --runs 1`), /PASSED/);
   });
 
-  test("helm upgrade adds a worker while the pod goes on", async () => {
+  test("helm upgrade adds a worker without restarting the pod", async () => {
     const uid = () => cluster.sh("kubectl get pod -n lab flotilla-0 -o jsonpath={.metadata.uid}");
     const before = await uid();
     await cluster.sh(`helm upgrade flotilla ${CHART} -n lab ${SIZE} --set workers=2`);
@@ -73,7 +73,7 @@ function chartSuite(cluster: HostCluster): void {
     assert.equal(await uid(), before);
   });
 
-  test("a paused cluster goes on with its data", async () => {
+  test("a paused cluster resumes with its data", async () => {
     await cluster.sh(`${IN_POD} kubectl create configmap kept`);
     for (const replicas of [0, 1])
       await cluster.sh(`kubectl scale -n lab statefulset/flotilla --replicas=${replicas}
@@ -93,8 +93,8 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
   classroomSuite(cluster, CHART, "test-helm");
 }
 
-describe("the chart in a cluster of Flotilla", { concurrency: 1, skip: !isRoot && "not root" }, () => chartSuite(new FlotillaHost()));
+describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "not root" }, () => chartSuite(new FlotillaHost()));
 
-describe("the chart in the real Kubernetes", { concurrency: 1, skip: missingPrograms(...UPSTREAM_PROGRAMS) }, () =>
+describe("the chart in upstream Kubernetes", { concurrency: 1, skip: missingPrograms(...UPSTREAM_PROGRAMS) }, () =>
   chartSuite(new UpstreamHost()),
 );

@@ -1,4 +1,4 @@
-// The clusters into which the chart is installed: one of Flotilla itself, and one of the real Kubernetes.
+// The host clusters into which the chart is installed: Flotilla itself, and upstream Kubernetes.
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eventually } from "@flotilla/testing";
@@ -10,23 +10,23 @@ import { importImages, kubeadm, prepareUpstreamNode, rootfsWith, success, UPSTRE
 import { TestCluster } from "../../support/cluster.ts";
 import { ok, ROOT, type RunOptions } from "../../support/run.ts";
 
-/** A cluster as the user of the chart has it: with kubectl, Helm, and a way to give its nodes an image. */
+/** A cluster as the chart's user sees it: with kubectl, Helm, and a way to load images onto its nodes. */
 export interface HostCluster {
   start(): Promise<void>;
-  /** Gives the nodes the images of an archive that `docker save` has written. */
+  /** Loads the images of a `docker save` archive onto the nodes. */
   load(archive: string): Promise<void>;
   /** Runs a shell script where kubectl and helm use this cluster. @throws Error with its output if it fails */
   sh(script: string, options?: RunOptions): Promise<string>;
-  /** Starts a browser where kubectl forwards ports. */
+  /** Launches a browser in the network namespace in which kubectl forwards ports. */
   browser(): Promise<Browser>;
   stop(): Promise<void>;
 }
 
 const PATH = () => `${dirname(kubectl())}:${dirname(helm())}:${process.env["PATH"]}:/usr/sbin:/sbin`;
 
-/** A cluster of Flotilla, so that there is a cluster inside of a cluster. */
+/** A Flotilla cluster, in which the chart creates a nested one. */
 export class FlotillaHost implements HostCluster {
-  /** Made by `start`, because it has a folder, which a skipped test wouldn't remove. */
+  /** Created by `start`, because a skipped test wouldn't remove its directory. */
   private cluster!: TestCluster;
 
   async start(): Promise<void> {
@@ -52,7 +52,7 @@ const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-schedu
 export const UPSTREAM_PROGRAMS = [...CONTROL_PLANE, "kube-proxy"];
 const ADMIN = "/etc/kubernetes/admin.conf";
 
-/** The network of a cluster with one node, by the plug-ins that every distribution has. */
+/** The CNI configuration of a single-node cluster, using the reference plugins. */
 const NETWORK = {
   cniVersion: "1.0.0",
   name: "pods",
@@ -69,7 +69,7 @@ const NETWORK = {
   ],
 };
 
-/** The real Kubernetes with containerd, made by kubeadm on a small host of its own. It has one node, which also runs pods. */
+/** A single-node upstream Kubernetes cluster with containerd, created by kubeadm on a simulated host. */
 export class UpstreamHost implements HostCluster {
   private lan!: Lan;
   private host!: Host;
@@ -84,7 +84,7 @@ export class UpstreamHost implements HostCluster {
     await this.host.sh("mkdir -p /etc/cni/net.d && cat > /etc/cni/net.d/10-pods.conflist", { stdin: JSON.stringify(NETWORK) });
     const options = [`--kubernetes-version=${version}`, "--pod-network-cidr=10.244.0.0/16", "--skip-phases=addon,preflight"];
     success(await kubeadm(this.host, "init", ...options));
-    // The host shares the kernel's limits for connections with this machine, and may not change them.
+    // The simulated host shares the kernel's conntrack limits with the real one, and may not change them.
     const limits = ["max-per-core", "tcp-timeout-established", "tcp-timeout-close-wait"].map((limit) => `--conntrack-${limit}=0`);
     const proxy = [`--kubeconfig=${ADMIN}`, "--cluster-cidr=10.244.0.0/16", "--proxy-mode=nftables", ...limits];
     await this.host.sh(`nohup ${UPSTREAM}/kube-proxy ${proxy.join(" ")} >/var/log/kube-proxy.log 2>&1 </dev/null &`);
@@ -114,7 +114,7 @@ export class UpstreamHost implements HostCluster {
     return this.lan.destroy();
   }
 
-  /** Gives containerd the images that kubeadm would pull. */
+  /** Imports the images that kubeadm would pull into containerd. */
   private async importControlPlane(version: string): Promise<void> {
     const names = (await ok(join(UPSTREAM, "kubeadm"), ["config", "images", "list", `--kubernetes-version=${version}`])).trim().split("\n");
     const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
@@ -131,8 +131,8 @@ export class UpstreamHost implements HostCluster {
   }
 
   /**
-   * Every cluster answers DNS at this address. The program is ours, since the image of upstream's is in a registry. It listens on the one
-   * address to which the Service leads, because answers have to come from there.
+   * Serves cluster DNS with our own server, since the CoreDNS image would need a registry. It binds only the Service's endpoint address,
+   * because responses must come from that address.
    */
   private async serveNames(): Promise<void> {
     await this.host.sh(
@@ -154,7 +154,7 @@ export class UpstreamHost implements HostCluster {
     await this.sh("kubectl create -f -", { stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
   }
 
-  /** Kubernetes itself makes no volumes: that is the work of a storage provider. Each of these is for one claim. */
+  /** There is no dynamic provisioner, so each claim needs a static PersistentVolume. */
   private async addVolume(name: string): Promise<void> {
     mkdirSync(join(this.host.logs, name));
     const volume = {

@@ -6,13 +6,13 @@ import type { HostCluster } from "./host-cluster.ts";
 const TIMEOUT_MS = 300_000;
 const IN_POD = "kubectl exec -n apart apart-flotilla-cp-0 --";
 
-/** A cluster whose machines are pods of their own: a pod that is deleted is a machine without power. */
+/** A cluster with one pod per node: deleting a pod is a power failure of that node. */
 export function machinesSuite(cluster: HostCluster, chart: string, tag: string): void {
   const nodes = () => cluster.sh(`${IN_POD} kubectl get nodes --no-headers`);
   const bothReady = () => eventually("both nodes are Ready", async () => (await nodes()).match(/\sReady\s/g)?.length === 2, TIMEOUT_MS);
   const kill = (pod: string) => cluster.sh(`kubectl delete pod -n apart ${pod} --force`);
 
-  test("with podPerMachine, each machine is a pod that joins by itself", async () => {
+  test("with podPerMachine, each node is a pod that joins automatically", async () => {
     const size = "controlPlanes=1,workers=1,machineResources.requests.cpu=100m";
     const notes = await cluster.sh(
       `helm install apart ${chart} -n apart --create-namespace --set podPerMachine=true,image.tag=${tag},${size}`,
@@ -23,7 +23,7 @@ export function machinesSuite(cluster: HostCluster, chart: string, tag: string):
     assert.match(await nodes(), /^apart-flotilla-cp-0 .*\napart-flotilla-worker-0 /);
   });
 
-  test("a machine whose pod was killed comes back with its data and its address", async () => {
+  test("a node whose pod was killed returns with its data and its address", async () => {
     await cluster.sh(`${IN_POD} kubectl create configmap kept`);
     const addresses = () => cluster.sh(`${IN_POD} kubectl get nodes -o jsonpath='{.items[*].status.addresses[0].address}'`);
     const before = await addresses();
@@ -40,7 +40,7 @@ export function machinesSuite(cluster: HostCluster, chart: string, tag: string):
     assert.equal(await addresses(), before);
   });
 
-  test("helm uninstall leaves the claims of the machines", async () => {
+  test("helm uninstall keeps the nodes' claims", async () => {
     await cluster.sh("helm uninstall apart -n apart --wait");
     const left = await cluster.sh("kubectl get pvc -n apart -l app.kubernetes.io/instance=apart -o name");
     assert.equal(left.trim().split("\n").length, 2);

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
 
 const PROGRAMS = ["docker", "mmdebstrap"];
-/** Where Debian and most others have the certificates of public authorities. */
+/** The CA bundle on Debian and most other distributions. */
 const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
-/** Says why the images can't be made here, if so. */
+/** Returns why the images can't be built here, or undefined. */
 export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "making a Debian system needs root";
   const dirs = (process.env["PATH"] ?? "").split(":");
@@ -17,7 +17,7 @@ export function skipReason(): string | undefined {
 /** Docker Hub's image has none of these either. */
 const LEFT_OUT = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
 
-/** Makes an image from Debian's packages that has the same ones as `debian:bookworm-slim` on Docker Hub, unless an earlier run has. */
+/** Builds an image with the same packages as Docker Hub's `debian:bookworm-slim`, unless it already exists. */
 export async function debianImage(name: string, dir: string): Promise<void> {
   if ((await run("docker", ["image", "inspect", name])).code === 0) return;
   const archive = join(dir, "debian.tar");
@@ -31,7 +31,7 @@ export async function debianImage(name: string, dir: string): Promise<void> {
   await ok("docker", ["import", archive, name]);
 }
 
-/** Makes an image that has Node and npm at the same places as `node:24-bookworm-slim` on Docker Hub. */
+/** Builds an image with Node and npm at the same paths as Docker Hub's `node:24-bookworm-slim`. */
 export async function nodeImage(name: string, base: string, dir: string): Promise<void> {
   const context = join(dir, "node");
   const modules = join(context, "usr/local/lib/node_modules");
@@ -40,7 +40,7 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   copyFileSync(process.execPath, join(programs, "node"));
   cpSync(join((await ok("npm", ["root", "--global"])).trim(), "npm"), join(modules, "npm"), { recursive: true });
   symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(programs, "npm"));
-  // A company's proxy may have a certificate that only this machine knows.
+  // A corporate proxy may use a CA that only this host trusts.
   mkdirSync(join(context, "etc"));
   copyFileSync(CERTIFICATES, join(context, "etc/authorities.pem"));
   const lines = [`FROM ${base}`, "COPY usr /usr", "COPY etc /etc", "ENV NODE_EXTRA_CA_CERTS=/etc/authorities.pem"];

@@ -20,7 +20,7 @@ const IMAGE = `${NAME}/machine`;
 
 describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
-  /** Has the one file that the Dockerfile downloads, at the path of the original. */
+  /** Serves the one file that the Dockerfile downloads, at its original path. */
   const downloads = createServer((request, response) => {
     if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) createReadStream(kubectl()).pipe(response);
     else response.writeHead(404).end();
@@ -43,7 +43,7 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
     const { port } = downloads.address() as AddressInfo;
     const given = { NODE_IMAGE: NODE, BASE_IMAGE: DEBIAN, KUBECTL_URL: `http://127.0.0.1:${port}` };
     const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
-    // Each stage gets a name, so that nothing without a name is left.
+    // Each stage is tagged, so that no dangling images are left.
     const stages = [...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm)].map(([, stage]) => stage!);
     const targets = [...stages.map((stage) => [`--target=${stage}`, `--tag=${NAME}/${stage}`]), [`--tag=${IMAGE}`]];
     for (const target of targets) {
@@ -59,7 +59,7 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
     assert.match(await inImage("cat", "LICENSE", "THIRD_PARTY_NOTICES.txt"), /Apache License.*Node\.js is licensed.*^preact /ms);
   });
 
-  test("it runs a cluster, in which labs find the programs that they need", async () => {
+  test("it runs a cluster, in which labs find the tools that they need", async () => {
     process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub
     const cluster = await new FlotillaContainer(IMAGE).start();
     try {

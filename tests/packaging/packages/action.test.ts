@@ -1,4 +1,4 @@
-// Runs the GitHub Action with the variables and files that a runner of GitHub gives it: `npm test -- --suite packages`.
+// Runs the GitHub Action with the variables and files that a GitHub runner provides: `npm test -- --suite packages`.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

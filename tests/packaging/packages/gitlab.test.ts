@@ -43,7 +43,7 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
     await ok("docker", ["run", "--detach", ...CLUSTER_PRIVILEGES, `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
   ).trim();
   for (const name of ["package.json", file]) await ok("docker", ["cp", join(dir, name), `${container}:${PROJECT}/${name}`]);
-  /** The lines of a script share a shell, which ends at the first one that fails. */
+  /** The lines of a script share a shell, which exits at the first failure. */
   const play = (lines: string[]) => {
     const text = lines.join("\n").replace("--global flotilla", `--global ./${file}`); // the package isn't published yet
     return ok("docker", ["exec", container, "bash", "-eo", "pipefail", "-c", `exec 2>&1\n${text}`]);

@@ -10,7 +10,7 @@ import { readmeExample } from "./readme-example.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-libraries-"));
 const kubeconfig = join(dir, "kubeconfig");
-/** `npm run` puts this repository's own Node first. The examples run with the one that this machine's users have. */
+/** `npm run` puts the repository's pinned Node first on the PATH. The examples run with the host's own Node. */
 const PATH = process.env["PATH"]!.split(delimiter)
   .filter((path) => !path.includes("node_modules"))
   .join(delimiter);
@@ -61,7 +61,7 @@ test("the example of every library's README compiles and prints what the README 
   }
 });
 
-test("the store's package has etcd as a program", async () => {
+test("the etcd package provides an etcd executable", async () => {
   assert.match(await ok("npx", ["flotilla-etcd", "--version"], { cwd: dir, env: { PATH } }), /^etcd Version: /);
 });
 

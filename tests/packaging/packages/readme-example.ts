@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
-/** A program in TypeScript, and right after it what it prints. */
+/** A TypeScript example, followed by its output. */
 const EXAMPLE = /```ts\n([\s\S]*?)```\nIt prints:\n```text\n([\s\S]*?)```/;
 
 /** Returns the example with which the README of a library begins, and its output. */

@@ -8,7 +8,7 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
 import { readmeExample } from "./readme-example.ts";
 
-/** Other clusters on this machine may use `flotilla/machine:dev`, so these tests make an image of their own. */
+/** Other clusters on this host may use `flotilla/machine:dev`, so these tests build their own image. */
 const IMAGE = "flotilla/machine:test";
 /** The container that Testcontainers starts for cleaning up comes from Docker Hub, which these tests don't need. */
 const TESTCONTAINERS_RYUK_DISABLED = "true";
@@ -26,7 +26,7 @@ describe("the examples of the Testcontainers module start a cluster, use it and 
     rmSync(dir, { recursive: true, force: true });
   });
 
-  test("the one of the README", async () => {
+  test("the README example", async () => {
     symlinkSync(join(ROOT, "node_modules"), join(dir, "node_modules"));
     const { code, output } = readmeExample(join(ROOT, "packages/testcontainers/README.md"));
     writeFileSync(join(dir, "example.ts"), withImage(code));
@@ -34,7 +34,7 @@ describe("the examples of the Testcontainers module start a cluster, use it and 
     assert.equal(await ok(process.execPath, ["example.ts"], { cwd: dir, env, timeout_ms: 300_000 }), output);
   });
 
-  test("the one for Jest, with the packed package", async () => {
+  test("the Jest example, with the packed package", async () => {
     const project = join(dir, "jest");
     cpSync(join(ROOT, "examples/in-your-tests/jest"), project, { recursive: true });
     const script = join(project, "cluster-up.mjs");

@@ -6,7 +6,7 @@ import type { TestCluster } from "../../../support/cluster.ts";
 export function batchSuite(cluster: TestCluster, image: string): void {
   const CONTAINER = `{name: a, image: "${image}", resources: {requests: {cpu: 10m}}, command: [sh, -c, `;
 
-  test("an indexed job completes, one by hand from a cron job too, and a bad one fails", async () => {
+  test("an indexed Job and a Job created from a CronJob complete, and a failing Job fails", async () => {
     await cluster.apply(`
 apiVersion: batch/v1
 kind: Job
@@ -41,7 +41,7 @@ spec:
     await cluster.quick("delete", "cronjob/yearly", "job/parts", "job/bad", "--ignore-not-found");
   });
 
-  test("an autoscaler raises a deployment to its minimum, and a budget guards its pods", async () => {
+  test("an HPA scales a Deployment to its minimum, and a PDB blocks evictions", async () => {
     await cluster.apply(`
 apiVersion: apps/v1
 kind: Deployment

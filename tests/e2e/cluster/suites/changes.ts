@@ -12,7 +12,7 @@ export function changesSuite(cluster: TestCluster): void {
   const shows = (component: string, flag: string) =>
     eventually(`${component} shows ${flag}`, async () => (await args(component)).includes(flag));
 
-  test("up gives a component another flag, or says why it can't run with it and takes it back", async () => {
+  test("up applies a new component flag, and rejects or rolls back an invalid one", async () => {
     await cluster.kubectl("config", "set-context", "--current", "--namespace=kube-public");
     const unknown = await cluster.tryFlotilla(["up", "--scheduler-flag", "nonsense=1"]);
     assert.match(unknown.stderr, /kube-scheduler rejected these flags .*unknown flag: --nonsense/);

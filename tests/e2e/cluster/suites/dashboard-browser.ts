@@ -10,14 +10,14 @@ import type { TestCluster } from "../../../support/cluster.ts";
 /** Preparing a lab removes what was left of the one before. */
 const PREPARED_MS = 300_000;
 
-/** What these tests need of a cluster: its commands, and a folder for files. */
+/** What these tests need from a cluster: its CLI, and a directory for files. */
 export type DashboardCluster = Pick<TestCluster, "flotilla" | "tryFlotilla" | "home">;
 
-/** Opens the live page in a real browser, and fails if anything is written to the console. */
+/** Opens the dashboard in a real browser, and fails if anything is logged to the console. */
 async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<void>): Promise<void> {
   const browser = await launchBrowser();
   try {
-    // Pictures that move would need more of the processors than the cluster.
+    // Animations would use more CPU than the cluster.
     const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce" });
     page.setDefaultTimeout(PREPARED_MS);
     const consoleMessages: string[] = [];
@@ -40,9 +40,9 @@ export function dashboardBrowserSuite(cluster: DashboardCluster): void {
   labInDashboard(cluster);
 }
 
-/** This is what a newcomer does first: reads who leads the store, kills that member by a click, and reads what followed. */
+/** A new user's first steps: find the etcd leader, kill it with a click, and read the summary. */
 export function killLeaderFromDashboard(cluster: DashboardCluster): void {
-  test("a click on the live page kills the store's leader, and the page says what followed", () =>
+  test("a click in the dashboard kills the etcd leader, and the dashboard reports the failover", () =>
     visit(cluster, async (page) => {
       await shows(page, "h1", LEADS);
       const answer = page.waitForResponse((response) => response.url().endsWith("/act"));
@@ -50,7 +50,7 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
       assert.match(await (await answer).text(), /killed etcd-cp\d/);
       const summary = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
       await shows(page, ".told", summary);
-      // On a busy machine, the store may elect further leaders meanwhile. The page and the command agree in the end.
+      // On a busy host, etcd may hold further elections. The dashboard and the CLI eventually agree.
       await eventually("the page names the leader that the command names", async () => {
         const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
@@ -67,7 +67,7 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
 }
 
 export function labInDashboard(cluster: DashboardCluster): void {
-  test("a lab is played on the live page and in its terminal, and commands know about it", () =>
+  test("a lab is completed in the dashboard and its terminal, and shares its state with the CLI", () =>
     visit(cluster, async (page) => {
       const typeCommand = async (output: RegExp) => {
         await page.locator(".present").getByRole("button", { name: "Type it" }).click();
@@ -82,8 +82,8 @@ export function labInDashboard(cluster: DashboardCluster): void {
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
       await shows(page, ".present", /^Step 1 of 4: Find the leader/, PREPARED_MS);
-      await typeCommand(/container-runtime@worker\d/); // the end of the output, for the terminal has few lines
-      await shows(page, "h1", LEADS); // on a busy machine, the store may just be electing another leader
+      await typeCommand(/container-runtime@worker\d/); // the last line, since the terminal is only a few rows high
+      await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
       const leader = LEADS.exec(await reads(page, "h1"))![1]!;
       await answer({ "On which node is the leader?": leader });
       await shows(page, ".present", /^Step 2 of 4/);

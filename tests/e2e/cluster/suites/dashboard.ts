@@ -17,7 +17,7 @@ import { WebSocket } from "ws";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { type DashboardAccess, openDashboard } from "../../../support/dashboard-access.ts";
 
-/** Checks that the live page shows what happens, although the store's leader and an API server die, and nothing to strangers. */
+/** Tests that the dashboard keeps reporting while the etcd leader and an API server are killed, and rejects unauthenticated clients. */
 export function dashboardSuite(cluster: TestCluster): void {
   let page: DashboardAccess;
   let socket: WebSocket;
@@ -51,7 +51,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     return (await reply.json()) as T;
   };
 
-  test("the live page shows the election after the store's leader was killed, and that an API server died", async () => {
+  test("the dashboard shows the election after the etcd leader is killed, and the exit of an API server", async () => {
     const leader = await cluster.leaderOf("etcd");
     const { components } = await cluster.status();
     const server = components.find(({ name, machine }) => name.startsWith("kube-apiserver-") && machine !== leader.machine)!;
@@ -73,7 +73,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     );
   });
 
-  test("a request is followed from kubectl to the endpoints of its Service", async () => {
+  test("a request is traced from kubectl to the endpoints of its Service", async () => {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=3");
     const served = await eventually("the request is seen", () =>
       events.find((event) => event.type === "request" && event.verb === "patch" && event.name === "kube-dns"),
@@ -89,7 +89,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=2");
   });
 
-  test("objects are made and edited in the page, under the API server's rules", async () => {
+  test("objects are created and edited in the dashboard, subject to API validation", async () => {
     const made = await post<Outcome<ActionReply>>("apply", {
       text: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: page}\ndata: {a: b}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: page}\nstringData: {a: b}\n",
     });
@@ -119,7 +119,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     await cluster.quick("delete", "configmap/page", "secret/page");
   });
 
-  test("an experiment that was started in the page is judged, and its report can be read", async () => {
+  test("an experiment started in the dashboard gets a verdict and a report", async () => {
     assert.match(
       (await post("experiment", { file: "kubelet-killed.yaml" })).command,
       /^flotilla chaos run examples\/chaos\/kubelet-killed\.yaml/,
@@ -132,7 +132,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     assert.match(await reply.text(), /<h1>kubelet-killed<\/h1>/);
   });
 
-  test("the past is read back as it was live", async () => {
+  test("replayed history matches what was streamed live", async () => {
     for (const share of [0.1, 0.4, 0.7, 0.95]) {
       const { at, table } = moments[Math.floor(moments.length * share)]!;
       const { entries } = await get<Frame>(`table?at=${at}`);
@@ -140,7 +140,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     }
   });
 
-  test("nobody gets anything from the live page without the token, and other web sites don't even with it", async () => {
+  test("the dashboard rejects requests without the token, and cross-origin requests even with it", async () => {
     const stream = new URL("stream", page.url);
     assert.equal((await fetch(stream)).status, 401);
     const foreign = { ...page.headers, origin: "http://127.0.0.1:30080" };

@@ -4,8 +4,8 @@ import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
 /**
- * Tests the tools for diagnosing problems: debug, top and the proxy subresources.
- * @param runtime containerd ends an attached client's output when its input ends, so what comes after that is only in the log
+ * Tests the diagnostic tools: debug, top and the proxy subresources.
+ * @param runtime containerd closes an attached client's stdout when its stdin closes, so later output is only in the log
  */
 export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "docker"): void {
   const NAMESPACE = `/api/v1/namespaces/${cluster.namespace}`;
@@ -29,7 +29,7 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
     await cluster.quick("wait", "--for=condition=Ready", "pod/looked-into", "--timeout=5m");
   });
 
-  test("debug starts another container in the pod, which sees its processes", async () => {
+  test("debug adds an ephemeral container that sees the target's processes", async () => {
     const { code, stdout, stderr } = await cluster.tryKubectl(
       ["debug", "looked-into", `--image=${image}`, "--target=looked-into", "--container=dbg", "-i", "--", "sh"],
       { stdin: "ps; exit 0\n" },
@@ -61,7 +61,7 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
     assert.ok(memory.rssBytes > 10e6, `${memory.rssBytes} bytes`);
   });
 
-  test("pods, services and nodes answer through the API server", async () => {
+  test("the API server proxies to pods, Services and nodes", async () => {
     assert.match(await cluster.kubectl("get", "--raw", `${NAMESPACE}/pods/looked-into:8080/proxy/hostname`), /looked-into/);
     await eventually("the service answers", async () =>
       /looked-into/.test(await cluster.kubectl("get", "--raw", `${NAMESPACE}/services/looked-into/proxy/hostname`)),

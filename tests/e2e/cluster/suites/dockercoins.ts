@@ -21,13 +21,13 @@ export async function deployDockercoins(cluster: TestCluster): Promise<void> {
   }
 }
 
-/** Returns the number of hashes so far, from the same address as the web page. */
+/** Returns the current hash count, from the web UI's JSON endpoint. */
 export async function hashes(url: string): Promise<number> {
   const response = await fetch(new URL("/json", url), { signal: AbortSignal.timeout(5000) });
   return ((await response.json()) as { hashes: number }).hashes;
 }
 
-/** Waits until there are more hashes than now. */
+/** Waits until the hash count increases. */
 export async function expectHashesToIncrease(url: string): Promise<void> {
   const before = await hashes(url);
   await eventually("the page counts on", async () => (await hashes(url)) > before);
@@ -40,7 +40,7 @@ export async function hashRate(url: string, seconds: number): Promise<number> {
   return ((await hashes(url)) - before) / ((performance.now() - at) / 1000);
 }
 
-/** Step 3 of the user's story. DockerCoins keeps running afterwards, because the tests that kill components need it. */
+/** Deploys and operates DockerCoins. It keeps running afterwards, because the tests that kill components need it. */
 export function dockercoinsSuite(cluster: TestCluster): void {
   let url = "";
 
@@ -69,7 +69,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     const before = await hashRate(url, 4);
     await cluster.kubectl("scale", "deploy/worker", "--replicas=10");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
-    // While other tests need the processors, ten workers get less done.
+    // Ten workers get less done while other tests compete for CPU.
     await eventually("the rate rises", async () => (await hashRate(url, 4)) > before * 2, 300_000);
   });
 
@@ -87,7 +87,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
   });
 
-  // The following tests need no more workers, and each of them uses the processors until the end.
+  // The following tests don't need ten workers, which would keep using CPU.
   test("scaling the worker to 2 deletes the others", async () => {
     await cluster.kubectl("scale", "deploy/worker", "--replicas=2");
     await cluster.becomes("deploy/worker", ".status.replicas", 2);
@@ -101,7 +101,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     );
     const stalled = await cluster.tryKubectl(["rollout", "status", "deploy/worker", "--timeout=3s"]);
     assert.equal(stalled.code, 1);
-    await expectHashesToIncrease(url); // the old pods go on
+    await expectHashesToIncrease(url); // the old pods keep running
     await cluster.kubectl("rollout", "undo", "deploy/worker");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
     assert.match(await cluster.kubectl("rollout", "history", "deploy/worker"), /REVISION[\s\S]*2[\s\S]*3/);
@@ -128,7 +128,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
   test("delete deployment deletes its ReplicaSets and pods, too", async () => {
     await cluster.kubectl("create", "deployment", "brief", `--image=dockercoins/rng:${TAG}`, "--replicas=2");
     await cluster.kubectl("rollout", "status", "deploy/brief", "--timeout=5m");
-    // Before the program listens, it has no handler for SIGTERM, and its deletion would take the whole grace period.
+    // Until it listens, the process has no SIGTERM handler, so deletion would take the whole grace period.
     await eventually("both listen", async () => {
       const output = await cluster.kubectl("logs", "-l", "app=brief");
       return output.match(/listens on port/g)?.length === 2;

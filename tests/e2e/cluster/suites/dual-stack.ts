@@ -17,9 +17,9 @@ metadata: {name: both}
 spec: {ipFamilyPolicy: RequireDualStack, selector: {app: both}, ports: [{port: 80, targetPort: 8080}]}
 `;
 
-/** Tests a cluster of root that has IPv4 and IPv6. */
+/** Tests a dual-stack cluster that runs as root. */
 export function dualStackSuite(cluster: TestCluster, image: string): void {
-  test("pods and Services answer at IPv4 and IPv6 addresses", async () => {
+  test("pods and Services are reachable over IPv4 and IPv6", async () => {
     await cluster.apply(MANIFEST(image));
     await cluster.quick("wait", "--for=condition=Ready", "pod/both", "--timeout=5m");
     const { podIPs } = (await cluster.json("get", "pod", "both")).status;

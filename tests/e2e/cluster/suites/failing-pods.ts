@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests pods that fail or can't start, and pods that end with their namespace. */
+/** Tests pods that fail or can't start, and pods that are deleted with their namespace. */
 export function failingPodsSuite(cluster: TestCluster, image: string): void {
-  test("a failing container is restarted with back-off; a liveness probe kills", async () => {
+  test("a failing container is restarted with backoff, and a failed liveness probe kills a container", async () => {
     await cluster.kubectl("run", "crash", `--image=${image}`, "--command", "--", "sh", "-c", "echo dying; exit 3");
     await cluster.apply(`
 apiVersion: v1
@@ -39,7 +39,7 @@ spec:
     await cluster.quick("delete", "pod", "noimage", "--now");
   });
 
-  test("a pod that fits on no node tells the reason", async () => {
+  test("an unschedulable pod gets a FailedScheduling event", async () => {
     await cluster.apply(
       `apiVersion: v1\nkind: Pod\nmetadata: {name: huge}\nspec: {containers: [{name: c, image: "${image}", resources: {requests: {cpu: "500"}}}]}\n`,
     );

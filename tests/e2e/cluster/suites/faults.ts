@@ -15,11 +15,11 @@ spec:
   containers: [{name: c, image: "${image}", command: [${command}]}]
 ---`;
 
-/** Injects a fault of each kind into an ordinary pod, by the objects of Chaos Mesh. Each must be seen by the pod, and end. */
+/** Injects each kind of Chaos Mesh fault into an ordinary pod. Each must be observable in the pod, and be reverted on deletion. */
 export function faultsSuite(cluster: TestCluster, image: string): void {
   const sendRequest = (...command: string[]) => cluster.exec("asker", ...command);
 
-  /** Applies a fault, and waits until `strikes` sees it. Then it deletes the fault, and waits until `strikes` doesn't see it any more. */
+  /** Applies a fault and waits until `isActive` observes it. Then deletes the fault and checks that it is no longer active. */
   const check = async (kind: string, spec: object, isActive: () => Promise<boolean>) => {
     assert.equal(await isActive(), false, "nothing fails before the fault");
     const metadata = { name: "fault" };
@@ -33,7 +33,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
   const asker = { labelSelectors: { app: "asker" } };
   const server = { labelSelectors: { app: "server" } };
 
-  test("the kinds of Chaos Mesh can be installed", async () => {
+  test("the Chaos Mesh CRDs can be installed", async () => {
     await cluster.flotilla(["chaos", "install"]);
     await cluster.apply(pod("server", image, 'httpd, -f, -p, "8080", -h, /etc') + pod("asker", image, 'sleep, "3600"'));
     await cluster.kubectl("expose", "pod", "server", "--port=80", "--target-port=8080");
@@ -44,7 +44,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     });
   });
 
-  test("kubectl apply refuses a Workflow whose steps don't exist", async () => {
+  test("kubectl apply rejects a Workflow that refers to missing templates", async () => {
     const templates = [{ name: "all", templateType: "Serial", children: ["kill"] }];
     const metadata = { name: "wrong" };
     const workflow = { apiVersion: "chaos-mesh.org/v1alpha1", kind: "Workflow", metadata, spec: { entry: "al", templates } };
@@ -59,22 +59,22 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
       const [, seconds] = /real\s+0m\s*([\d.]+)s/.exec(stderr) ?? [];
       return Number(seconds) >= 3;
     };
-    // On a busy machine some requests may take long by chance.
+    // On a busy host, individual requests may be slow by chance.
     const isSlow = async () => (await takesLong()) && (await takesLong()) && (await takesLong());
     const spec = { action: "delay", delay: { latency: "1500ms" }, selector: asker, target: { mode: "all", selector: server } };
     await check("NetworkChaos", spec, isSlow);
   });
 
-  test("HTTPChaos changes what a pod answers", async () => {
+  test("HTTPChaos replaces a pod's response", async () => {
     const replace = { body: Buffer.from("wrong").toString("base64") };
     const spec = { selector: server, target: "Response", port: 8080, path: "/host*", replace };
     await check("HTTPChaos", spec, async () => (await sendRequest("wget", "-qO-", "http://server/hosts")).stdout === "wrong");
   });
 
-  test("DNSChaos lets a pod not find a name", async () => {
+  test("DNSChaos makes a pod's lookups fail", async () => {
     const name = "kubernetes.default.svc.cluster.local";
     const spec = { selector: asker, action: "error", patterns: ["kubernetes.default.*"] };
-    // On a busy machine, an answer may also come too late. Only an answer that says no is the fault.
+    // On a busy host, a query may also time out. Only an error response counts as the fault.
     const isRefused = async () => {
       const { stdout, stderr } = await sendRequest("nslookup", name);
       return /server can't find/.test(stdout + stderr);
@@ -82,7 +82,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     await check("DNSChaos", spec, isRefused);
   });
 
-  test("TimeChaos gives a pod another time of day", async () => {
+  test("TimeChaos skews a pod's clock", async () => {
     const isWrong = async () => {
       const { stderr } = await sendRequest("wget", "-S", "-qO", "/dev/null", "http://server/hosts");
       const [, date = ""] = /^\s*Date: (.*)$/m.exec(stderr) ?? [];
@@ -91,7 +91,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     await check("TimeChaos", { selector: server, timeOffset: "-48h" }, isWrong);
   });
 
-  test("StressChaos uses memory within the limit of a container, or is refused without cgroups", async () => {
+  test("StressChaos allocates memory within a container's limit, or is rejected without cgroups", async () => {
     const spec = { mode: "all", selector: asker, stressors: { memory: { workers: 1, size: "40MB" } } };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "StressChaos", metadata: { name: "fault" }, spec }));
     const wanted = cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;

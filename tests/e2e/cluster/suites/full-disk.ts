@@ -6,9 +6,9 @@ import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { run } from "../../../support/run.ts";
 
-/** Tests a full disk. The cluster's state folder must be a small file system of its own. */
+/** Tests a full disk. The cluster's state directory must be a small, separate file system. */
 export function fullDiskSuite(cluster: TestCluster): void {
-  test("once a full disk has room again, the cluster recovers by itself with everything it had acknowledged", async () => {
+  test("once disk space is freed, the cluster recovers automatically with all acknowledged writes", async () => {
     const before = (await cluster.status()).components;
     const ballast = join(cluster.stateDir, "ballast");
     const acknowledged: string[] = [];
@@ -20,16 +20,16 @@ export function fullDiskSuite(cluster: TestCluster): void {
     };
     try {
       await run("dd", ["if=/dev/zero", `of=${ballast}`, "bs=64k"]);
-      // The supervising processes are killed, too, so that their successors start on the full disk.
+      // The supervisors are killed, too, so that they have to restart on the full disk.
       const kubelet = before.find((c) => c.name === "kubelet-worker1")!;
       for (const pid of [await flotilladPid(cluster), kubelet.pid]) process.kill(pid, "SIGKILL");
       await eventually("the store can't write any more", async () => !(await write(`full-${writes++}`)));
     } finally {
       rmSync(ballast, { force: true });
     }
-    // An attempt whose answer was lost may have written its object, so each one has another name.
+    // A request whose response was lost may have created its object, so each attempt uses a new name.
     await eventually("kubectl writes again", () => write(`room-${writes++}`), 300_000);
-    // The test has not called flotilla so far, because that alone would have started flotillad again.
+    // The test hasn't run the CLI so far, because that would itself have restarted flotillad.
     assert.ok((await flotilladPid(cluster)) > 0);
     if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
     await cluster.quick("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");

@@ -4,9 +4,9 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests that the first Ingress starts the cluster's proxy, which leads requests to a service. */
+/** Tests that the first Ingress starts the ingress controller, which routes requests to a Service. */
 export function ingressSuite(cluster: TestCluster, image: string): void {
-  test("an Ingress works without an installation, with the class of the tutorials", async () => {
+  test("an Ingress of class nginx works without installing a controller", async () => {
     await cluster.kubectl(
       "create",
       "deployment",
@@ -26,7 +26,7 @@ export function ingressSuite(cluster: TestCluster, image: string): void {
   });
 }
 
-/** Returns the body of an answer of 200, or undefined. */
+/** Returns the body of a 200 response, or undefined. */
 function sendRequest(url: string, host: string): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const request = get(url, { headers: { host }, agent: false, timeout: 5_000 }, async (response) => {

@@ -23,12 +23,12 @@ const VICTIMS: Victim[] = [
   { what: "a kube-proxy", component: "kube-proxy", leader: false },
 ];
 
-/** Step 4 of the user's story: kills each component once while DockerCoins runs. */
+/** Kills each component once while DockerCoins runs. */
 export function killsSuite(cluster: TestCluster): void {
   let url = "";
 
   for (const victim of VICTIMS) {
-    test(`SIGKILL of ${victim.what}: the page keeps counting, kubectl answers, and it restarts by itself`, async () => {
+    test(`SIGKILL of ${victim.what}: DockerCoins keeps mining, writes succeed, and the component restarts`, async () => {
       url ||= (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
       const acknowledged: string[] = [];
       const anyOf = async () => (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
@@ -61,10 +61,10 @@ export function killsSuite(cluster: TestCluster): void {
     { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {
-    test(`the experiment ${name} proves its fault, judges the data, and passes`, async () => {
+    test(`the experiment ${name} confirms its fault, checks consistency, and passes`, async () => {
       const dir = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
       try {
-        // The examples' limits are for a machine that does nothing else.
+        // The examples' limits assume an otherwise idle host.
         const example = readFileSync(join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`), "utf8");
         const file = join(dir, "experiment.yaml");
         writeFileSync(file, example.replaceAll(/(election|firstWrite|longestGap|recovery): \d+[sm]$/gm, "$1: 5m"));
@@ -79,7 +79,7 @@ export function killsSuite(cluster: TestCluster): void {
     });
   }
 
-  test("the pods of a dead worker machine are replaced on the others after the time-outs", async () => {
+  test("the pods of a dead worker node are replaced on other nodes after the timeouts", async () => {
     const pods = await cluster.json("get", "pods", "-l", "app=worker");
     const victim: string = pods.items[0].spec.nodeName;
     await cluster.flotilla(["kill", victim]);
@@ -99,11 +99,11 @@ export function killsSuite(cluster: TestCluster): void {
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
   });
 
-  test("pause and resume of the store's leader", async () => {
+  test("pause and resume of the etcd leader", async () => {
     const leader = await cluster.leaderOf("etcd");
     await cluster.flotilla(["pause", `etcd-${leader.machine}`]);
     try {
-      // An attempt whose answer came too late may have written the object.
+      // A request that timed out may still have created the object.
       await eventually("kubectl writes again", async () => {
         const { code, stderr } = await cluster.tryKubectl(["create", "configmap", "paused", "--request-timeout=5s"]);
         if (code === 0 || /AlreadyExists/.test(stderr)) return true;

@@ -9,20 +9,20 @@ import { ROOT } from "../../../support/run.ts";
 
 const env = { ...SHORT_GO_COMMAND, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
 
-/** Plays solutions of labs, as their authors do. */
+/** Runs lab solutions with `flotilla lab test`. */
 const play = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
 
-/** Plays the solutions of labs: every step must be open before its solution, and done after it. `npm test -- --labs` plays all labs. */
+/** Runs lab solutions: every step must be incomplete before its solution, and complete after it. `npm test -- --labs` runs all labs. */
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
-    test(`lab ${lab}: its solution works, and nothing is done before it`, async () => {
+    test(`lab ${lab}: each step is completed by its solution, and not before`, async () => {
       const { code, stdout, stderr } = await play(cluster, lab, "--timeout", "300");
       assert.equal(code, 0, stdout + stderr);
     });
   }
 }
 
-/** Tests what authors and learners do with labs. Nothing here kills a part of the cluster. */
+/** Tests the lab workflows of authors and learners. Nothing here kills a component. */
 export function labsSuite(cluster: TestCluster): void {
   test("a solution that does nothing fails", async () => {
     const dir = mkdtempSync(join(tmpdir(), "flotilla-lab-"));
@@ -50,7 +50,7 @@ export function labsSuite(cluster: TestCluster): void {
     }
   });
 
-  test("a learner plays by commands: start, answer, hint, check, results, stop", async () => {
+  test("a learner uses the CLI: start, answer, hint, check, results, stop", async () => {
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
     const begun = await lab("start", "leader-election");
     assert.equal(begun.code, 0, begun.stdout + begun.stderr);
@@ -70,7 +70,7 @@ export function labsSuite(cluster: TestCluster): void {
     assert.match((await lab("stop")).stdout, /como antes/);
   });
 
-  test("two labs that are started at the same moment leave kubectl in the namespace that it had before", async () => {
+  test("after two labs are started concurrently, stop restores kubectl's original namespace", async () => {
     const namespace = () => cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
     const before = await namespace();
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args], { env });

@@ -12,7 +12,7 @@ spec: {podSelector: {matchLabels: {app: guarded}}, policyTypes: [Ingress], ingre
 
 /** Tests NetworkPolicies between pods of one node, between nodes, and through a Service. Then it changes the DNS configuration. */
 export function networkSuite(cluster: TestCluster, image: string): void {
-  test("a NetworkPolicy keeps clients from pods and Services until it allows them", async () => {
+  test("a NetworkPolicy blocks traffic to pods and Services until it allows the client", async () => {
     const pod = (name: string, node: string, app: string, command: string) => `
 apiVersion: v1
 kind: Pod
@@ -34,8 +34,8 @@ spec:
     const ips = await Promise.all(["near", "far"].map(async (name) => (await cluster.json("get", "pod", name)).status.podIP));
     const addresses = [...ips.map((ip) => `${ip} 8080`), `${(await cluster.json("get", "service", "guarded")).spec.clusterIP} 80`];
     /**
-     * Tells for each address whether the visitor gets an answer. All are tried at the same time. The limit of nc itself only holds
-     * until it is connected, and a policy that comes into force later makes the connection silent for minutes.
+     * Returns the indexes of the addresses that respond, probing all concurrently. nc's own timeout only covers connecting, and a policy
+     * that takes effect afterwards stalls the connection for minutes.
      */
     const reached = async () => {
       const tries = addresses.map(
@@ -67,7 +67,7 @@ spec:
       const { stdout } = await cluster.exec("visitor", "nslookup", "fixed.example");
       return stdout.includes("192.0.2.7") ? stdout : undefined;
     });
-    assert.match(answer, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/); // other clusters of this machine may have the usual range
+    assert.match(answer, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/); // another cluster on this host may have the default CIDR
     await write(before);
     await eventually("other names still resolve", () =>
       cluster.quick("exec", "visitor", "--", "nslookup", "kubernetes.default.svc.cluster.local"),

@@ -4,10 +4,10 @@ import type { StatusReply } from "@flotilla/rpc/control";
 import { eventually, until } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Steps 1 and 2 of the user's story: there are six nodes, and the control plane's components appear as pods. */
+/** Tests that there are six nodes, and that the control plane components appear as pods. */
 export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"): void {
   test("six nodes are Ready, with roles, versions, addresses and runtime", async () => {
-    // With --failover fast, nodes are NotReady for a moment when this machine is very busy.
+    // With --failover fast, nodes are briefly NotReady when the host is overloaded.
     await cluster.quick("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
     const text = await cluster.kubectl("get", "nodes", "-o", "wide");
     const rows = text.trim().split("\n");
@@ -51,8 +51,8 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     assert.ok(log.trim().length > 0, "the API server's log is empty");
   });
 
-  test("flotilla status names machines, components and one store leader", () =>
-    // On a busy machine, the store may just be electing another leader.
+  test("flotilla status lists nodes, components and one etcd leader", () =>
+    // On a busy host, an etcd election may be in progress.
     until(async () => {
       const status = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
       assert.equal(status.machines.length, 6);
@@ -62,7 +62,7 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
       for (const component of status.components) assert.ok(component.pid > 1, `${component.name} on ${component.machine} has no pid`);
     }));
 
-  test("flotilla up again is harmless", async () => {
+  test("flotilla up is idempotent", async () => {
     const before = await cluster.status();
     await cluster.flotilla(["up"]);
     const after = await cluster.status();

@@ -5,7 +5,7 @@ import type { TestCluster } from "../../../support/cluster.ts";
 
 /** Tests the features of a single pod: containers, volumes, environment, probes, logs, exec, DNS and access to services. */
 export function podsSuite(cluster: TestCluster, image: string): void {
-  test("two containers share IP and volume; init runs first; env comes from everywhere", async () => {
+  test("two containers share an IP and a volume, init containers run first, and all env sources work", async () => {
     await cluster.kubectl("create", "configmap", "conf", "--from-literal=color=blue");
     await cluster.kubectl("create", "secret", "generic", "sec", "--from-literal=word=hush");
     await cluster.apply(`
@@ -49,7 +49,7 @@ spec:
     assert.equal(echoed.stdout, "through stdin\n");
   });
 
-  test("a service's name resolves and its address answers from another pod", async () => {
+  test("a Service's name resolves, and its cluster IP is reachable from another pod", async () => {
     await cluster.kubectl("expose", "pod", "multi", "--port=80", "--target-port=8080", "--name=multi-svc");
     await cluster.kubectl("run", "probe", `--image=${image}`, "--restart=Never", "--command", "--", "sleep", "3600");
     await cluster.quick("wait", "--for=condition=Ready", "pod/probe", "--timeout=5m");
@@ -58,14 +58,14 @@ spec:
       const result = await cluster.exec("probe", "nslookup", `multi-svc.${cluster.namespace}.svc.cluster.local`);
       return result.stdout.includes(ip) ? result.stdout : undefined;
     });
-    assert.match(lookup, /10\.\d+\.0\.10\b/); // other clusters of this machine may have the usual range
+    assert.match(lookup, /10\.\d+\.0\.10\b/); // another cluster on this host may have the default CIDR
     const body = await eventually("the service answers", () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`));
     assert.equal(body.trim(), "from-init");
     const { clusterIP } = (await cluster.json("get", "service", "kubernetes", "--namespace=default")).spec;
     await until(() => cluster.quick("exec", "probe", "--", "sh", "-c", `nc -w 2 ${clusterIP} 443 </dev/null`));
   });
 
-  test("a LoadBalancer has an address that answers, and a pod with hostNetwork can listen at the same port", async () => {
+  test("a LoadBalancer's external IP is reachable, and a hostNetwork pod can listen on the same port", async () => {
     await cluster.apply(`
 apiVersion: v1
 kind: Pod

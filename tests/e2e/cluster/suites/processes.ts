@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests pods that are plain processes of this machine. */
+/** Tests pods that run as plain host processes. */
 export function processesSuite(cluster: TestCluster, image: string): void {
-  test("pods have their own addresses, namespaces and root folders, and can reach each other", async () => {
+  test("pods have their own IPs, namespaces and root file systems, and can reach each other", async () => {
     await cluster.kubectl(
       "create",
       "deployment",
@@ -15,7 +15,7 @@ export function processesSuite(cluster: TestCluster, image: string): void {
       "--",
       "sh",
       "-c",
-      // The first process of a container ignores SIGTERM by default, so without the trap the whole grace period would pass.
+      // PID 1 of a container ignores SIGTERM by default, so without the trap deletion would take the whole grace period.
       "echo $HOSTNAME > /www/index.html; trap exit TERM; httpd -f -p 8080 -h /www & wait",
     );
     await cluster.kubectl("rollout", "status", "deploy/web", "--timeout=5m");
@@ -43,7 +43,7 @@ export function processesSuite(cluster: TestCluster, image: string): void {
     );
     await cluster.quick("wait", "--for=condition=Ready", "pod/talk", "--timeout=5m");
     await eventually("the log has three lines", async () => (await cluster.kubectl("logs", "talk")) === "line 1\nline 2\nline 3\n");
-    // If a container writes without a pause, `logs --tail` must still end, and the runtime must still answer.
+    // If a container logs continuously, `logs --tail` must still terminate, and the runtime must stay responsive.
     await cluster.kubectl("run", "busy", `--image=${image}`, "--command", "--", "sh", "-c", "while true; do echo again; done");
     await cluster.quick("wait", "--for=condition=Ready", "pod/busy", "--timeout=5m");
     await eventually("the log has a last line", async () => (await cluster.kubectl("logs", "busy", "--tail=1")) === "again\n");

@@ -1,4 +1,4 @@
-// Tests what pods reach outside of the cluster, and what the host reaches inside of it.
+// Tests egress from pods to the host, and access from the host to the cluster.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -57,11 +57,11 @@ export function reachSuite(cluster: TestCluster, image: string): () => Promise<s
     }
   });
 
-  test("one port of the host leads to every Service, also without root", async () => {
+  test("one host port routes to every Service, also without root", async () => {
     await cluster.apply(POD(image));
     const port = (await cluster.status()).config!.servicesPort;
     const get = async () => {
-      // Node's fetch() asks the system for names that end in .localhost, and not every system knows them.
+      // fetch() uses the system resolver for *.localhost, which not every system resolves.
       const host = `reach.${cluster.namespace}.svc.localhost`;
       const [answer] = (await once(request({ port, headers: { host } }).end(), "response")) as [IncomingMessage];
       return Buffer.concat(await answer.toArray()).toString();

@@ -19,7 +19,7 @@ spec:
     - |
       ${command}
 ---`;
-/** Answers with the client's address. */
+/** Responds with the client's address. */
 const SERVER = String.raw`mkdir -p /www/cgi-bin
       printf '%s\n' '#!/bin/sh' 'printf "Content-Type: text/plain\r\n\r\n$REMOTE_ADDR"' > /www/cgi-bin/ip
       chmod 755 /www/cgi-bin/ip
@@ -38,7 +38,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     await cluster.apply([pod("source", "worker1", image, SERVER), ...clients, SERVICE].join(""));
     await cluster.quick("wait", "--for=condition=Ready", "pod/source", "pod/near", "pod/far", "--timeout=5m");
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
-    /** Returns the address that the server sees. The server and the Service may need a moment until they answer. */
+    /** Returns the source IP that the server sees. It retries, since the server and the Service may not be ready yet. */
     const seenFrom = (name: string, address: string) =>
       eventually(`${address} answers ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
     for (const name of ["near", "far"]) {
@@ -55,7 +55,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
       far.podIP,
       "the address of a pod that asks its own node's port",
     );
-    // A pod that reaches itself must not get packets from its own address.
+    // Hairpin traffic must be masqueraded.
     const { podIP, hostIP } = (await cluster.json("get", "pod", "source")).status;
     assert.notEqual(await seenFrom("source", clusterIP), podIP);
     if (cluster.uid === undefined) {

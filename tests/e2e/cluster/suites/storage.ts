@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests a claim of the default class, from the first pod that uses it until its folder is deleted. */
+/** Tests a claim of the default StorageClass, from its first consumer until its directory is deleted. */
 export function storageSuite(cluster: TestCluster, image: string): void {
   const useClaim = (pod: string, command: string) =>
     cluster.apply(`
@@ -22,7 +22,7 @@ spec:
   volumes: [{name: d, persistentVolumeClaim: {claimName: diary}}]
 `);
 
-  test("a claim keeps the data of one pod for the next, and its folder is deleted with it", async () => {
+  test("a claim keeps data between pods, and its directory is deleted with it", async () => {
     await useClaim("first", "echo dear diary > /d/page");
     await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
     await useClaim("second", "cat /d/page");

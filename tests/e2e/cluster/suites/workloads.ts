@@ -2,9 +2,9 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
-/** Tests StatefulSets, and objects that own each other in a circle. */
+/** Tests StatefulSets, and ownerReference cycles. */
 export function workloadsSuite(cluster: TestCluster, image: string): void {
-  test("a pod of a StatefulSet comes back with its name and its data", async () => {
+  test("a StatefulSet pod is recreated with the same name and data", async () => {
     await cluster.apply(`
 apiVersion: apps/v1
 kind: StatefulSet
@@ -31,7 +31,7 @@ spec:
     await cluster.quick("delete", "statefulset/db", "pvc/data-db-0", "pvc/data-db-1", "--wait=false");
   });
 
-  test("objects that own each other in a circle are deleted, and the controllers keep working", async () => {
+  test("objects in an ownerReference cycle are deleted, and the controllers keep working", async () => {
     const names = ["circle1", "circle2", "circle3"];
     const uids: string[] = [];
     for (const name of names) {

@@ -53,7 +53,7 @@ const CASES: [string, string[], string | undefined, RegExp][] = [
   ],
 ];
 
-/** These tests belong into the namespace "wrong-input", which one of the errors names. */
+/** These tests must run in the namespace "wrong-input", which one of the errors mentions. */
 export function wrongInputSuite(cluster: TestCluster): void {
   for (const [what, args, stdin, expected] of CASES) {
     test(`wrong input: ${what}`, async () => {
