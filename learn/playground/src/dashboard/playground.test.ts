@@ -57,9 +57,9 @@ function setUp() {
     [...entriesOf(playground.observation.live.table, type)].map(([, entry]) => entry);
   const ready = () => until("all nodes are ready", () => entries("machine").filter((machine) => machine.ready).length === 6);
   return {
-    site: playground,
+    playground,
     until,
-    ask: request,
+    request,
     entries,
     ready,
     type,
@@ -68,7 +68,7 @@ function setUp() {
 }
 
 test("a killed etcd leader is replaced, and its member rejoins", async () => {
-  const { site: playground, until, ask: request, entries, ready } = setUp();
+  const { playground, until, request, entries, ready } = setUp();
   await ready();
   await until(
     "the page shows that it runs",
@@ -82,7 +82,7 @@ test("a killed etcd leader is replaced, and its member rejoins", async () => {
 });
 
 test("the dashboard creates a Deployment, and its pods run", async () => {
-  const { until, ask: request, entries, ready } = setUp();
+  const { until, request, entries, ready } = setUp();
   await ready();
   const { body } = await request("POST", "apply", { text: DEPLOYMENT });
   assert.deepEqual(body, { done: { command: "kubectl apply --server-side -f FILE", message: "deployment.apps/web applied" } });
@@ -92,7 +92,7 @@ test("the dashboard creates a Deployment, and its pods run", async () => {
 });
 
 test("while a control plane node is partitioned, requests go to another one, and the dashboard sees their effects", async () => {
-  const { until, ask: request, entries, ready } = setUp();
+  const { until, request, entries, ready } = setUp();
   await ready();
   for (const other of ["cp2", "cp3"]) await request("POST", "faults", { action: "cut", targets: ["cp1", other], durationMs: 600_000 });
   const { body } = await request("POST", "apply", { text: DEPLOYMENT });

@@ -10,7 +10,7 @@ import { ServiceNetwork } from "../components/services.ts";
 import { NodeContainers } from "../containers/node-containers.ts";
 import { PodNetwork, podsUrl } from "../network/pod-network.ts";
 import { SimulatedRuntime } from "../runtime/runtime.ts";
-import { type Program, Supervisor as Supervised } from "../virtual/supervisor.ts";
+import { type Program, Supervisor } from "../virtual/supervisor.ts";
 import { etcdComponent, type NodeComponent, processComponent } from "./component.ts";
 import type { SavedMachines } from "./saved.ts";
 
@@ -105,7 +105,7 @@ export class BrowserCluster {
   private readonly simulator: Simulator;
   readonly pods: PodNetwork;
   /** Replaces kube-proxy and DNS on all nodes. */
-  private readonly services: Supervised;
+  private readonly services: Supervisor;
   private readonly kubelets = new Map<string, KubeletServer>();
   private readonly saved: SavedMachines | undefined;
 
@@ -117,7 +117,7 @@ export class BrowserCluster {
     this.servers = facts.filter(({ role }) => role === "control-plane").map(({ name }) => this.urlOf("kube-apiserver", name));
     const services = new ServiceNetwork(facts, this.servers);
     this.pods = new PodNetwork(this.network, services);
-    this.services = new Supervised(simulator, this.network, "services", services.program);
+    this.services = new Supervisor(simulator, this.network, "services", services.program);
     this.machines = facts.map((one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)));
     const controlPlaneNodes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
     this.addEtcd(controlPlaneNodes);
@@ -236,7 +236,7 @@ export class BrowserCluster {
 
   private add(machine: SimulatedNode, component: string, program: Program): void {
     const { name } = machine.facts;
-    const process = new Supervised(this.simulator, this.network, `${component}-${name}`, program);
+    const process = new Supervisor(this.simulator, this.network, `${component}-${name}`, program);
     machine.urls.push(process.url);
     machine.components.push(processComponent({ machine: name, component }, process));
   }

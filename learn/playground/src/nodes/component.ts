@@ -1,5 +1,5 @@
 import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
-import type { Supervisor as Supervised } from "../virtual/supervisor.ts";
+import type { Supervisor } from "../virtual/supervisor.ts";
 
 /** A component on one node. */
 export interface NodeComponent {
@@ -17,7 +17,7 @@ export interface NodeComponent {
 
 type ComponentId = Pick<NodeComponent, "machine" | "component">;
 
-export function processComponent(id: ComponentId, process: Supervised): NodeComponent {
+export function processComponent(id: ComponentId, process: Supervisor): NodeComponent {
   return {
     ...id,
     get state() {

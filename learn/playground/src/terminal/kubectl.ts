@@ -56,7 +56,7 @@ async function edited(process: Process, text: string): Promise<string> {
   if (!editor) throw new Error(NO_EDITOR);
   system.files.write(TEMPORARY, text);
   const { dir, input, output, errors } = process;
-  const child = new Process({ system, variables, dir: dir, input, output, errors, words: ["sh", "-c", `${editor} "$1"`, "sh", TEMPORARY] });
+  const child = new Process({ system, variables, dir, input, output, errors, words: ["sh", "-c", `${editor} "$1"`, "sh", TEMPORARY] });
   const code = await child.run(() => system.program("sh")!.run(child));
   if (code !== 0) throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
   return system.files.read(TEMPORARY);
