@@ -15,7 +15,7 @@ export const generic = describer<KubeObject>({
   },
 });
 
-function members(out: Description, level: number, object, path: string): void {
+function members(out: Description, level: number, object: object, path: string): void {
   for (const [name, value] of Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1))) {
     const inner = `${path}.${name}`;
     if (SHOWN_ABOVE.includes(inner)) continue;

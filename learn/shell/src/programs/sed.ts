@@ -57,7 +57,7 @@ function editsOf(script: string, extended: boolean): Edit[] {
   return edits;
 }
 
-const isAt = (address: Address, line: string, number, isLast: boolean): boolean =>
+const isAt = (address: Address, line: string, number: number, isLast: boolean): boolean =>
   address === "$" ? isLast : address instanceof RegExp ? address.test(line) : address === number;
 
 const replaced = (line: string, { pattern, replacement }: Substitution): string =>

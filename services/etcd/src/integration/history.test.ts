@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type HistoryOptions, runHistory } from "./run.ts";
 
-/** Together these runs include each kind of fault at least once. `npm run soak -- store` runs more of them, and longer ones. */
+/** Together these runs include each kind of fault at least once. `npm run soak -- etcd` runs more of them, and longer ones. */
 const RUNS: HistoryOptions[] = [
   {
     seed: 11,
